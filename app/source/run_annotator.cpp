@@ -1,19 +1,15 @@
 #include "app/source/run_annotator.h"
 
+#include "app/source/stop_values.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/api/past_values_api.h"
-#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/api/scan_api.h"
-#include "replay/session/steps/source_loops.h"
 
 #include <QLabel>
-#include <QRegularExpression>
 #include <QSettings>
 #include <QTextDocument>
-
-#include <algorithm>
 
 namespace stopline::app {
 
@@ -25,25 +21,6 @@ namespace {
 constexpr std::chrono::milliseconds kRestAfterStop(80); // a held key starts no scan
 constexpr std::chrono::seconds kTimeForCall(10);
 constexpr std::chrono::seconds kTimeForRun(60);
-
-/// The head of an endless loop has no code of its own, but compilers give it stray jumps that only some ranks
-/// take.
-void dropIdleLoopHeads(FileVisits& visits, const QString& path, const QString& source) {
-    for (const SourceLoop& loop : sourceLoops(path.toStdString(), source.toStdString())) {
-        const auto head = visits.lines.find(loop.first);
-        if (head == visits.lines.end() || loop.last <= loop.first) {
-            continue;
-        }
-        const auto ranOnlyBody = [&](const auto& ofRank) {
-            return ofRank.second == 0 &&
-                   std::any_of(std::next(head), visits.lines.upper_bound(loop.last),
-                               [&](const auto& line) { return line.second.counts.at(ofRank.first) != 0; });
-        };
-        if (std::ranges::any_of(head->second.counts, ranOnlyBody)) {
-            visits.lines.erase(head);
-        }
-    }
-}
 
 } // namespace
 
@@ -136,7 +113,7 @@ void RunAnnotator::restart() {
     m_search.cancel();
     if (m_editor) {
         RunOverlay::of(*m_editor).setNotes({});
-        RunOverlay::of(*m_editor).setVisits({}, m_look->rank());
+        RunOverlay::of(*m_editor).setCounts({});
         if (m_whyLine != 0) {
             m_editor->setRemark(0, {});
         }
@@ -195,32 +172,6 @@ CallQuestion RunAnnotator::callQuestion(bool onlyRecent) const {
             onlyRecent};
 }
 
-Task<> RunAnnotator::updateCounters(CallNotes& notes) {
-    const mi::Frame frame = m_look->frames().at(m_look->frame());
-    const auto head = notes.lines.find(frame.line);
-    if (head == notes.lines.end() || head->second.iterations == 0 || !head->second.moment.isEmpty()) {
-        co_return Unit{};
-    }
-    static const QRegularExpression variable(uR"(^\w+$)"_s); // anything else could call a function
-    QVector<NotedValue> current;
-    for (const NotedValue& value : std::as_const(head->second.values)) {
-        if (value.role != NotedValue::Role::Assigned || frame.interpreted) {
-            current << value;
-        } else if (value.name.contains(variable)) {
-            Future<Result<QString>> answer;
-            m_session.inspector().evaluate(m_look->rank(), frame, value.name, answer.handler());
-            const Result<QString> now = co_await answer;
-            if (now && now.value() == value.text) {
-                current << value;
-            } else if (now) {
-                current << NotedValue{value.name, now.value(), NotedValue::Role::Operand};
-            }
-        }
-    }
-    head->second.values = current;
-    co_return Unit{};
-}
-
 Task<> RunAnnotator::readCall(bool onlyRecent) {
     const CallQuestion question = callQuestion(onlyRecent);
     if (m_slowFunctions.contains(question.frames.last().function)) {
@@ -228,7 +179,7 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
             tr("the replay of this function has taken too long; turn the view off and on to try again"));
     }
     CallNotes notes = co_await m_reader->readCall(question);
-    co_await updateCounters(notes);
+    co_await addValuesOfStop(m_session, question, notes);
     RunOverlay::of(*m_editor).setNotes(notes);
     m_hasCall = !notes.isPartial;
     Remark& remark = m_remarks[Part::Recent] = {tr("Note on the values"), notes.doubts};
@@ -236,7 +187,12 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
         remark.headline = m_status->fontMetrics().elidedText(tr("Note: %1").arg(notes.doubts.last()),
                                                              Qt::ElideRight, m_view->width() / 2);
     }
+    if (notes.isBlurred && notes.doubts.isEmpty()) {
+        remark.headline = tr("Optimised: values of all passes so far");
+    }
     if (notes.isBlurred) {
+        remark.details << tr(
+            "a line lists its values from all iterations, and in an inlined function from earlier calls too");
         remark.details << tr("the code is optimised, so iterations and some values are missing; a "
                              "debug build gives them all");
     }
@@ -250,7 +206,8 @@ Task<> RunAnnotator::read(Part part) {
         co_await readCounts();
     } else if (part == Part::GoodRun && m_hasCall && m_reader->hasGoodRun()) {
         CallNotes notes = co_await m_reader->compareCall();
-        co_await updateCounters(notes);
+        const CallQuestion question = callQuestion(false);
+        co_await addValuesOfStop(m_session, question, notes);
         RunOverlay::of(*m_editor).setNotes(notes);
         m_remarks[part] = {tr("Compared with the good run"),
                            {tr("a value that differs in the good run is followed by the good one")}};
@@ -259,28 +216,18 @@ Task<> RunAnnotator::read(Part part) {
 }
 
 Task<> RunAnnotator::readCounts() {
-    constexpr int kMostRanks = 16;
-    const int all = m_session.ranks().rankCount();
-    // The restored ranks of a recording each have their own part of the run.
-    const SavedRankApi* saved = SavedRankApi::of(*m_session.events());
-    const bool isPartial = saved != nullptr && saved->savedEvents(m_look->rank()).has_value();
-    QVector<RankId> ranks;
-    for (int i = 0; i < (isPartial ? 1 : std::min(all, kMostRanks)); ++i) {
-        ranks << RankId((m_look->rank().value() + i) % all);
-    }
-    Task<FileVisits> counting = m_reader->countLines(m_editor->debugPath(), m_editor->text(), ranks);
-    FileVisits visits = co_await counting;
-    dropIdleLoopHeads(visits, m_editor->debugPath(), m_editor->text());
-    if (all > kMostRanks && !isPartial) {
-        visits.doubts << tr("only %1 ranks are compared; the verb `counts` takes all").arg(kMostRanks);
-    }
-    m_remarks[Part::Counts] = {tr("Note on the counts"), visits.doubts};
-    if (isPartial) {
+    const LineCounter counter{.session = m_session,
+                              .reader = m_reader.get(),
+                              .path = m_editor->debugPath(),
+                              .source = m_editor->text(),
+                              .shown = m_look->rank()};
+    LineCounts counts = co_await counter.run();
+    m_remarks[Part::Counts] = {tr("Note on the counts"), counts.visits.doubts};
+    if (counts.isPartial) {
         m_remarks[Part::Counts].headline =
-            tr("Counts of the saved time of rank %1").arg(rankText(ranks.first()));
-        m_remarks[Part::Counts].details << tr("the ranks are not compared, because their saved times differ");
+            tr("Counts of the saved time of rank %1").arg(rankText(counts.rank));
     }
-    RunOverlay::of(*m_editor).setVisits(std::move(visits), ranks.first(), isPartial);
+    RunOverlay::of(*m_editor).setCounts(std::move(counts));
     co_return Unit{};
 }
 

@@ -17,8 +17,9 @@ class CommandLauncher;
 class RunAnnotator : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::SearchApi, replay::PastValuesApi,
-                                replay::InspectorApi, replay::NoticeApi>;
+    using Access =
+        replay::Uses<replay::RankApi, replay::ControlApi, replay::SearchApi, replay::PastValuesApi,
+                     replay::InspectorApi, replay::NoticeApi, replay::RecordingApi, replay::CheckpointApi>;
 
     RunAnnotator(Access session, Look* look, CommandLauncher* commands, SourceView* view);
     /// The switch for all of it, and that of the counts.
@@ -46,8 +47,6 @@ class RunAnnotator : public QObject {
     Task<> read(Part part);
     [[nodiscard]] replay::CallQuestion callQuestion(bool onlyRecent) const;
     Task<> readCall(bool onlyRecent);
-    /// At the head of a loop, the counter may already have the value for the next iteration.
-    Task<> updateCounters(replay::CallNotes& notes);
     Task<> readCounts();
     void finish(Part part, const Status& status);
     void showRemarks();

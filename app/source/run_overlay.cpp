@@ -26,32 +26,21 @@ namespace {
 
 using PieceKind = RunOverlay::Piece::Kind;
 
-std::map<quint64, QVector<int>> ranksByCount(const FileVisits::Line& line) {
-    std::map<quint64, QVector<int>> groups;
-    for (const auto& [rank, count] : line.counts) {
-        groups[count] << rank.value();
-    }
-    return groups;
-}
-
-/// The optimiser merges and moves lines, so their counts can differ between ranks that ran the same.
-bool ranksDiffer(const FileVisits::Line& line) {
-    return !line.isBlurred && ranksByCount(line).size() > 1;
-}
-
 bool isAssignmentTo(const NotedValue& value, const QString& name) {
     return value.role == NotedValue::Role::Assigned &&
            QString(value.name).remove(u' ') == QString(name).remove(u' ');
 }
 
-QString marginText(const FileVisits::Line& line, RankId rank) {
-    quint64 count = line.counts.at(rank);
+/// The sign tells a count from the ranks in the margin beside it.
+QString marginText(const LineCounts& counts, int line) {
+    const FileVisits::Line& visits = counts.visits.lines.at(line);
+    quint64 count = visits.counts.at(counts.rank);
     qsizetype thousands = 0;
     for (; count >= 10'000; count /= 1000) {
         ++thousands;
     }
-    return (ranksDiffer(line) ? u"◆"_s : QString()) + (line.isBlurred ? u"~"_s : QString()) +
-           QString::number(count) + u" kMGTPE"_s.mid(thousands, 1).trimmed();
+    return (counts.ranksDiffer(line) ? u"◆"_s : QString()) + (visits.isBlurred ? u"~"_s : QString()) +
+           QString::number(count) + u" kMGTPE"_s.mid(thousands, 1).trimmed() + u'×';
 }
 
 /// A number without its last digits or its exponent would mislead.
@@ -71,9 +60,9 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
     QVector<RunOverlay::Piece> pieces;
     if (note.iterations > 1) {
         const QString count = QString::number(note.iterations);
+        const QString form = note.isUnderWay ? RunOverlay::tr("%1 of %2 so far") : RunOverlay::tr("%1 of %2");
         pieces = {{PieceKind::Earlier, u"◀"_s},
-                  {PieceKind::Iteration,
-                   RunOverlay::tr("%1 of %2").arg(note.iteration, int(count.size())).arg(count)},
+                  {PieceKind::Iteration, form.arg(note.iteration, int(count.size())).arg(count)},
                   {PieceKind::Later, u"▶"_s}};
     }
     QVector<NotedValue> values = note.values; // an array must not push out the numbers
@@ -97,6 +86,9 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
         }
         if (!value.good.isEmpty()) {
             pieces.append({PieceKind::Good, RunOverlay::tr("good: %1").arg(shown(value.good))});
+        }
+        if (!value.now.isEmpty()) {
+            pieces.append({PieceKind::Now, RunOverlay::tr("now %1").arg(shown(value.now)), {}, value});
         }
     }
     return pieces;
@@ -124,29 +116,36 @@ void RunOverlay::setNotes(CallNotes notes) {
     update();
 }
 
-void RunOverlay::setVisits(FileVisits visits, RankId shown, bool isPartial) {
-    m_isPartial = isPartial;
-    m_visits = std::move(visits);
-    m_rank = shown;
+void RunOverlay::setCounts(LineCounts counts) {
+    m_counts = std::move(counts);
     update();
 }
 
 void RunOverlay::showMargin(bool on) {
-    m_editor.setCountMargin(on ? fontMetrics().horizontalAdvance(u"◆~9999k "_s) : 0);
+    m_editor.setCountMargin(on ? fontMetrics().horizontalAdvance(u"◆~9999k× "_s) : 0);
 }
 
 bool RunOverlay::isDimmed(int line) const {
     if (const auto note = m_notes.lines.find(line); note != m_notes.lines.end()) {
         return note->second.isSkipped;
     }
-    const auto visits = m_visits.lines.find(line);
-    return visits != m_visits.lines.end() && !visits->second.isBlurred && !m_isPartial &&
-           visits->second.counts.at(m_rank) == 0;
+    const auto visits = m_counts.visits.lines.find(line);
+    return visits != m_counts.visits.lines.end() && !visits->second.isBlurred && !m_counts.isPartial &&
+           visits->second.counts.at(m_counts.rank) == 0;
 }
 
 QString RunOverlay::momentOf(int line) const {
     const auto note = m_notes.lines.find(line);
     return note != m_notes.lines.end() ? note->second.moment : QString();
+}
+
+QString RunOverlay::stopLabelOf(int line) const {
+    if (!momentOf(line).isEmpty()) {
+        return tr("At the stop, not in %1").arg(momentOf(line));
+    }
+    const auto note = m_notes.lines.find(line);
+    return note != m_notes.lines.end() && note->second.isInEndedLoop ? tr("At the stop, after the loop")
+                                                                     : QString();
 }
 
 bool RunOverlay::showsEarlierIteration() const {
@@ -202,7 +201,7 @@ void RunOverlay::addIterationActions(QMenu& menu, int line, const QString& expre
 
 bool RunOverlay::openMenu(int line, const Piece& piece, const QPoint& point) {
     const QString name = piece.value.name;
-    if (piece.kind == PieceKind::Operand) {
+    if (piece.kind == PieceKind::Operand || piece.kind == PieceKind::Now) {
         m_editor.showMenu(point, name);
         return true;
     }
@@ -230,8 +229,8 @@ QVector<RunOverlay::Piece> RunOverlay::piecesOf(int line) const {
         piece.area = {left, text.top(), fontMetrics().horizontalAdvance(piece.text) + space, text.height()};
         left += piece.area.width() + (piece.kind < PieceKind::Later ? 0 : space / 2);
     }
-    if (const auto visits = m_visits.lines.find(line); visits != m_visits.lines.end()) {
-        pieces.prepend({PieceKind::Count, marginText(visits->second, m_rank), m_editor.countArea(line)});
+    if (const auto visits = m_counts.visits.lines.find(line); visits != m_counts.visits.lines.end()) {
+        pieces.prepend({PieceKind::Count, marginText(m_counts, line), m_editor.countArea(line)});
     }
     return pieces;
 }
@@ -240,8 +239,7 @@ void RunOverlay::paintPiece(QPainter& painter, int line, const Piece& piece) con
     const QPalette& colours = m_editor.palette();
     const bool dark = isDark(colours);
     if (piece.kind == PieceKind::Count) {
-        const FileVisits::Line& visits = m_visits.lines.at(line);
-        const bool isOnSomeRanks = ranksDiffer(visits) && ranksByCount(visits).contains(0);
+        const bool isOnSomeRanks = m_counts.ranksDiffer(line) && m_counts.ranksByCount(line).contains(0);
         painter.setPen(accent(isOnSomeRanks ? Accent::Orange : Accent::Blue, dark));
         painter.drawText(piece.area.adjusted(0, 0, -4, 0), Qt::AlignRight | Qt::AlignVCenter, piece.text);
         return;
@@ -287,23 +285,34 @@ std::optional<RunOverlay::Piece> RunOverlay::pieceAt(const QPoint& point) const 
     return std::nullopt;
 }
 
-QString RunOverlay::tipOf(int line, Piece::Kind kind) const {
-    QStringList rows;
-    if (kind == PieceKind::Count) {
-        const FileVisits::Line& visits = m_visits.lines.at(line);
-        for (const auto& [count, ranks] : ranksByCount(visits)) {
-            rows << tr("%1 on rank %2").arg(count).arg(rankSetText(ranks));
-        }
-        rows << (visits.counts.at(m_rank) != 0 ? tr("Click to list the visits")
-                                               : tr("Click to see why it did not run"));
-        return rows.join(u'\n');
+QString RunOverlay::tipOfCount(int line) const {
+    const quint64 own = m_counts.visits.lines.at(line).counts.at(m_counts.rank);
+    QStringList rows{tr("How often the line has run")};
+    if (m_counts.isPartial) {
+        rows << tr("%1 in the saved time of rank %2").arg(own).arg(rankText(m_counts.rank));
     }
+    for (const auto& [count, ranks] : m_counts.ranksByCount(line)) {
+        const QString row = tr("%1 on rank %2").arg(count).arg(rankSetText(ranks));
+        rows << (m_counts.isPartial ? tr("%1 in the %2").arg(row, m_counts.sharedSteps) : row);
+    }
+    rows << (own != 0 ? tr("Click to list the visits") : tr("Click to see why it did not run"));
+    return rows.join(u'\n');
+}
+
+QString RunOverlay::tipOf(int line, Piece::Kind kind) const {
+    if (kind == PieceKind::Count) {
+        return tipOfCount(line);
+    }
+    QStringList rows;
     if (kind <= PieceKind::Later) {
         rows << tr("The iteration whose values are shown. Choosing one moves no rank.");
     }
     for (const NotedValue& value : m_notes.lines.at(line).values) {
         rows << value.name + u" = "_s + value.text +
                     (value.good.isEmpty() ? QString() : tr(" (good run: %1)").arg(value.good));
+        if (!value.now.isEmpty()) {
+            rows << tr("%1 has changed since, and is %2 at the stop").arg(value.name, value.now);
+        }
     }
     if (kind == PieceKind::Value && !momentOf(line).isEmpty()) {
         rows << tr("In %1").arg(momentOf(line));
@@ -351,7 +360,7 @@ void RunOverlay::openChooser(int line, const QPoint& corner) {
 
 bool RunOverlay::click(int line, const Piece& piece) {
     if (piece.kind == PieceKind::Count) {
-        emit countClicked(line, m_visits.lines.at(line).counts.at(m_rank) != 0);
+        emit countClicked(line, m_counts.visits.lines.at(line).counts.at(m_counts.rank) != 0);
     } else if (piece.kind == PieceKind::Earlier) {
         choose(line, m_notes.lines.at(line).iteration - 1);
     } else if (piece.kind == PieceKind::Later) {

@@ -1,7 +1,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
-#include "replay/session/api/run_reader.h"
+#include "app/source/line_counter.h"
 #endif
 
 #include <QWidget>
@@ -17,11 +17,11 @@ class RunOverlay : public QWidget {
     Q_OBJECT
   public:
     struct Piece {
-        enum class Kind : std::uint8_t { Count, Earlier, Iteration, Later, Value, Operand, Good };
+        enum class Kind : std::uint8_t { Count, Earlier, Iteration, Later, Value, Operand, Good, Now };
         Kind kind;
         QString text;
         QRect area = {};
-        replay::NotedValue value = {}; ///< of a value or an operand
+        replay::NotedValue value = {}; ///< of a value, an operand or the value at the stop
     };
     struct Assignment {
         int line = 0;
@@ -32,14 +32,15 @@ class RunOverlay : public QWidget {
     static RunOverlay& of(SourceEditor& editor);
 
     void setNotes(replay::CallNotes notes);
-    /// `isPartial`: they cover only a part of the run, so a line without visits may have run.
-    void setVisits(replay::FileVisits visits, RankId shown, bool isPartial = false);
+    void setCounts(LineCounts counts);
     void showMargin(bool on);
 
     [[nodiscard]] QVector<Piece> piecesOf(int line) const;
     [[nodiscard]] bool isDimmed(int line) const;
     /// "iteration 2 of 5" if the line shows an earlier iteration than the latest; else empty.
     [[nodiscard]] QString momentOf(int line) const;
+    /// The label for a value of the stop, if the line shows those of another moment; else empty.
+    [[nodiscard]] QString stopLabelOf(int line) const;
     [[nodiscard]] bool showsEarlierIteration() const;
     /// The last assignment to `name` in that earlier iteration, up to and including the line.
     [[nodiscard]] std::optional<Assignment> assignmentBefore(int line, const QString& name) const;
@@ -64,6 +65,7 @@ class RunOverlay : public QWidget {
     explicit RunOverlay(SourceEditor& editor);
     void paintPiece(QPainter& painter, int line, const Piece& piece) const;
     [[nodiscard]] std::optional<Piece> pieceAt(const QPoint& point) const;
+    [[nodiscard]] QString tipOfCount(int line) const;
     [[nodiscard]] QString tipOf(int line, Piece::Kind kind) const;
     /// False if the piece is no control.
     bool click(int line, const Piece& piece);
@@ -75,9 +77,7 @@ class RunOverlay : public QWidget {
 
     SourceEditor& m_editor;
     replay::CallNotes m_notes;
-    replay::FileVisits m_visits;
-    bool m_isPartial = false;
-    RankId m_rank{0};
+    LineCounts m_counts;
 };
 
 } // namespace stopline::app

@@ -139,6 +139,11 @@ QVector<SourceEditor*> SourceView::editors() const {
     return result;
 }
 
+QString SourceView::textAt(const SourceLocation& location) {
+    const SourceEditor* editor = editorFor(location.file, false);
+    return editor != nullptr ? editor->text(location.line - 1) : QString();
+}
+
 int SourceView::openCount() const {
     return int(editors().size());
 }
@@ -277,6 +282,9 @@ void SourceView::connectEditor(SourceEditor* editor) {
         menu->addAction(tr("Use this loop for time steps"), this,
                         [this, place] { emit m_look->commandWanted(QStringLiteral("time-steps"), {place}); });
         if (RunOverlay& overlay = RunOverlay::of(*editor); overlay.momentOf(line).isEmpty()) {
+            if (!expression.isEmpty() && !overlay.stopLabelOf(line).isEmpty()) {
+                menu->addSection(overlay.stopLabelOf(line));
+            }
             addValueActions(*menu, m_session, *m_look, expression);
         } else {
             overlay.addIterationActions(*menu, line, expression);

@@ -47,6 +47,8 @@ class SourceView : public QWidget {
     void editCurrentFile();
 
     [[nodiscard]] SourceEditor* currentEditor() const;
+    /// Empty unless the file is open.
+    [[nodiscard]] QString textAt(const replay::SourceLocation& location);
     [[nodiscard]] int openCount() const;
     bool find(); ///< opens the bar that searches the file on show; false: there is none
     void findAgain(bool forward);

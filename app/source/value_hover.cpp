@@ -30,7 +30,7 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
         const QString element = elementAt(help->pos());
         const QString variable = m_editor->variableAt(help->pos());
         if (!showEarlierValue(line, element.isEmpty() ? variable : element, help->globalPos())) {
-            showValue({element, variable}, RunOverlay::of(*m_editor).momentOf(line), help->globalPos());
+            showValue({element, variable}, RunOverlay::of(*m_editor).stopLabelOf(line), help->globalPos());
         }
         return true;
     }
@@ -105,7 +105,7 @@ void ValueHover::openPopup(const QString& expression, const QString& value, cons
     m_popup->showAt(globalPoint);
 }
 
-void ValueHover::showValue(QStringList expressions, const QString& moment, const QPoint& globalPoint) {
+void ValueHover::showValue(QStringList expressions, const QString& label, const QPoint& globalPoint) {
     expressions.removeAll(QString());
     if (expressions.isEmpty() || !showsSelectedFrame()) {
         return;
@@ -116,13 +116,11 @@ void ValueHover::showValue(QStringList expressions, const QString& moment, const
             return;
         }
         if (!value) {
-            showValue(expressions, moment, globalPoint);
+            showValue(expressions, label, globalPoint);
             return;
         }
         ValuePopup::Moment atStop;
-        if (!moment.isEmpty()) {
-            atStop.text = tr("At the stop, not in %1").arg(moment);
-        }
+        atStop.text = label;
         openPopup(expression, value.value(), atStop, globalPoint);
     });
 }

@@ -25,9 +25,8 @@ class ValueHover : public QObject {
     /// The variable with its subscripts, which may turn out to be a call. Empty if it has none.
     [[nodiscard]] QString elementAt(const QPoint& point) const;
     void read(const QString& expression, const replay::ResultHandler<QString>& handler);
-    /// Shows the first of them that has a value at the rank's place. `moment` is that of the line, if it
-    /// differs.
-    void showValue(QStringList expressions, const QString& moment, const QPoint& globalPoint);
+    /// Shows the first of them that has a value at the rank's place. `label` may say so.
+    void showValue(QStringList expressions, const QString& label, const QPoint& globalPoint);
     /// False unless the line shows an earlier iteration, which has assigned the expression.
     bool showEarlierValue(int line, const QString& expression, const QPoint& globalPoint);
     void openPopup(const QString& expression, const QString& value, const ValuePopup::Moment& moment,

@@ -85,6 +85,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     splitter->addWidget(m_view);
     splitter->addWidget(m_graph);
     splitter->setStretchFactor(0, 1);
+    splitter->setSizes({1, m_graph->minimumHeight()}); // the list takes the rest
     setWidget(new QWidget(this));
     auto* layout = new QVBoxLayout(widget());
     layout->setContentsMargins({});

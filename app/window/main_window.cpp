@@ -19,6 +19,7 @@
 #include "app/script/text.h"
 #include "app/source/files_dock.h"
 #include "app/source/program_source.h"
+#include "app/source/python_call.h"
 #include "app/source/source_view.h"
 #include "app/views/console_dock.h"
 #include "app/views/deadlock_banner.h"
@@ -194,6 +195,7 @@ void MainWindow::connectSession() {
         connect(m_session.events(), signal, this, &MainWindow::scheduleStrip);
     }
     connect(m_session.events(), &SessionEvents::rankChanged, this, &MainWindow::scheduleStrip);
+    connect(m_source, &SourceView::frontChanged, this, &MainWindow::scheduleStrip);
     connect(m_session.events(), &SessionEvents::ranksChanged, this, [this] {
         if (const bool external = m_session.ranks().isExternal(); external == m_pages->hasDiagram()) {
             m_pages->setHasDiagram(!external);
@@ -392,6 +394,11 @@ void MainWindow::updateStrip() {
             content.place =
                 placeText(timeline, view)
                     .replace(QStringLiteral(" %1 ").arg(view.place.event.value()), QStringLiteral(" "));
+        }
+        if (hasCall && !view.callName.isEmpty() && view.location.file.endsWith(u".py")) {
+            if (const QString method = objectCallIn(m_source->textAt(view.location)); !method.isEmpty()) {
+                content.place = tr("%1 of %2").arg(content.place, method);
+            }
         }
     }
     content.notice = emptyNotice();

@@ -346,7 +346,9 @@ QString DiagramWidget::Impl::cornerText() const {
     } else if (geometry.messagesShown < geometry.messagesInView) {
         parts << u"%1 of %2 messages"_s.arg(countText(geometry.messagesShown), countText(geometry.messagesInView));
     } else {
-        parts << (geometry.messagesInView == 1 ? u"%1 message"_s : u"%1 messages"_s).arg(countText(geometry.messagesInView));
+        const std::size_t matched = geometry.messages.size();
+        const QString text = (matched == 1 ? u"%1 message"_s : u"%1 messages"_s).arg(countText(matched));
+        parts << (geometry.pending.empty() ? text : u"%1, and %2 open"_s.arg(text, countText(geometry.pending.size())));
     }
     if (geometry.backwards > 0) {
         parts << u"%1 backward (clocks differ)"_s.arg(countText(geometry.backwards));

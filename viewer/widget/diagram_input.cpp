@@ -206,18 +206,6 @@ void DiagramWidget::mouseDoubleClickEvent(QMouseEvent* event) {
     }
     d.drag = DragMode::None;
     d.ensureGeometry();
-    // On the arc of the point: the other side of the same call, if that is to be had.
-    if (d.geometry.point && d.point) {
-        const QPointF off = d.inPlot(event->position()) - d.geometry.point->at;
-        if (std::hypot(off.x(), off.y()) <= d.geometry.point->radius + 7) {
-            const bool finished = d.model.timeline()->call(d.point->call).end != EventIndex{0};
-            if (d.point->after || finished) {
-                const replay::Point other{d.point->call, !d.point->after};
-                emit pointPicked(other);
-            }
-            return;
-        }
-    }
     if (const auto call = d.callAt(event->position())) {
         select(call);
         emit sourceRequested(*call);

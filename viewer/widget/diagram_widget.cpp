@@ -376,6 +376,10 @@ void DiagramWidget::fitStopline() {
     }
 }
 
+QString DiagramWidget::caption() const {
+    return m_impl->cornerText();
+}
+
 bool DiagramWidget::hidesCalls() const {
     m_impl->relayout();
     return m_impl->axis == Axis::Time && timeHidesCalls(m_impl->model, m_impl->view);

@@ -99,6 +99,8 @@ class DiagramWidget : public QWidget {
     void fitStopline();
     /// The logical axis would show calls that are too narrow to click now.
     [[nodiscard]] bool hidesCalls() const;
+    /// The line below the plot.
+    [[nodiscard]] QString caption() const;
     /// The user has zoomed, moved or fitted the view since the last fitWork() or fitRecent().
     [[nodiscard]] bool viewChosen() const;
     /// Summaries or details of the picture are still being computed.

@@ -148,6 +148,7 @@ Task<> gotoTimeStepVerb(Context& c) {
     c.reply.set(u"step", qint64(number));
     const bool wantsSameLine = c.line.words.size() > 1;
     const QString function = selectedFunction(c.session);
+    const QString shownFunction = before.isEmpty() ? QString() : selectedLocation(c.session).function;
     bool keptLine = false;
     if (wantsSameLine) {
         keptLine = co_await moveToSameLines(c, number, places);
@@ -165,6 +166,9 @@ Task<> gotoTimeStepVerb(Context& c) {
         if (!function.isEmpty()) {
             co_await selectFunction(c, function);
         }
+    } else if (wantsSameLine && !shownFunction.isEmpty() &&
+               std::ranges::count(frames, shownFunction, &mi::Frame::function) > 0) {
+        co_await selectFunction(c, shownFunction);
     } else if (frame != frames.rend() && wantsSameLine) {
         co_await selectFunction(c, frame->function);
     } else if (frame != frames.rend()) {

@@ -7,6 +7,7 @@
 #include "replay/queries/seek_client.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
+#include "replay/session/steps/step_range.h"
 #include "replay/session/steps/time_steps.h"
 
 namespace stopline::app {
@@ -15,15 +16,6 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 namespace {
-
-/// Before the call with this index.
-seek::ScanBorder borderBefore(const Timeline& timeline, RankId rank, std::uint32_t call) {
-    if (call >= timeline.callCount(rank)) {
-        return {};
-    }
-    const std::uint64_t begin = timeline.call({rank, CallIndex{call}}).begin.value();
-    return {begin - 1, begin};
-}
 
 Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
     TimeSteps& steps = TimeSteps::of(c.session);
@@ -49,19 +41,8 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
             co_return failure(
                 u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank)).arg(count));
         }
-        const std::uint32_t end = loop->steps->calls(std::min(line.lastStep, count)).end;
-        range.from = borderBefore(timeline, rank, loop->steps->calls(line.firstStep).first);
-        range.to = borderBefore(timeline, rank, end);
-        const bool knowsHead = !loop->isGuess() && !loop->place.file.endsWith(u".py");
-        if (knowsHead) {
-            range.loop = {loop->place.file.toStdString(), loop->place.line, loop->callLines.first};
-        }
-        // A rank that has stopped between two calls may have begun the next step.
-        if (const std::uint64_t last = timeline.lastEvent(rank).value();
-            range.to.before == 0 && line.lastStep <= count && !timeline.isBegin(rank, EventIndex(last))) {
-            range.to = {last, last + 1};
-        }
-        hasOnlyCalls = hasOnlyCalls || !knowsHead;
+        limitRange(range, timeline, *loop, {.first = line.firstStep, .last = line.lastStep});
+        hasOnlyCalls = hasOnlyCalls || range.loop.file.empty();
     }
     if (hasOnlyCalls) {
         c.print(

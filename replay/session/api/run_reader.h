@@ -26,6 +26,7 @@ struct NotedValue {
     QString text;
     Role role = Role::Assigned;
     QString good = {}; ///< if the good run has another value
+    QString now = {};  ///< if no later line shows that the variable has another value at the stop
 };
 
 struct LineNote {
@@ -33,7 +34,9 @@ struct LineNote {
     bool isSkipped = false;
     quint64 iteration = 0; ///< of the loop that begins here, from 1
     quint64 iterations = 0;
-    int bodyLine = 0;    ///< the first one that has run in that iteration
+    bool isUnderWay = false;    ///< that loop can have more iterations
+    bool isInEndedLoop = false; ///< so its indices may have moved on
+    int bodyLine = 0;           ///< the first one that has run in that iteration
     QString moment = {}; ///< "iteration 2 of 5", if a loop around it shows an earlier one than its latest
     int momentFrom = 0;  ///< the first line of the outermost such loop
 };
@@ -66,8 +69,9 @@ class RunReader {
     [[nodiscard]] virtual bool hasGoodRun() const = 0;
     /// The last result of readCall(), with the values of the good run.
     virtual Task<CallNotes> compareCall() = 0;
-    /// Up to the present. The first rank must answer.
-    virtual Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks) = 0;
+    /// The first rank must answer. A rank without a range is counted up to the present.
+    virtual Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks,
+                                        std::map<RankId, seek::ScanRange> ranges) = 0;
     /// A session in which the rank of the good run stands at the corresponding place. It does not give way.
     virtual Task<std::shared_ptr<const Implementations>> visitGoodRun(RankId rank) = 0;
 };

@@ -31,6 +31,32 @@ Cure passesCrash() {
             }};
 }
 
+/// A search that has ended among the increments of a counter has found nothing there. The verdict then begins
+/// with the statement that has computed another value from the counter, if that precedes the failed one.
+void beginAfterCounter(explain::Verdict& verdict, const Trail& trail) {
+    const QVector<OriginChoice> operands = trail.values();
+    if (operands.size() != 1 || operands.first().remarkKind != seek::Operand::RemarkKind::PreviousValue) {
+        return;
+    }
+    const QVector<OriginLink>& links = trail.chain.links;
+    const auto isAtLineOf = [](const OriginLink& one, const OriginLink& other) {
+        return one.rank == other.rank && lineText(one.location) == lineText(other.location);
+    };
+    qsizetype counter = links.size() - 1;
+    while (counter > 0 && isAtLineOf(links[counter - 1], links.last())) {
+        --counter;
+    }
+    qsizetype computed = counter;
+    while (computed > 0 && links[computed].value == links[counter].value) {
+        --computed;
+    }
+    if (!isAtLineOf(links[computed], links.first())) {
+        verdict.steps.clear();
+        verdict.addEffects(links.first(computed + 1));
+        verdict.steps.insert(1, Step::of(links[counter], Step::Role::Input));
+    }
+}
+
 Task<> followBadAddress(Inquest& inquest, RankId rank) {
     constexpr int kMostSearches = 10;
     const bool isForbidden = co_await blameBadOperand(inquest, rank);
@@ -63,6 +89,9 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         co_await extendFurther(inquest, trail, 1);
         verdict.steps.clear();
         verdict.addEffects(trail.chain.links);
+    }
+    if (overrun().empty() && !wasChosen() && trail.suspect()) {
+        beginAfterCounter(verdict, trail);
     }
     if (wasChosen() && !verdict.steps.isEmpty()) {
         trail.chain.choices.removeIf([](const OriginChoice& one) { return one.isNameless; });

@@ -71,14 +71,18 @@ bool showsEarlierIteration(const seek::CallReading& reading, int line) {
     });
 }
 
-void noteLoop(CallNotes& notes, const seek::CallReading& reading, const seek::ReadLoop& loop) {
+void noteLoop(CallNotes& notes, const seek::CallReading& reading, const seek::ReadLoop& loop, int current) {
     LineNote& head = notes.lines[loop.head];
+    head.isUnderWay = loop.holds(current) && head.moment.isEmpty();
     head.iteration = loop.shown;
     head.iterations = loop.count;
     const auto first = std::ranges::find_if(reading.lines, [&loop](const seek::ReadLine& one) {
         return one.hasRun && one.line >= loop.body && one.line <= loop.last;
     });
     head.bodyLine = first != reading.lines.end() ? first->line : 0;
+    for (int line = loop.head; line <= loop.last && !loop.holds(current); ++line) {
+        notes.lines[line].isInEndedLoop = true;
+    }
     for (int line = loop.head; line <= loop.last && loop.shown < loop.count; ++line) {
         LineNote& note = notes.lines[line];
         if (note.moment.isEmpty()) {
@@ -151,7 +155,7 @@ CallNotes notesOf(const CallQuestion& question, seek::CallReading reading) {
     }
     for (const seek::ReadLoop& loop : reading.loops) {
         if (loop.count != 0) {
-            noteLoop(notes, reading, loop);
+            noteLoop(notes, reading, loop, current);
         }
     }
     if (!reading.place.empty()) {

@@ -211,11 +211,12 @@ Task<seek::Answer> BackgroundReader::countIn(RankId rank, seek::CountRequest req
     co_return co_await ask(rank, query);
 }
 
-Task<FileVisits> BackgroundReader::countLines(QString file, QString source, QVector<RankId> ranks) {
+Task<FileVisits> BackgroundReader::countLines(QString file, QString source, QVector<RankId> ranks,
+                                              std::map<RankId, seek::ScanRange> ranges) {
     std::vector<Task<seek::Answer>> questions;
     for (const RankId rank : std::as_const(ranks)) {
-        questions.push_back(
-            countIn(rank, {rangeOnHost({}, m_ranks, rank, ranks), QDir::cleanPath(file).toStdString()}));
+        questions.push_back(countIn(
+            rank, {rangeOnHost(ranges[rank], m_ranks, rank, ranks), QDir::cleanPath(file).toStdString()}));
     }
     const std::vector<Result<seek::Answer>> answers = co_await allOf(questions);
     FileVisits visits;

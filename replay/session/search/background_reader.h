@@ -17,7 +17,8 @@ class BackgroundReader final : public RunReader {
     Task<CallNotes> readCall(CallQuestion question) override;
     [[nodiscard]] bool hasGoodRun() const override;
     Task<CallNotes> compareCall() override;
-    Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks) override;
+    Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks,
+                                std::map<RankId, seek::ScanRange> ranges) override;
     Task<std::shared_ptr<const Implementations>> visitGoodRun(RankId rank) override;
 
   private:

@@ -65,6 +65,22 @@ bool runsInBlocks(const NestedLoop& outer, const NestedLoop& inner) {
     return length > kMostStages && std::ranges::adjacent_find(inner.entries, isUneven) == inner.entries.end();
 }
 
+/// See NestedLoop::opening. `heads` has the number of each loop, and `around` the loops from this one
+/// inwards.
+seek::SourceStack openingOf(const seek::SourceStack& stack,
+                            const std::map<seek::SourceStack, std::size_t>& heads,
+                            std::span<const std::size_t> around) {
+    const auto headOf = [&heads](std::size_t number) {
+        return std::ranges::find(heads, number, [](const auto& one) { return one.second; })->first;
+    };
+    seek::SourceStack frames = stack;
+    if (around.size() > 1) {
+        frames = headOf(around[1]);
+        --frames.back().line;
+    }
+    return {frames.begin() + std::ssize(headOf(around.front())) - 1, frames.end()};
+}
+
 } // namespace
 
 std::vector<std::size_t> LoopNest::loopsAround(const seek::SourceStack& stack) {
@@ -130,6 +146,12 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
         if (i >= shared) {
             loop.parent = i > 0 ? around[i - 1] : 0;
             loop.entries.push_back(loop.starts.size());
+        }
+        // A flight recording can begin in the middle of an iteration.
+        const bool mayBePartial =
+            loop.starts.size() == 1 && loop.starts.front() == m_placesOfCalls.front().first;
+        if (i >= continued && mayBePartial && loop.starts.front() > 1) {
+            loop.opening = openingOf(stack, m_numbers, std::span(around).subspan(i));
         }
         if (i >= continued) {
             loop.peers.push_back(peers);

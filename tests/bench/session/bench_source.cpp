@@ -1,6 +1,6 @@
-// bench_source LOCATION PROGRAM [ARGUMENT...]: steps two ranks from a breakpoint in the window. It prints the
-// time from a stop to the values in the source, and the time of a step with and without them.
-// The program must reach LOCATION at least 33 times.
+// bench_source [-n RANKS] LOCATION PROGRAM [ARGUMENT...]: steps the ranks (two by default) from a breakpoint
+// in the window. It prints the time from a stop to the values in the source, and the time of a step forwards
+// and backwards with and without them. The program must reach LOCATION at least 49 times.
 #include "app/source/run_annotator.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
@@ -45,9 +45,14 @@ bool showsValues(SourceEditor* editor) {
 
 int main(int argc, char** argv) {
     const QApplication application(argc, argv);
-    const QStringList words = QApplication::arguments();
-    if (words.size() < 3) {
-        std::fputs("usage: bench_source LOCATION PROGRAM [ARGUMENT...]\n", stderr);
+    QStringList words = QApplication::arguments();
+    int ranks = 2;
+    if (words.size() > 2 && words[1] == u"-n") {
+        ranks = words[2].toInt();
+        words.remove(1, 2);
+    }
+    if (words.size() < 3 || ranks < 1) {
+        std::fputs("usage: bench_source [-n RANKS] LOCATION PROGRAM [ARGUMENT...]\n", stderr);
         return 2;
     }
     replay::Session session;
@@ -58,7 +63,7 @@ int main(int argc, char** argv) {
     launch.program = words[2];
     launch.arguments = words.mid(3);
     launch.workingDirectory = QDir::currentPath();
-    launch.ranks = 2;
+    launch.ranks = ranks;
     window.setLaunch(launch);
     int stops = 0;
     QObject::connect(api.events(), &replay::SessionEvents::stopped, &window, [&stops] { ++stops; });
@@ -74,6 +79,7 @@ int main(int argc, char** argv) {
     api.breakpoints().addAt(words[1]);
     move("run");
     std::map<std::string, std::vector<qint64>> times{{"first values", {millisecondsUntil(hasValues)}}};
+    int stepsInScans = 0;
     for (int round = 0; round < 16; ++round) {
         const bool isOn = round % 2 == 0;
         window.findChild<RunAnnotator*>()->actions().first()->setChecked(isOn);
@@ -81,13 +87,26 @@ int main(int argc, char** argv) {
         if (isOn) {
             times["later values"].push_back(millisecondsUntil(hasValues));
         }
-        move("continue");
-        const QDeadlineTimer scanBegins(100);
-        millisecondsUntil([&scanBegins] { return scanBegins.hasExpired(); });
-        times[isOn ? "step, switched on" : "step, switched off"].push_back(move("step over"));
+        for (const std::string step : {"step over", "reverse-next"}) {
+            move("continue");
+            const QDeadlineTimer scanBegins(100);
+            millisecondsUntil([&scanBegins] { return scanBegins.hasExpired(); });
+            stepsInScans += int(isOn && window.findChild<RunAnnotator*>()->busy());
+            times[step + (isOn ? ", switched on" : ", switched off")].push_back(move(step.c_str()));
+        }
+        move("present");
     }
     for (auto& [name, all] : times) {
         std::ranges::sort(all);
         std::printf("%s: median %lld ms, at most %lld ms\n", name.c_str(), all[all.size() / 2], all.back());
     }
+    for (const std::string step : {"step over", "reverse-next"}) {
+        const auto median = [&](const char* state) {
+            const std::vector<qint64>& all = times.at(step + state);
+            return all[all.size() / 2];
+        };
+        std::printf("%s: the view adds %lld ms (target 100 ms)\n", step.c_str(),
+                    median(", switched on") - median(", switched off"));
+    }
+    std::printf("%d of 16 steps began during a scan\n", stepsInScans);
 }

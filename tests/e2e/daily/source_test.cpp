@@ -118,7 +118,7 @@ class SourceWindowTest : public LaptopWindow {
 
         m_window->look()->selectFrame(m_window->look()->frame() + 1);
         BECOMES(noteAt(30), u"rank: 0 | step: 2"_s);
-        BECOMES(noteAt(28).left(6), u"2 of 2"_s);
+        BECOMES(noteAt(28).left(13), u"2 of 2 so far"_s);
         QCOMPARE(noteAt(6), QString());
 
         start(u"when i == 3 at %1:6 rank 0"_s.arg(file));
@@ -139,8 +139,8 @@ class SourceWindowTest : public LaptopWindow {
         QFETCH(QString, compiler);
         runTo(file, compiler, 15, u"step == 3"_s);
         clickInMenu(named<QAction>(u"showCounts"_s));
-        BECOMES(noteAt(13), u"◆0"_s);
-        QCOMPARE(noteAt(6), u"18 | total = 30.5"_s);
+        BECOMES(noteAt(13), u"◆0×"_s);
+        QCOMPARE(noteAt(6), u"18× | total = 30.5"_s);
         QVERIFY(!compiler.isEmpty() || !overlay().isDimmed(23)); // it has imported MPI
         SOON(button(u"of 3"_s) != nullptr);
         clickPiece(13, Kind::Count);
@@ -160,7 +160,7 @@ class SourceWindowTest : public LaptopWindow {
         const auto* table = in<QTableView>(u"values"_s);
         QTest::mouseClick(table->viewport(), Qt::LeftButton, {},
                           table->visualRect(table->model()->index(1, 3)).center());
-        BECOMES(noteAt(9), u"3 | total: 8"_s);
+        BECOMES(noteAt(9), u"3× | total: 8"_s);
         SOON(says(u"pastBanner"_s, u"time step 2 of 3"_s));
         named<QSlider>(u"timeStep"_s)->setValue(3);
         SOON(file.endsWith(u".f90") ? isInStep(3) : allStandAt(15)); // only there the step has made a call
@@ -206,7 +206,7 @@ class SourceWindowTest : public LaptopWindow {
         runTo(u"sums.f90"_s, u"mpif90"_s, 29, u"step == 3"_s);
         QCOMPARE(api().breakpoints().list().first().line, 29);
         QCOMPARE(api().ranks().rank(RankId(0)).place.event.value(), 10U);
-        BECOMES(noteAt(28), u"3 of 3 | step = 3"_s);
+        BECOMES(noteAt(28), u"3 of 3 so far | step = 3"_s);
         QCOMPARE(noteAt(30), QString());
         click(u"Step over"_s);
         SOON(allStandAt(30));

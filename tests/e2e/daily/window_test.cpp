@@ -2,8 +2,9 @@
 #include "replay/session/steps/time_steps.h"
 #include "tests/e2e/daily/laptop_window.h"
 
-#include "app/source/run_overlay.h"
+#include "app/source/run_annotator.h"
 #include "app/widgets/short_numbers.h"
+#include "tests/e2e/daily/one_moment.h"
 
 #include <QComboBox>
 
@@ -14,25 +15,85 @@ class DailyWindowTest : public LaptopWindow {
         return in<QPlainTextEdit>(u"output"_s)->extraSelections().value(0).cursor.selectedText();
     }
 
-    /// The operands at the current line equal the Variables panel, unless the line names another moment.
-    void expectOneMoment() {
-        const auto* dock = m_window->findChild<VariablesDock*>();
-        if (!idle() || dock->reading() || m_window->look()->frame() < 0) {
+    struct Compared {
+        int values = 0;
+        int hovers = 0;
+        int earlierHovers = 0;
+    };
+
+    bool showsValues() {
+        return idle() && !m_window->findChild<VariablesDock*>()->reading() && m_window->look()->frame() >= 0;
+    }
+    int frameLine() { return m_window->look()->frames().at(m_window->look()->frame()).line; }
+    QString inVariables(const QString& name) {
+        return valueInPanel(*m_window->findChild<VariablesDock*>()->model(), name);
+    }
+    void expectOneMoment(Compared& compared) {
+        if (!showsValues()) {
             return;
         }
-        const int line = m_window->look()->frames().at(m_window->look()->frame()).line;
-        const RunOverlay& overlay = RunOverlay::of(*editor());
-        const VariablesModel* rows = dock->model();
-        for (const RunOverlay::Piece& piece : overlay.piecesOf(line)) {
-            const QModelIndex row =
-                rows->match(rows->index(0, 0), Qt::DisplayRole, piece.value.name, 1, Qt::MatchExactly)
-                    .value(0);
-            const bool isOfStop =
-                piece.kind == RunOverlay::Piece::Kind::Operand ||
-                (piece.kind == RunOverlay::Piece::Kind::Value && currentLine().contains(u"for ("));
-            if (isOfStop && row.isValid() && overlay.momentOf(line).isEmpty()) {
-                QCOMPARE(row.siblingAtColumn(1).data().toString(), withShortNumbers(piece.value.text));
+        for (const auto& [name, value] : undatedValues(RunOverlay::of(*editor()), frameLine())) {
+            if (const QString listed = inVariables(name); !listed.isEmpty()) {
+                const QString label = u"%1 in line %2: "_s.arg(name).arg(value.line);
+                QCOMPARE(label + value.text, label + listed);
+                ++compared.values;
             }
+        }
+    }
+    /// The hover over each assigned variable has the value of Variables, or that of the line that it names.
+    void expectHoversAgree(Compared& compared) {
+        const RunOverlay& overlay = RunOverlay::of(*editor());
+        for (int line = 1; line <= editor()->lines(); ++line) {
+            for (const RunOverlay::Piece& piece : overlay.piecesOf(line)) {
+                const QString name = piece.value.name;
+                if (piece.kind != RunOverlay::Piece::Kind::Value || inVariables(name).isEmpty()) {
+                    continue;
+                }
+                editor()->revealLine(line);
+                const QString text = editor()->text(line - 1);
+                const qsizetype column = text.indexOf(QRegularExpression(uR"(\b%1\b)"_s.arg(name)));
+                expectHover(pointOf(line, text.mid(column)), name + u" = "_s);
+                QVERIFY(hovered() != nullptr);
+                const QString shown = withShortNumbers(hovered()->text(1));
+                const QLabel* moment = in<QLabel>(u"valuePopup"_s);
+                if (overlay.momentOf(line).isEmpty()) {
+                    QCOMPARE(shown, inVariables(name));
+                    ++compared.hovers;
+                } else {
+                    QVERIFY(moment != nullptr);
+                    QCOMPARE(moment->text(), u"From line %1, in %2"_s.arg(line).arg(overlay.momentOf(line)));
+                    QCOMPARE(shown, withShortNumbers(piece.value.text));
+                    ++compared.earlierHovers;
+                }
+                press(Qt::Key_Shift);
+            }
+        }
+    }
+    void chooseEarlierIteration(int loop) {
+        editor()->revealLine(loop);
+        for (const RunOverlay::Piece& piece : RunOverlay::of(*editor()).piecesOf(loop)) {
+            if (piece.kind == RunOverlay::Piece::Kind::Earlier) {
+                QTest::mouseClick(editor()->viewport(), Qt::LeftButton, {}, piece.area.center());
+            }
+        }
+    }
+    void awaitRest() {
+        for (const QString& verb : {u"rollback"_s, u"forward"_s, u"reverse-next"_s, u"goto-time-step"_s}) {
+            SOON(!m_window->actions()->commands()->isAtWork(verb));
+        }
+        SOON(m_window->actions()->commands()->whyNot(u"goto-time-step 3"_s).isEmpty());
+    }
+    /// Checks the frame of main in this step, and again in an earlier iteration of its sweeps.
+    void expectOneMomentInStep(int step, Compared& compared) {
+        awaitRest();
+        start(u"when sweep == 3 && step == %1 at nested_steps.c:28 rank 0"_s.arg(step));
+        SOON(showsValues() && inVariables(u"sweep"_s) == u"3" &&
+             inVariables(u"step"_s) == QString::number(step));
+        for (int earlier = 0; earlier < 2; ++earlier) {
+            SOON(showsValues() && !m_window->findChild<RunAnnotator*>()->busy());
+            expectOneMoment(compared);
+            expectHoversAgree(compared);
+            chooseEarlierIteration(28);
         }
     }
 
@@ -163,6 +224,7 @@ class DailyWindowTest : public LaptopWindow {
                               QKeyCombination(Qt::Key_F10), QKeyCombination(Qt::Key_F11),
                               QKeyCombination(Qt::Key_F6)};
         QRandomGenerator random(1);
+        Compared compared;
         for (int i = 0; i < 80; ++i) {
             const QKeyCombination key = keys.at(random.bounded(quint32(keys.size())));
             press(key.key(), key.keyboardModifiers());
@@ -170,19 +232,23 @@ class DailyWindowTest : public LaptopWindow {
             const QPoint point(random.bounded(100, 400), random.bounded(300));
             QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
             QCoreApplication::sendEvent(editor()->viewport(), &hover);
-            expectOneMoment();
-            const int loop = random.bounded(2) == 0 ? 24 : 28;
-            for (const RunOverlay::Piece& piece : RunOverlay::of(*editor()).piecesOf(loop)) {
-                if (piece.kind == RunOverlay::Piece::Kind::Earlier) {
-                    QTest::mouseClick(editor()->viewport(), Qt::LeftButton, {}, piece.area.center());
-                }
+            expectOneMoment(compared);
+            if (i % 4 == 3) { // the user looks at the result
+                awaitRest();
+                SOON(idle() && !m_window->findChild<RunAnnotator*>()->busy() &&
+                     !m_window->findChild<VariablesDock*>()->reading());
+                expectOneMoment(compared);
+                expectHoversAgree(compared);
             }
+            QVERIFY(!QTest::currentTestFailed());
+            chooseEarlierIteration(random.bounded(2) == 0 ? 24 : 28);
         }
         press(Qt::Key_Escape, Qt::ShiftModifier);
-        for (const QString& verb : {u"rollback"_s, u"forward"_s, u"reverse-next"_s, u"goto-time-step"_s}) {
-            SOON(!m_window->actions()->commands()->isAtWork(verb));
-        }
-        SOON(m_window->actions()->commands()->whyNot(u"goto-time-step 3"_s).isEmpty());
+        expectOneMomentInStep(random.bounded(2, 12), compared);
+        qInfo("compared %d values, %d hovers and %d earlier ones", compared.values, compared.hovers,
+              compared.earlierHovers);
+        QVERIFY(compared.values > 0 && compared.hovers > 0 && compared.earlierHovers > 0);
+        awaitRest();
         start(u"goto-time-step 3"_s);
         SOON(isInStep(3));
         SOON(std::ranges::count(RunOverlay::of(*editor()).piecesOf(26), u"load = 3"_s,

@@ -27,6 +27,11 @@ def demo(name: str) -> str:
     return f"$ ln -s {BUILD}/demo/{name} ."
 
 
+def built(name: str) -> str:
+    """The demo as the guide's reader gets it."""
+    return f"$ stopline demo --build-only {name} && ln -s stopline-{name}/* ."
+
+
 def compiled(source: str, name: str = "app") -> str:
     return f"$ cp $E2E/{source} {name}.c; $ mpicc -g {name}.c -o {name}"
 
@@ -34,6 +39,8 @@ def compiled(source: str, name: str = "app") -> str:
 class Tests(Case):
     def setUp(self) -> None:
         super().setUp()
+        self.docs = ROOT / "resources/docs"
+        self.performed: list[str] = []
         (self.gates / "python3").symlink_to("/usr/bin/python3")  # it has Debian's mpi4py
         self.environment.update(PATH=f"{BUILD}/bin:{self.gates}:{os.environ['PATH']}", E2E=str(ROOT / "tests/e2e"),
                                 BUILT=str(BUILD / "tests/e2e"), DEMO=str(ROOT / "resources/demo"))
@@ -50,7 +57,8 @@ class Tests(Case):
         return re.split(r"^> \S.*\n", printed, flags=re.M)
 
     def check(self, page: str, *preludes: str) -> None:
-        transcripts = transcripts_of(ROOT / "resources/docs" / page)
+        transcripts = transcripts_of(self.docs / page)
+        self.performed.append(page)
         self.assertEqual(len(transcripts), len(preludes), f"each transcript of {page} needs a prelude")
         for prelude, shown in zip(preludes, transcripts):
             steps = steps_of(prelude.replace("; ", "\n…\n") + "\n…") + shown
@@ -82,34 +90,45 @@ class Tests(Case):
         self.check("explain.md", demo("rows"))
 
     def test_guide_tutorial(self) -> None:
-        self.check("tutorial.md", demo("rows"),
-                   f"{demo('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait; > pause")
+        self.check("tutorial.md", built("rows"),
+                   f"{built('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait; > pause")
 
     def test_guide_value(self) -> None:
-        at_sum = (f"{demo('river')}; $ stopline --cli -n 4 ./river; {FINISHED}; > goto-output volume; "
+        at_sum = (f"{built('river')}; $ stopline --cli -n 4 ./river; {FINISHED}; > goto-output volume; "
                   "> origin volume rank 0; > operand 4")
-        self.check("tutorial-value.md", demo("river"), at_sum, at_sum)
+        self.check("tutorial-value.md", built("river"), at_sum, at_sum)
 
     def test_guide_hang(self) -> None:
-        self.check("tutorial-hang.md", demo("rows"), demo("heat"), demo("seasons"))
+        self.check("tutorial-hang.md", built("rows"), built("heat"), built("seasons"))
 
     def test_guide_crash(self) -> None:
-        self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), demo("profile"))
+        self.check("tutorial-crash.md", built("seasons"), built("seasons"), built("profile"))
 
     def test_blow_up(self) -> None:
-        self.check("tutorial-blow-up.md", f"{demo('room')}; $ cp {BUILD}/demo/room.in .")
+        self.check("tutorial-blow-up.md", built("room"))
 
     def test_guide_number(self) -> None:
-        river, old = demo("river"), demo("river_old")
-        self.check("tutorial-nan.md", river, f"{river}; {old}", old,
-                   f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
+        river = built("river")
+        self.check("tutorial-nan.md", river, river, river, f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
 
     def test_input(self) -> None:
-        rod = f"{demo('rod')}; $ cp {BUILD}/demo/rod.in ."
-        self.check("tutorial-input.md", rod, rod)
+        self.check("tutorial-input.md", built("rod"), built("rod"))
 
     def test_guide_check(self) -> None:
-        self.check("tutorial-check.md", demo("heat"))
+        self.check("tutorial-check.md", built("heat"))
+
+    def test_installed_tutorials(self) -> None:
+        """All pages but tutorial-batch.md, with nothing of the build folder."""
+        prefix = self.gates / "prefix"
+        subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix], check=True, stdout=subprocess.DEVNULL,
+                       timeout=300)
+        self.environment["PATH"] = f"{prefix}/bin:{os.environ['PATH']}"
+        self.docs = prefix / "share/doc/stopline/resources/docs"
+        for test in (self.test_guide_tutorial, self.test_guide_value, self.test_guide_hang, self.test_guide_crash,
+                     self.test_blow_up, self.test_guide_number, self.test_input, self.test_guide_check):
+            test()
+        self.assertCountEqual([*self.performed, "tutorial-batch.md"],
+                              [page.name for page in self.docs.glob("tutorial*.md")])
 
     def test_guide_fortran(self) -> None:
         self.check("fortran.md", demo("heat"))

@@ -2,6 +2,7 @@
 #include "tests/e2e/daily/laptop_window.h"
 
 #include "app/source/print_line.h"
+#include "app/source/python_call.h"
 #include "app/source/run_annotator.h"
 #include "app/window/automatic_view.h"
 #include "app/window/launch_dialog.h"
@@ -10,6 +11,9 @@
 #include <QDir>
 #include <QPushButton>
 #include <QScopeGuard>
+#include <QScrollBar>
+#include <QTextDocumentFragment>
+#include <QToolTip>
 
 #include <algorithm>
 #include <set>
@@ -49,6 +53,12 @@ class MomentWindowTest : public LaptopWindow {
         const QVector<RunOverlay::Piece> pieces = piecesAt(line);
         const auto piece = std::ranges::find(pieces, kind, &RunOverlay::Piece::kind);
         return piece != pieces.end() ? piece->area.center() : QPoint();
+    }
+    QString tipOfPiece(int line, Kind kind) {
+        const QPoint point = pointOfPiece(line, kind);
+        QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
+        QCoreApplication::sendEvent(editor()->viewport(), &hover);
+        return QTextDocumentFragment::fromHtml(QToolTip::text()).toPlainText().simplified();
     }
     void clickPiece(int line, Kind kind) {
         SOON(!m_window->findChild<RunAnnotator*>()->busy() && !pointOfPiece(line, kind).isNull());
@@ -102,6 +112,16 @@ class MomentWindowTest : public LaptopWindow {
         m_window->look()->showRank(RankId(1));
         SOON(idle() && button(u"of 4"_s) != nullptr);
     }
+    void runDemo() {
+        openWindow();
+        new AutomaticView(m_window.get());
+        LaunchSpec launch;
+        launch.program = QStringLiteral(DEMOS "/rows");
+        launch.workingDirectory = m_folder.emplace().path();
+        m_window->setLaunch(launch);
+        click(u"Run"_s);
+        BECOMES(valueOf(u"worker"_s), u"1"_s);
+    }
     void runPython() {
         prepare(u"objects.py"_s, {});
         start(u"break objects.py:30 if step == 5"_s);
@@ -111,21 +131,48 @@ class MomentWindowTest : public LaptopWindow {
     }
 
   private slots:
+    /// The steps of tutorial.md. Rank 0 sends its fourth row with the events 9 and 10.
+    void theTutorialWorks() {
+        runDemo();
+        auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
+        m_window->actions()->axisLogical->trigger();
+        settleWindow(m_window.get());
+        const auto middleOf = [diagram](int event) {
+            const viewer::AxisView view = diagram->geometry().view;
+            const QRect plot = diagram->plotRect();
+            const double units = (event + 0.5) * viewer::kUnitsPerEvent - double(view.begin);
+            return QPoint(plot.left() + int(units / view.unitsPerPixel()), plot.top() + plot.height() / 8);
+        };
+        // A double-click begins with a click, which sets the point under the pointer.
+        QTest::mouseClick(diagram, Qt::LeftButton, {}, middleOf(9));
+        settleWindow(m_window.get());
+        QTest::mouseDClick(diagram, Qt::LeftButton, {}, middleOf(9));
+        SOON(isAt(0, 9) && valueOf(u"i"_s) == u"3");
+        click(u"Message back"_s);
+        SOON(isAt(0, 7) && valueOf(u"i"_s) == u"2");
+        press(Qt::Key_Z, Qt::ControlModifier);
+        SOON(isAt(0, 9) && valueOf(u"i"_s) == u"3");
+        press(Qt::Key_End, Qt::AltModifier);
+        SOON(isAt(0, 29) && !named(u"pastBanner"_s)->isVisible());
+
+        clickCall(7);
+        press(Qt::Key_B, Qt::ShiftModifier);
+        click(u"Future frontier"_s);
+        click(u"Go to stopline"_s);
+        SOON(isAt(0, 8) && isAt(1, 9) && isAt(2, 3) && isAt(3, 3));
+    }
+
     void theDemoShowsItsBug() {
-        openWindow();
-        new AutomaticView(m_window.get());
-        LaunchSpec launch;
-        launch.program = QStringLiteral(DEMOS "/rows");
-        launch.workingDirectory = m_folder.emplace().path();
-        m_window->setLaunch(launch);
-        click(u"Run"_s);
-        BECOMES(valueOf(u"worker"_s), u"1"_s);
+        runDemo();
         QVERIFY(api().ranks().allStopped() && says(u"deadlockBanner"_s, u"Deadlock"_s));
 
         // Real time hides the sends unless the machine is so busy that they take equally long.
         auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
         SOON(!diagram->hidesCalls() && !diagram->busy());
         shoot(u"firstScreen"_s);
+        QVERIFY2(diagram->caption().endsWith(u"12 messages, and 4 open"), qPrintable(diagram->caption()));
+        const auto* findings = in<QTreeView>(u"findings"_s);
+        SOON(findings->isVisible() && !findings->verticalScrollBar()->isVisible());
         const QRect plot = diagram->plotRect();
         std::set<std::uint32_t> clicked;
         for (int x = plot.left() + 1; x < plot.right(); x += 4) {
@@ -150,7 +197,7 @@ class MomentWindowTest : public LaptopWindow {
         start(u"why rows.c:36 rank 0"_s);
         SOON(!m_window->actions()->commands()->isAtWork(u"why"_s));
         start(u"goto-visit 2 rank 0"_s);
-        BECOMES(noteAt(34), u"4 of 4 | i: 4 | middle: 4"_s);
+        BECOMES(noteAt(34), u"4 of 4 so far | i: 4 | middle: 4"_s);
         BECOMES(valueOf(u"i"_s), u"4"_s);
     }
 
@@ -195,6 +242,11 @@ class MomentWindowTest : public LaptopWindow {
 
     void valuesLeadToTheirIteration() {
         runToFourthStep();
+        BECOMES(noteAt(kCellLoop), u"5 of 5 | i = 5"_s);
+        expectHover(pointOf(kCellLoop, u"i ="_s), u"i = 6<"_s);
+        QVERIFY(in<QLabel>(u"valuePopup"_s) != nullptr);
+        QCOMPARE(in<QLabel>(u"valuePopup"_s)->text(), u"At the stop, after the loop"_s);
+        press(Qt::Key_Escape);
         clickPiece(kCellLoop, Kind::Earlier);
         clickPiece(kCellLoop, Kind::Earlier);
         BECOMES(noteAt(kSetsGain).left(13), u"gain = 2.0592"_s);
@@ -214,6 +266,38 @@ class MomentWindowTest : public LaptopWindow {
         chooseInContextMenu(pointOfPiece(kSetsGain, Kind::Value), u"Where did this value come from?"_s);
         BECOMES(originValue(), u"1.3728"_s);
         BECOMES(valueOf(u"i"_s), u"2"_s);
+    }
+
+    void aCallShowsWhatItHasStored() {
+        runToFourthStep();
+        m_window->look()->selectFrame(1);
+        BECOMES(noteAt(kSetsDt + 1), u"dt = 0.4"_s); // the minimum of the ranks
+        QCOMPARE(noteAt(kSetsDt), u"dt = 0.8"_s);
+        QCOMPARE(noteAt(kTimeLoop), u"4 of 4 so far"_s);
+    }
+
+    void aChangedValueSaysSo() {
+        prepare(u"blocks.c"_s, u"mpicc"_s);
+        start(u"break blocks.c:19"_s);
+        click(u"Run"_s);
+        BECOMES(noteAt(16), u"level = 5 | now 10"_s);
+        QVERIFY(tipOfPiece(16, Kind::Now).contains(u"level has changed since, and is 10"));
+        QCOMPARE(noteAt(13), u"level = 3"_s);
+        QCOMPARE(noteAt(15), u"part = 5"_s);
+        QCOMPARE(noteAt(11), u"part = 1"_s);
+    }
+
+    void inlinedCodeHasValuesAndGivesWay() {
+        prepare(u"inlined.cpp"_s, u"mpicxx -O2 -DOMPI_SKIP_MPICXX"_s);
+        start(u"break inlined.cpp:29 if cells[0] > 4"_s);
+        click(u"Run"_s);
+        SOON(allStandAt(29));
+        m_window->look()->showRank(RankId(0));
+        SOON(m_window->findChild<RunAnnotator*>()->busy());
+        click(u"Line back"_s);
+        SOON(idle() && api().ranks().rank(RankId(0)).location.line == 28);
+        BECOMES(noteAt(26), u"cells[0] = 1.5, 3, 4.5"_s);
+        BECOMES(named<QLabel>(u"runRemarks"_s)->text(), u"Optimised: values of all passes so far"_s);
     }
 
     void theHoverFollowsAPythonIteration() {
@@ -236,6 +320,11 @@ class MomentWindowTest : public LaptopWindow {
         click(u"Message back"_s);
         SOON(isAt(0, end - 7)); // four MPI calls
         QCOMPARE(api().ranks().rank(RankId(0)).location.line, 27);
+        BECOMES(m_window->rankStrip()->content().place, u"before MPI_Recv of comm.allreduce"_s);
+        for (const QString& other :
+             {u"c.bcast(c.gather(x))"_s, u"c.send(c.Allreduce(x))"_s, u"f() # c.recv()"_s}) {
+            QCOMPARE(objectCallIn(other), QString());
+        }
         m_window->actions()->forward->trigger();
         SOON(isAt(0, end));
         click(u"Message back"_s);
@@ -267,6 +356,23 @@ class MomentWindowTest : public LaptopWindow {
         SOON(idle() && editor()->cursorLine() == kCallsKernel);
     }
 
+    void theSliderKeepsTheFrameAtACall() {
+        run(u"first_call.c"_s);
+        SOON(api().ranks().retired() && button(u"of 6"_s) != nullptr);
+        const auto moveTo = [this](int step) {
+            named<QSlider>(u"timeStep"_s)->setValue(step);
+            SOON(isInStep(step) && !m_window->actions()->commands()->isAtWork(u"goto-time-step"_s));
+        };
+        moveTo(5);
+        BECOMES(valueOf(u"step"_s), u"5"_s);
+        m_window->look()->selectFrame(m_window->look()->frame() - 1);
+        emit m_window->look()->viewWanted(u"array"_s, u"*cells"_s);
+        BECOMES(column(u"array"_s, 0), u"0 50"_s);
+        moveTo(3);
+        BECOMES(column(u"array"_s, 0), u"0 30"_s);
+        QCOMPARE(editor()->cursorLine(), 5);
+    }
+
     void printsFollowAnAssignment() {
         const auto lineFor = [](const QString& text) { return lineForPrint(text.split(u'\n'), 1, u"x"_s); };
         QCOMPARE(lineFor(u"  double x = f(1,\n      2);\n  // why\n\n  g();"_s), 5);
@@ -292,9 +398,9 @@ class MomentWindowTest : public LaptopWindow {
     void anEndlessLoopHasNoFalseZero() {
         runToFourthStep();
         clickInMenu(named<QAction>(u"showCounts"_s));
-        BECOMES(noteAt(kCallsKernel), u"4"_s);
+        BECOMES(noteAt(kCallsKernel), u"4×"_s);
         QCOMPARE(noteAt(kTimeLoop), QString());
-        QCOMPARE(noteAt(20), u"◆0"_s);
+        QCOMPARE(noteAt(20), u"◆0×"_s);
     }
 
     void aRecordingOffersItsSavedTime() {
@@ -327,17 +433,36 @@ class MomentWindowTest : public LaptopWindow {
         clickInMenu(named<QAction>(u"showCounts"_s));
         BECOMES(named<QLabel>(u"runRemarks"_s)->text().section(u" · "_s, -1),
                 u"Counts of the saved time of rank 2"_s);
+        QStringList differing;
         for (int line = 1; line <= editor()->lines(); ++line) {
-            QVERIFY(!noteAt(line).contains(u'◆'));
+            if (noteAt(line).contains(u'◆')) {
+                differing << QString::number(line);
+            }
         }
+        // Only rank 0 has the calendar, and only rank 2 waters.
+        QCOMPARE(differing.join(u' '), u"16 17 18 19 29 31 34 35 46 48 51 53"_s);
+        const QString tip = tipOfPiece(44, Kind::Count);
+        const auto shared =
+            QRegularExpression(uR"( (\d+) on rank 0-2 in the time steps (\d+) to (\d+) )"_s).match(tip);
+        QVERIFY2(shared.hasMatch(), qPrintable(tip));
+        QCOMPARE(shared.captured(1).toInt(), shared.captured(3).toInt() - shared.captured(2).toInt() + 1);
         QVERIFY(!RunOverlay::of(*editor()).isDimmed(40));
         shoot(u"recording"_s);
+        m_window->look()->selectFrame(1);
+        SOON(noteAt(48).endsWith(u"| year = -68"));
         auto* number = slider->parentWidget()->findChild<QSpinBox*>();
         number->setValue(first - 1);
         SOON(
             m_window->messageBar()->text().contains(u"only the time steps %1 to 819 of rank 2"_s.arg(first)));
         number->setValue(first);
         SOON(isInStep(first) && !m_window->messageBar()->text().contains(u"only the time steps"));
+
+        start(u"present"_s);
+        click(u"Explain"_s);
+        const auto* summary = in<QTextBrowser>(u"explanation"_s);
+        SOON(summary->toPlainText().contains(u"traced back to here"));
+        const QString lead = summary->toPlainText().section(u"traced back to here."_s, 1).simplified();
+        QVERIFY2(lead.startsWith(u"traced [0] seasons.c:17 -2145263296"), qPrintable(lead));
     }
 };
 

@@ -170,6 +170,28 @@ class LayoutTest : public WindowFixture {
         QVERIFY2(entries <= 70, qPrintable(QString::number(entries)));
     }
 
+    void theManualNamesMenuEntries() {
+        open();
+        QStringList entries;
+        for (const QAction* title : m_window->menuBar()->actions()) {
+            for (const QAction* item : title->menu()->actions()) {
+                entries << u"%1 > %2"_s.arg(title->text(), item->text()).remove(u'&').remove(u'…');
+            }
+        }
+        const QRegularExpression path(uR"(\*\*(\w+ > [^*>]+?)(?: > [^*]+)?\*\*)"_s);
+        QStringList named;
+        for (const QFileInfo& page : QDir(u":/resources/docs"_s).entryInfoList({u"*.md"_s})) {
+            QFile file(page.filePath());
+            QVERIFY(file.open(QIODevice::ReadOnly));
+            for (const QRegularExpressionMatch& one : path.globalMatch(QString::fromUtf8(file.readAll()))) {
+                named << one.captured(1);
+            }
+        }
+        QVERIFY(named.contains(u"View > Logical axis"));
+        named.removeIf([&entries](const QString& one) { return entries.contains(one); });
+        QCOMPARE(named.join(u"; "), QString());
+    }
+
     void buttonsHaveTheNamesOfTheirActions() {
         stopEightRanks({1366, 768});
         for (const auto* button : m_window->findChildren<QToolButton*>()) {

@@ -34,6 +34,19 @@ std::string nestOf(const std::vector<SourceLoop>& loops, std::string_view lines,
     return all;
 }
 
+TEST(LoopNest, FindsTheOpeningAfterAPartialIteration) {
+    const auto openingLine = [](std::uint32_t firstCall, std::string_view lines) {
+        LoopNest nest([](const std::string& /*file*/) { return std::vector<SourceLoop>{{1, 9}, {4, 6}}; });
+        for (std::uint32_t i = 0; i < lines.size(); ++i) {
+            nest.add(firstCall + i, {{"a.c", lines[i] - '0', "main"}}, 1);
+        }
+        return nest.loops().front().opening.front().line;
+    };
+    EXPECT_EQ(openingLine(100, "82828"), 2);
+    EXPECT_EQ(openingLine(100, "8558558"), 3); // before the inner loop
+    EXPECT_EQ(openingLine(1, "82828"), 8);     // the whole run is known
+}
+
 TEST(SourceLoops, OfC) {
     EXPECT_EQ(loopLines("a.c", "for (;;) {\n while (a)\n if (b) c();\n else d(\"}\");\n e();\n}"),
               "1-6 2-4 ");
