@@ -43,16 +43,20 @@ QString readJobTime(const QCommandLineParser& parser, const QString& option, boo
 
 QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
     static const QRegularExpression kStep(uR"(\Astep:([1-9][0-9]{0,8})\z)"_s);
+    static const QRegularExpression kSet(uR"(\Aset:([1-9][0-9]{0,8})\z)"_s);
     if (!parser.isSet(u"at"_s)) {
         return {};
     }
     const QString text = parser.value(u"at"_s);
     options.step = kStep.match(text).captured(1).toUInt();
     options.at = jobTimeOf(text);
-    return options.at || options.step != 0
-               ? QString()
-               : u"--at needs a time such as 90s or 3h10m, or a time step such as step:1200, not `%1`."_s.arg(
-                     text);
+    options.set = kSet.match(text).captured(1).toUInt();
+    options.takesInterval = options.set != 0 && !parser.isSet(u"last"_s);
+    if (options.at || options.step != 0 || options.set != 0) {
+        return {};
+    }
+    return u"--at needs a time such as 90s or 3h10m, a time step such as step:1200, or a set such as set:3, "
+           u"not `%1`."_s.arg(text);
 }
 
 } // namespace
@@ -73,7 +77,7 @@ QList<QCommandLineOption> historyOptions() {
 QList<QCommandLineOption> extractionOptions() {
     return {
         {u"at"_s,
-         u"The end of the part, since the job's start, such as 3h10m, or a time step such as step:1200 (default: the job's end)."_s,
+         u"The end of the part, since the job's start, such as 3h10m; or step:1200 for a time step, or set:3 for a set of images (default: the job's end)."_s,
          u"time"_s},
         {u"last"_s,
          u"The length of the part (default 60s). With 0, the images of the set before --at are taken without a replay."_s,

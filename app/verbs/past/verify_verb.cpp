@@ -3,6 +3,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/job/verdicts.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/api/trust.h"
 
 #include <QScopeGuard>
@@ -42,6 +43,10 @@ void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> inte
     };
     if (!has(Verdict::State::Verified)) {
         return;
+    }
+    if (const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+        saved != nullptr && saved->savedEvents(rank)) {
+        c.print(rank, u"note: a restored rank is compared only between images of the live run"_s);
     }
     if (has(Verdict::State::Differs)) {
         c.print(rank, u"note: each interval starts from a checkpoint of the live run, so a verified interval "

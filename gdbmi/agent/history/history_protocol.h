@@ -82,6 +82,7 @@ struct ReplayPlan {
     std::int64_t toNs = 0;
     std::int64_t unpackNs = 0;  ///< the saved ranks end before it, so they need no later message
     bool isSnapshot = false;    ///< the set's image is all that is wanted
+    std::uint64_t endSet = 0;   ///< not 0: a saved rank ends with its image of this set
     std::string exchange = {};  ///< a path
     std::string libraries = {}; ///< this and the next as in agent::ImagePlaces
     std::string program = {};
@@ -95,7 +96,7 @@ struct ReplayPlan {
     LogMark end = {}; ///< of the final state
 
     auto fields() {
-        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, unpackNs, isSnapshot, exchange,
+        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, unpackNs, isSnapshot, endSet, exchange,
                         libraries, program, logDirectory, scratch, output, keys, hasFinalState, end);
     }
 };

@@ -8,8 +8,8 @@
 
 namespace stopline::inputs {
 
-/// The answer's spot is the writing statement, and its data is an experiment::LineWrites. It has the number as
-/// an operand, if that was found there.
+/// The answer's spot is the writing statement, and its data is an experiment::LineWrites. It has the number
+/// as an operand, if that was found there.
 struct ReadNumber {
     static constexpr std::string_view kName = "read number";
     static constexpr std::size_t kContextBytes = 256;

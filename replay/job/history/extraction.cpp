@@ -34,7 +34,7 @@ Extraction::Extraction(QString recording, ExtractionOptions options, Installatio
 
 void Extraction::begin() {
     for (const auto step : {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::findStep,
-                            &Extraction::chooseTime, &Extraction::startReplays}) {
+                            &Extraction::findSet, &Extraction::chooseTime, &Extraction::startReplays}) {
         if (const QString why = (this->*step)(); !why.isEmpty()) {
             m_run.reset();
             fail(why);
@@ -109,6 +109,26 @@ QString Extraction::findStep() {
     return {};
 }
 
+QString Extraction::findSet() {
+    if (m_options.set == 0) {
+        return {};
+    }
+    const std::vector<history::ImageSet> sets = m_history.index.completeSets();
+    const auto found = std::ranges::find(sets, m_options.set, &history::ImageSet::number);
+    if (found == sets.end()) {
+        return u"the history has no images of set %1. `stopline info` lists the sets"_s.arg(m_options.set);
+    }
+    if (found == sets.begin() && !isSnapshot()) {
+        return u"the history begins with set %1. Take its images with --last 0"_s.arg(m_options.set);
+    }
+    m_options.at = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(found->timeNs));
+    if (m_options.takesInterval) {
+        m_options.last = std::chrono::floor<std::chrono::milliseconds>(
+            *m_options.at - std::chrono::nanoseconds(std::prev(found)->timeNs));
+    }
+    return {};
+}
+
 QString Extraction::chooseTime() {
     constexpr std::int64_t kNearSetNs = 100'000'000;    // such a part begins with the set itself
     constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
@@ -144,7 +164,8 @@ const SavedRank* Extraction::finalStateOf(std::int32_t rank) const {
     const auto found = std::ranges::find_if(m_recorded, [rank](const SavedRank& one) {
         return one.events.rank.value() == rank && one.images.front().isFinalState();
     });
-    return found != m_recorded.end() && m_toNs == INT64_MAX && !isSnapshot() ? &*found : nullptr;
+    return found != m_recorded.end() && m_toNs == INT64_MAX && !isSnapshot() && m_options.set == 0 ? &*found
+                                                                                                   : nullptr;
 }
 
 history::SavedRankPlan Extraction::planFor(std::int32_t rank) {
@@ -207,6 +228,7 @@ history::JointPlan Extraction::jointPlan() {
                                        .fromNs = m_fromNs,
                                        .toNs = m_toNs,
                                        .isSnapshot = isSnapshot(),
+                                       .endSet = isSnapshot() ? 0 : m_options.set,
                                        .libraries = toNative(m_installation.libraryDirectory),
                                        .logDirectory = toNative(m_options.logDirectory)},
                             .hostOfRank = index.hostOfRank,

@@ -28,6 +28,7 @@ class Extraction final : public SessionSave {
     [[nodiscard]] QString openRecording();
     [[nodiscard]] QString chooseRanks();
     [[nodiscard]] QString findStep();
+    [[nodiscard]] QString findSet();
     [[nodiscard]] QString chooseTime();
     [[nodiscard]] QString startReplays();
     [[nodiscard]] QString whyIncomplete() const;

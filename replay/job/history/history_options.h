@@ -19,6 +19,8 @@ struct HistoryOptions {
 struct ExtractionOptions {
     std::optional<std::chrono::milliseconds> at; ///< its end, since the job's start; nothing: that of the job
     std::uint32_t step = 0;                      ///< not 0: it ends with this time step, and has no `at`
+    std::uint32_t set = 0;      ///< not 0: it ends with the true images of this set, and has no `at`
+    bool takesInterval = false; ///< it begins with the set before that one, whatever `last` says
     std::chrono::milliseconds last = std::chrono::seconds(60); ///< 0: the images of the set before `at`
     bool savesAll = false;
     std::vector<int> ranks; ///< empty: those that the recording has saved

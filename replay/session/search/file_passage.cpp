@@ -98,16 +98,17 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
     if (!numbers.empty() && source.number.isText) {
         number.kind = numbers.front().real ? QStringLiteral("real") : QStringLiteral("signed");
     }
-    OriginLink write =
-        OriginLink::from(writer.rank, {seek::Link::Kind::Copied, writer.answer.spot, number.cell.bytes}, number);
+    OriginLink write = OriginLink::from(
+        writer.rank, {seek::Link::Kind::Copied, writer.answer.spot, number.cell.bytes}, number);
     write.what = tr("written to %1").arg(QString::fromStdString(source.file));
     chain.links << write;
     chain.choices.clear();
     chain.answer = {};
     if (writer.writes.count > 1) {
-        chain.notes << tr("link %1 is one of %2 writes of the same data, so another may have written the number")
-                           .arg(chain.links.size())
-                           .arg(writer.writes.count);
+        chain.notes
+            << tr("link %1 is one of %2 writes of the same data, so another may have written the number")
+                   .arg(chain.links.size())
+                   .arg(writer.writes.count);
     }
     for (const std::string& doubt : writer.answer.doubts) {
         if (doubt != seek::kSeveralThreads) {
@@ -115,8 +116,9 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
         }
     }
     if (numbers.empty()) {
-        chain.notes << tr("the number was not found among the values that link %1 formats; name one with `origin`")
-                           .arg(chain.links.size());
+        chain.notes
+            << tr("the number was not found among the values that link %1 formats; name one with `origin`")
+                   .arg(chain.links.size());
         return std::nullopt;
     }
     return OriginChoice{.rank = writer.rank,
@@ -133,7 +135,8 @@ Task<FilePassage::Outcome> FilePassage::passIntoGoodRun(Outcome outcome, inputs:
     Task<std::optional<Writer>> finding = findInGoodRun(source.number);
     const Result<std::optional<Writer>> found = co_await attempt(std::move(finding));
     if (!found) {
-        chain.notes << tr("the good run was not searched for a write of that file: %1").arg(found.error().text);
+        chain.notes
+            << tr("the good run was not searched for a write of that file: %1").arg(found.error().text);
     }
     if (!found || !found.value()) {
         co_return outcome;
@@ -161,8 +164,9 @@ Task<FilePassage::Outcome> FilePassage::passIntoGoodRun(Outcome outcome, inputs:
         chain.links[i].what.prepend(tr("in the good run, "));
     }
     if (number) {
-        chain.notes << tr("`good chain rank %1` lists the operands of the last link, and `good operand` goes on")
-                           .arg(rankText(m_good->rank()));
+        chain.notes
+            << tr("`good chain rank %1` lists the operands of the last link, and `good operand` goes on")
+                   .arg(rankText(m_good->rank()));
     }
     co_return outcome;
 }

@@ -413,7 +413,8 @@ Task<Destinations> OriginCommands::extend(OriginChain chain, OriginChoice choice
     }
     Task<ChainSearch::Outcome> search = m_extension.extend(chain, choice);
     // A chain without links repeats one that `explain` or a comparison has found.
-    Task<Destinations> adopting = adopt(chain.links.isEmpty() ? std::move(search) : m_files.extend(std::move(search)));
+    Task<Destinations> adopting =
+        adopt(chain.links.isEmpty() ? std::move(search) : m_files.extend(std::move(search)));
     co_return co_await adopting;
 }
 

@@ -9,6 +9,8 @@
 
 #include <QJsonArray>
 
+#include <set>
+
 namespace stopline::replay {
 
 namespace {
@@ -21,6 +23,17 @@ Verdict impossibleVerdict(const std::string& reason, quint64 event) {
 
 quint64 firstSegmentOf(const trace::CheckpointInfo& checkpoint) {
     return checkpoint.position.calls + (checkpoint.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+}
+
+/// The first segment after each checkpoint that the live run has taken at a call.
+std::set<quint64> segmentsOfTruths(const RankProcess& live) {
+    std::set<quint64> segments;
+    for (const trace::CheckpointInfo& one : live.link()->rewindState().checkpoints) {
+        if (one.replayed == 0 && one.kind != trace::CheckpointKind::AtStop) {
+            segments.insert(firstSegmentOf(one));
+        }
+    }
+    return segments;
 }
 
 } // namespace
@@ -157,6 +170,10 @@ void ReplayVerifier::refresh(RankId rank) {
 void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
     const RankProcess* past = wholeHistory ? nullptr : m_core.pasts.process(rank);
     const RankProcess* live = m_core.ranks.live(rank);
+    if (wholeHistory && live != nullptr && m_core.ranks.restored()) {
+        verifyBetweenImages(rank, *live, std::move(done));
+        return;
+    }
     if (const auto obvious = obviousVerdict(past); obvious || live == nullptr) {
         done({obvious.value_or(impossibleVerdict("has no process", 0))});
         return;
@@ -165,12 +182,8 @@ void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
         done({});
         return;
     }
-    Segments segments{UINT64_MAX, UINT64_MAX};
-    for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
-        if (one.replayed == 0 && one.kind != trace::CheckpointKind::AtStop) {
-            segments.first = std::min(segments.first, firstSegmentOf(one));
-        }
-    }
+    const std::set<quint64> truths = segmentsOfTruths(*live);
+    const Segments segments{truths.empty() ? UINT64_MAX : *truths.begin(), UINT64_MAX};
     RankState& state = (*m_ranks)[rank];
     std::erase_if(state.kept, [](const Verdict& one) { return one.transient; });
     refresh(rank);
@@ -185,6 +198,18 @@ void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
     }
     state.used.reset(); // the user gets these verdicts anyway
     state.wishes.push_back({past != nullptr ? segmentsOf(*past) : segments, std::move(done)});
+    advance();
+}
+
+void ReplayVerifier::verifyBetweenImages(RankId rank, const RankProcess& restored, Handler done) {
+    const std::set<quint64> truths = segmentsOfTruths(restored);
+    if (truths.size() < 2) {
+        done({impossibleVerdict("is restored, and has no two images of the live run to compare", 0)});
+        return;
+    }
+    RankState& state = (*m_ranks)[rank];
+    std::erase_if(state.kept, [](const Verdict& one) { return one.transient; });
+    state.wishes.push_back({{*truths.begin(), *truths.rbegin() - 1}, std::move(done)});
     advance();
 }
 
@@ -302,6 +327,9 @@ Task<seek::Answer> ReplayVerifier::askSeeker(RankId rank, verify::Request reques
 Task<> ReplayVerifier::describePresent(RankId rank, Mark& mark, std::vector<std::uint64_t>& registers) const {
     const QPointer<RankProcess> live = m_core.ranks.live(rank);
     const Target* present = presentOf(rank);
+    if (m_core.ranks.restored()) {
+        co_return failure(tr("has no later image of the live run to compare with"));
+    }
     if (present == nullptr || present->mark.job != m_core.job.serial()) {
         co_return failure(
             live == nullptr || live->ended()

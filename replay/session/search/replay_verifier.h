@@ -67,6 +67,8 @@ class ReplayVerifier : public QObject {
     [[nodiscard]] std::optional<Verdict> obviousVerdict(const RankProcess* past) const;
     [[nodiscard]] static Coverage coverage(const RankState& state, Segments segments);
     [[nodiscard]] static Segments segmentsOf(const RankProcess& past);
+    /// The process of a restored rank is no truth, so the time after its last true image is left out.
+    void verifyBetweenImages(RankId rank, const RankProcess& restored, Handler done);
     void refresh(RankId rank);
     /// Warns once the segments of the last answer are known to differ. Returns the next one to verify.
     std::optional<quint64> followUse(RankId rank, RankState& state);

@@ -88,6 +88,22 @@ class Tests(HistoryCase):
         self.record("--checkpoint-interval", "1h", *job(STEPS, "steps=1", "late=12"))
         self.assertRegex(self.extract("--at", "3s", "--save", "1"), EXACT)
 
+    def test_verify_against_the_next_set(self):
+        self.record(*OFTEN, *job(STEPS, "steps=150"))
+        self.assertRegex(self.extract("--at", "set:3", "--save", "all"), r"(?s)from set 2,.*" + EXACT)
+        output = self.script("verify all; rollback; present", *OPEN)
+        self.assertEqual(re.findall(r"^\[(\d)\] is verified between events", output, re.M), ["0", "1"])
+        self.extract("--at", self.sets()[3], "--last", "100ms", "--save", "0")
+        self.assertIn("has no two images of the live run", self.script("verify all 0", *OPEN, code=1))
+        self.assertIn("has no images of set 999", self.extract("--at", "set:999", "--save", "0", code=1))
+        self.assertIn("begins with set 1", self.extract("--at", "set:1", "--save", "0", code=1))
+
+    def test_verify_finds_another_value(self):
+        """The halo has the thread's id, which no replay repeats."""
+        self.record(*OFTEN, *job(STEPS, "steps=150", "noise=1"))
+        self.extract("--at", "set:3", "--save", "0")
+        self.assertRegex(self.script("verify all 0", *OPEN, code=1), r"\[0\]   (in|out)\.noise")
+
     def test_history_is_gone(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")

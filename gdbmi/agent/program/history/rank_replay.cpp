@@ -2,13 +2,12 @@
 
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/history/mapped_file.h"
-#include "gdbmi/agent/history/stored_state.h"
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/host/checkpoint_policy.h"
 #include "gdbmi/agent/program/history/extracted_images.h"
+#include "gdbmi/agent/program/history/restored_cut.h"
 #include "gdbmi/agent/program/history/unpacked_log.h"
-#include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/program/past/replay_process.h"
 #include "gdbmi/agent/protocol/wire.h"
 
@@ -35,35 +34,24 @@ class RankReplay {
   public:
     RankReplay(const history::ReplayPlan& plan, int exchangeFile, std::span<std::byte> exchange,
                history::ReplayResult& result)
-        : m_plan(plan), m_result(result),
-          m_state(history::StoredState::read(plan.folder, plan.sets.front(), plan.host, plan.rank)),
+        : m_plan(plan), m_result(result), m_start(plan, plan.sets.front()),
           m_exchange(exchange.data(), plan.rank) {
         m_joint.exchangeDescriptor = exchangeFile;
         m_joint.rank = plan.rank;
         m_joint.exchangeBytes = exchange.size();
-        if (!m_control.valid()) {
-            throw HistoryError::ofSystem("its agent has no memory");
-        }
     }
-    ~RankReplay() {
-        for (CheckpointSlot& slot : m_control->slots) {
-            drop(slot);
-        }
-    }
-    RankReplay(const RankReplay&) = delete;
-    RankReplay& operator=(const RankReplay&) = delete;
 
     void run() {
-        prepareControl();
-        UnpackedLog log(m_plan, m_state.image.checkpoint, *m_control, m_files);
+        prepareHeader();
+        UnpackedLog log(m_plan, m_start.place(), m_start.control(), m_start.files());
         m_result.logEndNs = log.end().timeNs;
         m_result.logDamage = log.damage();
         m_logEnd = log.end().position;
         chooseWindow(log);
         if (!m_plan.isSnapshot) {
-            log.nameMessages(m_state.received, m_window, m_exchange);
+            log.nameMessages(m_start.state().received, m_window, m_exchange);
         }
-        restore();
+        m_start.restore();
         if (!m_plan.isSnapshot) {
             replay();
         }
@@ -76,11 +64,15 @@ class RankReplay {
                                 hashes.bytes().size() / sizeof(trace::SentHash)});
         }
         m_goal.position.bytes[trace::kContentStream] = log.contentsEnd();
-        const std::vector<CheckpointSlot*> checkpoints = usableCheckpoints();
+        std::vector<CheckpointSlot*> checkpoints = usableCheckpoints();
+        std::optional<RestoredCut> end;
+        if (m_plan.endSet != 0) {
+            checkpoints.insert(checkpoints.begin(), &restoreEnd(end, *checkpoints.front()));
+        }
         m_result.images = writeExtractedImages({.plan = m_plan,
-                                                .original = m_state.image,
+                                                .original = m_start.state().image,
                                                 .header = *m_header,
-                                                .log = m_files,
+                                                .log = m_start.files(),
                                                 .checkpoints = checkpoints,
                                                 .end = m_goal,
                                                 .followsFinalState = m_result.reachesFinalState});
@@ -90,14 +82,8 @@ class RankReplay {
     [[nodiscard]] bool isSaved() const { return !m_plan.output.empty(); }
     [[nodiscard]] bool isOver() const { return m_exchange.header().isOver.load() != 0; }
 
-    void prepareControl() {
-        constexpr std::uint64_t kNever = UINT64_MAX / 2;
-        m_control->version = trace::kDataLogVersion;
-        m_control->agent = ::getpid();
-        m_control->interval = 1; // it takes only the checkpoints of the JointControl
-        m_control->everyEvents = m_control->logStep = m_control->logCeiling = kNever;
-        m_files.create(m_plan.logDirectory);
-        const ImageHeader& saved = m_state.image.header;
+    void prepareHeader() {
+        const ImageHeader& saved = m_start.state().image.header;
         m_header->stopFunction = saved.stopFunction;
         m_header->libraryBase = saved.libraryBase;
         m_header->mpiLinked = saved.mpiLinked;
@@ -108,7 +94,7 @@ class RankReplay {
     void chooseWindow(const UnpackedLog& log) {
         // The last call that a replay certainly begins has these events, and those of a poll before it.
         constexpr std::uint64_t kLastEvents = trace::kMostEventsOfCall + 1;
-        const trace::CheckpointInfo& start = m_state.image.checkpoint;
+        const trace::CheckpointInfo& start = m_start.place();
         m_goal = log.endOfPart();
         m_exchange.own().wantedCalls = m_goal.position.calls - start.position.calls;
         if (!isSaved()) {
@@ -130,22 +116,6 @@ class RankReplay {
                     .endPosition = m_goal.position.bytes[trace::kCallStream]};
     }
 
-    void restore() {
-        const history::SetFile file{
-            .set = m_plan.sets.front(), .host = m_plan.host, .kind = history::FileKind::Images};
-        const RestorePlan plan{.recording = m_plan.folder.pathOf(file),
-                               .images = {{.description = m_state.stored.description,
-                                           .pieces = m_state.stored.pieces,
-                                           .key = m_plan.folder.imageKey(file.set, m_plan.rank)}},
-                               .folder = m_plan.scratch,
-                               .program = m_plan.program};
-        if (const std::optional<FaultText> fault =
-                restoreCheckpoint(plan, m_plan.libraries, *m_control, m_control.descriptor(), m_files)) {
-            throw HistoryError(fault->text + " (" + plan.recording + ")" +
-                               (fault->remedy.empty() ? "" : ". ") + fault->remedy);
-        }
-    }
-
     void replay() {
         Mailbox& box = m_exchange.own();
         ReplayProcess process(*m_header, m_logEnd);
@@ -155,7 +125,7 @@ class RankReplay {
         if (isSaved()) {
             prepareSaving();
         }
-        CheckpointSlot& start = m_control->slots[0];
+        CheckpointSlot& start = m_start.checkpoint();
         process.joint() = m_joint;
         process.replay().calls = start.info.position.calls;
         box.activity = Mailbox::Activity::Running;
@@ -163,7 +133,7 @@ class RankReplay {
             throw HistoryError("its checkpoint cannot fork: the host is out of memory or processes");
         }
         if (!isSaved() || m_joint.checkpointEvents[0] != 0) { // the rank then needs its memory only once
-            drop(start);
+            RestoredCut::drop(start);
         }
         watch(process);
         if (const pid_t pid = process.pid(); pid > 0) {
@@ -184,14 +154,15 @@ class RankReplay {
         if (!m_hashes.valid()) {
             throw HistoryError::ofSystem("no file can be created in " + m_plan.scratch);
         }
-        const std::uint64_t start = m_state.image.checkpoint.event;
+        const std::uint64_t start = m_start.place().event;
         m_joint.hashesDescriptor = m_hashes.get();
         m_joint.firstEvent = m_window.firstEvent;
         if (m_window.firstEvent > start) {
             m_joint.checkpointEvents[0] = m_window.firstEvent;
         }
         // With a second one, `stopline open` need not replay the whole window.
-        if (m_lastCheckpointEvent > std::max(m_window.firstEvent, start) + trace::kMostEventsOfCall) {
+        if (m_plan.endSet == 0 &&
+            m_lastCheckpointEvent > std::max(m_window.firstEvent, start) + trace::kMostEventsOfCall) {
             m_joint.checkpointEvents[1] = m_lastCheckpointEvent;
         }
     }
@@ -209,7 +180,7 @@ class RankReplay {
             }
             hasEnded = process.ended() != PastEnd::None;
             const std::uint64_t calls = process.replay().calls.load();
-            box.doneCalls = calls - m_state.image.checkpoint.position.calls;
+            box.doneCalls = calls - m_start.place().position.calls;
             box.hasFinished = isSaved() && calls >= m_goal.position.calls ? 1 : 0;
         }
         // After its last call, the rank repeats the failure of the job.
@@ -232,13 +203,26 @@ class RankReplay {
         }
     }
 
+    /// The true image that follows `previous`.
+    CheckpointSlot& restoreEnd(std::optional<RestoredCut>& end, const CheckpointSlot& previous) const {
+        const std::uint64_t calls = end.emplace(m_plan, m_plan.endSet).place().position.calls;
+        if (calls > m_goal.position.calls) {
+            throw HistoryError("its log ends before set " + std::to_string(m_plan.endSet));
+        }
+        if (calls <= previous.info.position.calls) {
+            throw HistoryError("it has made no MPI call in the wanted time (raise --last)");
+        }
+        end->restore();
+        return end->checkpoint();
+    }
+
     /// Those within the window, newest first.
     [[nodiscard]] std::vector<CheckpointSlot*> usableCheckpoints() const {
         constexpr std::int64_t kForkPatienceNs = 30'000'000'000;
         const std::int64_t deadline = monotonicNs() + kForkPatienceNs;
         std::vector<CheckpointSlot*> usable;
         for (CheckpointSlot& slot :
-             std::span(m_control->slots).first(1 + std::size(m_joint.checkpointEvents))) {
+             std::span(m_start.control().slots).first(1 + std::size(m_joint.checkpointEvents))) {
             const bool isInWindow = slot.info.position.calls <= m_goal.position.calls &&
                                     firstReachableEvent(slot.info) <= m_goal.event;
             while (isInWindow && slot.state.load() == CheckpointSlot::State::Claimed &&
@@ -255,21 +239,11 @@ class RankReplay {
         return usable;
     }
 
-    static void drop(CheckpointSlot& slot) {
-        if (slot.state.load() == CheckpointSlot::State::Ready && isDescendant(slot.pid)) {
-            ::kill(slot.pid, SIGKILL);
-        }
-        slot.request = 0;
-        slot.state = CheckpointSlot::State::Free;
-    }
-
     const history::ReplayPlan& m_plan;
     history::ReplayResult& m_result;
-    history::StoredState m_state;
+    RestoredCut m_start;
     trace::Exchange m_exchange;
     trace::JointControl m_joint{};
-    SharedBlock<trace::DataControl> m_control{"stopline-data"};
-    DataLogFiles m_files{*m_control};
     std::unique_ptr<trace::MappingHeader> m_header = std::make_unique<trace::MappingHeader>();
     debuginfo::FileDescriptor m_hashes;
     trace::LogPosition m_logEnd;

@@ -28,7 +28,8 @@ std::map<seek::Address, bool> kernelWriters(seek::ProgramImage& image) {
     return entries;
 }
 
-void reportWrite(const seek::Mark& moment, const seek::Probe& probe, bool isList, const WriteHandler& handler) {
+void reportWrite(const seek::Mark& moment, const seek::Probe& probe, bool isList,
+                 const WriteHandler& handler) {
     constexpr std::uint64_t kPieceBytes = 16 << 20;
     const seek::Registers& call = probe.registers();
     const auto descriptor = std::uint32_t(call.argument(0));
@@ -40,7 +41,7 @@ void reportWrite(const seek::Mark& moment, const seek::Probe& probe, bool isList
             isList ? probe.memory().word(entry + sizeof(seek::Address)) : call.argument(2);
         for (std::uint64_t at = 0; at < size; at += kPieceBytes) {
             handler(descriptor, moment,
-                     {data + at, probe.memory().read(data + at, std::min(size - at, kPieceBytes))});
+                    {data + at, probe.memory().read(data + at, std::min(size - at, kPieceBytes))});
         }
     }
 }
@@ -53,8 +54,8 @@ void forEachKernelWrite(const Setup& setup, const seek::Mark& until, const Write
     seek::Wanted wanted;
     std::ranges::transform(writers, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
-    std::vector<seek::Window> windows =
-        search.windowsBefore(until != seek::Mark() ? until : seek::Mark::endOf(setup.inquiry.context.end.calls));
+    std::vector<seek::Window> windows = search.windowsBefore(
+        until != seek::Mark() ? until : seek::Mark::endOf(setup.inquiry.context.end.calls));
     std::ranges::reverse(windows);
     for (const seek::Window& window : windows) {
         search.forEach(window, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {

@@ -25,7 +25,8 @@ struct Setup {
 [[nodiscard]] Loop examineLoop(const Setup& setup);
 [[nodiscard]] seek::Operand findPrintedValue(const Setup& setup);
 /// A default `until` means the end of the history.
-void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until, seek::Answer& answer);
+void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until,
+                     seek::Answer& answer);
 void findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer);
 void findWrittenElement(const Setup& setup, seek::Answer& answer);
 void findFormattedNumber(const Setup& setup, seek::Answer& answer);

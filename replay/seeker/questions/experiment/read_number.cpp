@@ -19,7 +19,8 @@ class NumberScan {
         constexpr std::uint64_t kMostEqualPlaces = 100'000;
         const std::string_view data = buffer.bytes;
         for (std::size_t at = data.find(m_wanted.bytes);
-             at != std::string::npos && m_equalPlaces < kMostEqualPlaces; at = data.find(m_wanted.bytes, at + 1)) {
+             at != std::string::npos && m_equalPlaces < kMostEqualPlaces;
+             at = data.find(m_wanted.bytes, at + 1)) {
             const std::size_t fit =
                 commonLength(std::views::reverse(data.substr(0, at)), std::views::reverse(m_wanted.before)) +
                 commonLength(data.substr(at + m_wanted.bytes.size()), m_wanted.after);
@@ -62,7 +63,8 @@ void findInBinaryData(const Setup& setup, const inputs::ReadNumber& read, seek::
 void findInText(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer) {
     const std::size_t lineStart = read.before.rfind('\n') + 1;
     const std::string start = read.before.substr(lineStart);
-    findWrittenLine(setup, {read.before.substr(0, lineStart), start + read.bytes, read.after}, read.until, answer);
+    findWrittenLine(setup, {read.before.substr(0, lineStart), start + read.bytes, read.after}, read.until,
+                    answer);
     // The formatted number is known only by its text, so an equal one before it would be taken.
     if (answer.spot.line == 0 || start.find(read.bytes) != std::string::npos) {
         return;

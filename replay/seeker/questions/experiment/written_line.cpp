@@ -106,7 +106,8 @@ seek::Spot statementOfLine(const Setup& setup, const LineScan& scan) {
 
 } // namespace
 
-void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until, seek::Answer& answer) {
+void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until,
+                     seek::Answer& answer) {
     if (line.line.empty()) {
         throw seek::SearchError("got a request that it cannot read");
     }

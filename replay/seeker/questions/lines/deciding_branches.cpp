@@ -96,11 +96,12 @@ Spot DecidingBranches::statementOf(Address jump) {
 }
 
 bool DecidingBranches::hasCondition(const Spot& place) {
-    static const std::set<std::string> kWords{"if", "else", "elseif", "for", "while", "do", "switch", "select", "case",
-                                              "where", "forall", "?", "&&", "||"};
+    static const std::set<std::string> kWords{"if",     "else", "elseif", "for",    "while", "do", "switch",
+                                              "select", "case", "where",  "forall", "?",     "&&", "||"};
     const auto statement = m_statements.statementOf(place);
     for (std::size_t at = 0; statement && at < statement->tokens.size(); ++at) {
-        if (kWords.contains(expression::wordAt(*statement, at)) || kWords.contains(statement->tokens[at].text)) {
+        if (kWords.contains(expression::wordAt(*statement, at)) ||
+            kWords.contains(statement->tokens[at].text)) {
             return true;
         }
     }

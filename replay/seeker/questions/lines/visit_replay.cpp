@@ -237,7 +237,8 @@ void VisitReplay::evaluateInGdb(const Window& window, std::size_t column, std::v
     }
 }
 
-bool VisitReplay::lacksArgument(const Window& window, std::size_t column, const std::vector<ThreadVisit>& visits) {
+bool VisitReplay::lacksArgument(const Window& window, std::size_t column,
+                                const std::vector<ThreadVisit>& visits) {
     constexpr std::ptrdiff_t kTrials = 16;
     if (m_line.lostArgument(column).empty()) {
         return false;
@@ -260,8 +261,10 @@ bool VisitReplay::recoverArguments(const Window& window, const Visitor& visitor)
     VisitReplay replay(m_inquiry, m_replays, *m_recovering, m_request, nullptr, nullptr);
     const bool isComplete = replay.observe(window, m_line.addresses(), false, noting);
     if (!isComplete && hasVisits) {
-        throw SearchError("cannot recover an argument that is optimised out, because it starts threads; ask at "
-                          "the first line of " + m_line.columns.front().function);
+        throw SearchError(
+            "cannot recover an argument that is optimised out, because it starts threads; ask at "
+            "the first line of " +
+            m_line.columns.front().function);
     }
     return isComplete;
 }

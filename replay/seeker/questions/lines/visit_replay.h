@@ -39,8 +39,10 @@ class VisitReplay {
                  const Visitor& visitor);
     /// Without values if gdb has to evaluate.
     void findAll(const Window& window, const Visitor& visitor);
-    /// gdb recovers an argument only if the caller has kept it. True if the first visits show that it has not.
-    [[nodiscard]] bool lacksArgument(const Window& window, std::size_t column, const std::vector<ThreadVisit>& visits);
+    /// gdb recovers an argument only if the caller has kept it. True if the first visits show that it has
+    /// not.
+    [[nodiscard]] bool lacksArgument(const Window& window, std::size_t column,
+                                     const std::vector<ThreadVisit>& visits);
     /// Replays again, and stops at the function's entry too. False if the rank has threads.
     [[nodiscard]] bool recoverArguments(const Window& window, const Visitor& visitor);
     /// The column gets no values. Throws SearchError if it is the condition.

@@ -132,8 +132,9 @@ class VisitSearch {
                 continue;
             }
             if (isCondition && std::ranges::all_of(m_line.columns[i].evaluators, alwaysFails)) {
-                throw SearchError("cannot test the condition, because `" + name +
-                                  "` is optimised out at this line; choose another line, or use a debug build");
+                throw SearchError(
+                    "cannot test the condition, because `" + name +
+                    "` is optimised out at this line; choose another line, or use a debug build");
             }
             m_inquiry.doubts.insert("has no location for `" + name + "` at this line; a debug build has one");
         }

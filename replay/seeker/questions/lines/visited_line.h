@@ -20,9 +20,11 @@ struct VisitedLine {
     [[nodiscard]] bool needsGdb() const;
     /// An argument in the column that only its caller can still know. Empty if there is none.
     [[nodiscard]] std::string lostArgument(std::size_t column) const;
-    /// A local variable in the column that has no location at any address of the line. Empty if there is none.
+    /// A local variable in the column that has no location at any address of the line. Empty if there is
+    /// none.
     [[nodiscard]] std::string lostVariable(std::size_t column) const;
-    /// The same line with terms that read lost arguments from ThreadView::entry. Nothing if gdb is still needed.
+    /// The same line with terms that read lost arguments from ThreadView::entry. Nothing if gdb is still
+    /// needed.
     [[nodiscard]] std::optional<VisitedLine> withEntries(const ProgramImage& image) const;
     /// Translated code can compute all values.
     [[nodiscard]] bool fitsTaps() const;

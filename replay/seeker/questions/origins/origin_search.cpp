@@ -678,10 +678,11 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) 
                        name.starts_with("_gfortran_arandom") || name.starts_with("_gfortran_random") ||
                        name.starts_with("_FortranARandom") || name.starts_with("_FortranAio") ||
                        name.find("stream") != std::string::npos;
-    const bool fillsFileBuffer =
-        name.find("fwrite") != std::string::npos || (name.starts_with("_gfortran_transfer") && name.ends_with("_write"));
-    if (const auto source =
-            reads && !fillsFileBuffer ? std::nullopt : sourceOfMemoryCopy(m_search, write, {m_address, m_value})) {
+    const bool fillsFileBuffer = name.find("fwrite") != std::string::npos ||
+                                 (name.starts_with("_gfortran_transfer") && name.ends_with("_write"));
+    if (const auto source = reads && !fillsFileBuffer
+                                ? std::nullopt
+                                : sourceOfMemoryCopy(m_search, write, {m_address, m_value})) {
         m_moment = source->moment;
         m_address = source->cell.address;
         add(Link::Kind::Copied, spot, module == Module::C ? "" : name);

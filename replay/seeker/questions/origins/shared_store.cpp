@@ -57,8 +57,10 @@ expression::Term addressOfTarget(const std::string& text, const expression::Scop
 
 bool isScalarVariable(const expression::AssignedName& target, const expression::Scope& scope) {
     const names::Meaning meaning = names::resolve(scope, target.variable);
-    const bool isVariable = meaning.kind == names::Meaning::Kind::Local || meaning.kind == names::Meaning::Kind::Global;
-    const auto type = isVariable && target.text == target.variable ? debuginfo::plainTypeOf(meaning.entry) : std::nullopt;
+    const bool isVariable =
+        meaning.kind == names::Meaning::Kind::Local || meaning.kind == names::Meaning::Kind::Global;
+    const auto type =
+        isVariable && target.text == target.variable ? debuginfo::plainTypeOf(meaning.entry) : std::nullopt;
     return type && debuginfo::tagOf(*type) == DW_TAG_base_type;
 }
 
@@ -171,7 +173,8 @@ std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadVie
     }
     std::vector<int> lines;
     const auto ownAddress = valueOfAddress(own->address, thread);
-    const bool isBesideOwn = ownAddress && std::max(*ownAddress, cell) - std::min(*ownAddress, cell) < m_bytes;
+    const bool isBesideOwn =
+        ownAddress && std::max(*ownAddress, cell) - std::min(*ownAddress, cell) < m_bytes;
     if (own->isScalar && !isBesideOwn && !m_withoutStore.empty()) { // one number needs no wide store
         lines = m_withoutStore;
         for (const Target& one : m_targets) {

@@ -36,8 +36,8 @@ class SharedStore {
     bool m_isMisplaced = false;
     std::vector<int> m_branches;
     std::vector<int> m_withoutStore; ///< the nearby assignments to elements and members that have none
-    std::vector<Target> m_targets; ///< in the order of the source
-    std::uint64_t m_bytes = 0;     ///< of the store
+    std::vector<Target> m_targets;   ///< in the order of the source
+    std::uint64_t m_bytes = 0;       ///< of the store
 };
 
 } // namespace stopline::seek
