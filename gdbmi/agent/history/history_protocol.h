@@ -31,7 +31,8 @@ struct RankSettings {
 
 /// The field `request` of the command history, on Channel::Rewind.
 struct Order {
-    enum class Kind : std::uint8_t { Cut, Abandon, End };
+    /// After End the log is stored up to here. After Discard nothing more is written.
+    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard };
     Kind kind = Kind::End;
     std::uint64_t set = 0;
     std::uint64_t mostImageBytes = 0;

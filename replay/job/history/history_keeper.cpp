@@ -260,7 +260,11 @@ void HistoryKeeper::giveRoom() {
             tr("The disk is full, so the history is cut down to %1.").arg(m_store.stored().rangeText()));
         return;
     }
-    end({});
+    m_hasEnded = true;
+    stopCutting();
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = Order::Kind::Discard});
+    }
     m_store.clear();
     emit said(tr("The disk is full, so the history is deleted. The job goes on."));
 }
@@ -273,9 +277,7 @@ void HistoryKeeper::end(const QString& why) {
     for (const auto& [number, rank] : m_ranks) {
         order(rank, {.kind = Order::Kind::End});
     }
-    if (!why.isEmpty()) {
-        emit said(tr("The history ends at %1, because %2. The job goes on.").arg(jobTimeText(now()), why));
-    }
+    emit said(tr("The history ends at %1, because %2. The job goes on.").arg(jobTimeText(now()), why));
 }
 
 void HistoryKeeper::stopCutting() {

@@ -49,8 +49,9 @@ class Tests(HistoryCase):
         self.record("--hang", "3", *job(STEPS, "hang=30", ranks=3), code=None)
         self.assertRegex(self.extract("--last", "200ms", "--save", "2"), EXACT)
         output = self.script(f"focus 2; expect where 2 {line('REDUCE')}; expect print step = 30; print in.cells[7]; "
-                             "rollback; rollback; rollback; expect print step = 29; undo; undo; print in.cells[7]",
-                             *OPEN)
+                             "rollback; rollback; rollback; expect print step = 29; "
+                             f"break {line('REDUCE')} if step == 30; continue; wait; expect print step = 30; "
+                             "print in.cells[7]", *OPEN)
         self.assertNotIn("shows a replay", output)
         self.assertEqual(len(set(re.findall(r"in.cells\[7\] = (.*)", output))), 1, output)
 
@@ -66,6 +67,8 @@ class Tests(HistoryCase):
     def test_seeded_traffic_with_threads(self):
         self.environment["OMP_WAIT_POLICY"] = "passive"
         self.expect_seeded_traffic(4, ranks=3, threads=3)
+        self.extract("--at", "set:3", "--save", "1")
+        self.assertIn("[1] is verified between events", self.script("verify all 1", *OPEN))
 
     def test_going_back_in_a_part(self):
         self.record(*OFTEN, *job(TRAFFIC, 5, 250, ranks=3))
@@ -133,7 +136,7 @@ class Tests(HistoryCase):
         self.assertRegex(output, r"The history ends at \S+, because the log of rank 1 has ended: an MPI call has "
                                  r"failed")
         self.assertIn("done after 150 steps", output)
-        self.assertRegex(self.extract("--at", self.sets()[1], "--save", "1"), EXACT)
+        self.assertRegex(self.extract("--at", "step:60", "--last", "100ms", "--save", "1"), EXACT)
 
     def test_budget(self):
         """A set takes 24 MiB."""

@@ -29,7 +29,7 @@ class Tests(HistoryCase):
         self.assertRegex(chain, rf"1\. \[1\] {line('CRASH')}  {SPOILT}  value of slot\n"
                                 rf"2\. \[1\] {line('TAKE')}  {SPOILT}  assigned to slot.*\n"
                                 rf"3\. \[1\] .*received by MPI_Sendrecv\n4\. \[0\] .*sent by MPI_Sendrecv\n"
-                                rf"5\. \[0\] {line('SPOIL')}  {SPOILT}  assigned to out.index")
+                                rf"5\. \[0\] {line('SPOIL')}  {SPOILT}  assigned to out.index", output)
         self.assertIn("note: the time between links 1 and 2 was not searched", output)
         self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline"])
 

@@ -63,21 +63,27 @@ HistoryService::~HistoryService() {
     constexpr std::int64_t kLastBlockPatienceNs = 5 * kHistorySecondNs;
     release();
     if (m_logWriter) {
-        feedWriter();
-        m_shared->isLast = 1;
-        storeAndWake(m_shared->bell, m_shared->bell + 1);
+        askForLastBlock();
         m_logWriter->awaitEnd(kLastBlockPatienceNs);
     }
 }
 
+void HistoryService::askForLastBlock() {
+    feedWriter();
+    m_shared->isLast = 1;
+    storeAndWake(m_shared->bell, m_shared->bell + 1);
+}
+
 void HistoryService::obey(const history::Order& order) {
     using Kind = history::Order::Kind;
-    if (m_report.hasEnded) {
-        return;
-    }
-    if (order.kind == Kind::End) {
+    if (order.kind == Kind::Discard) {
         m_logWriter.reset();
         endLog("the recorder has ended the history");
+    } else if (order.kind == Kind::End && m_logWriter) {
+        failCut({});
+        askForLastBlock(); // watchLog() ends the log after the writer
+    } else if (m_report.hasEnded) {
+        return;
     } else if (order.kind == Kind::Abandon && order.set == m_order.set) {
         failCut({});
     } else if (order.kind == Kind::Cut && order.set > m_order.set) {

@@ -31,6 +31,7 @@ class HistoryService {
     using Cut = history::RankReport::Cut;
 
     void feedWriter();
+    void askForLastBlock();
     void watchLog(std::uint64_t mostBacklogBytes);
     void watchDisk();
     void advanceCut();

@@ -47,6 +47,7 @@ class RankReplay {
         m_result.logEndNs = log.end().timeNs;
         m_result.logDamage = log.damage();
         m_logEnd = log.end().position;
+        m_lastRelevantEvent = log.lastRelevantEvent();
         chooseWindow(log);
         if (!m_plan.isSnapshot) {
             log.nameMessages(m_start.state().received, m_window, m_exchange);
@@ -179,6 +180,9 @@ class RankReplay {
                 process.checkProgress();
             }
             hasEnded = process.ended() != PastEnd::None;
+            if (const std::uint64_t compared = box.comparedMessages; !process.difference()) {
+                m_result.comparedMessages = compared;
+            }
             const std::uint64_t calls = process.replay().calls.load();
             box.doneCalls = calls - m_start.place().position.calls;
             box.hasFinished = isSaved() && calls >= m_goal.position.calls ? 1 : 0;
@@ -189,14 +193,18 @@ class RankReplay {
         }
     }
 
+    /// A replay runs on until all saved ranks have arrived. What it does then is no part of the verdict.
     void noteDifferences(const ReplayProcess& process) {
-        if (const auto difference = process.difference()) {
+        const auto difference = process.difference();
+        if (difference && difference->event <= m_lastRelevantEvent) {
             m_result.doubt = {
                 .text = difference->cause, .event = difference->event, .site = process.trustControl().site};
         }
         const Mailbox& box = m_exchange.own();
-        m_result.comparedMessages = box.comparedMessages;
-        if (box.wrongReductionEvent != 0) {
+        if (!difference) {
+            m_result.comparedMessages = box.comparedMessages;
+        }
+        if (box.wrongReductionEvent != 0 && box.wrongReductionEvent <= m_lastRelevantEvent) {
             m_result.reduction = {.text = "has other data in a reduction than it had live",
                                   .event = box.wrongReductionEvent,
                                   .site = box.wrongReductionSite};
@@ -250,6 +258,7 @@ class RankReplay {
     LogMark m_goal; ///< the end of the wanted time
     UnpackedLog::Window m_window;
     std::uint64_t m_lastCheckpointEvent = 0;
+    std::uint64_t m_lastRelevantEvent = 0;
 };
 
 } // namespace

@@ -20,7 +20,8 @@ RestoredCut::RestoredCut(const history::ReplayPlan& plan, std::uint64_t set)
     }
     m_control->version = trace::kDataLogVersion;
     m_control->agent = ::getpid();
-    m_control->interval = 1; // it takes only the checkpoints of the JointControl
+    m_control->alone = m_control->fromImages = 1; // no live rank fills the rings of its threads
+    m_control->interval = 1;                      // it takes only the checkpoints of the JointControl
     m_control->everyEvents = m_control->logStep = m_control->logCeiling = kNever;
     m_files.create(plan.logDirectory);
 }

@@ -163,6 +163,11 @@ LogMark UnpackedLog::endOfPart() const {
     return found != nullptr ? *found : end();
 }
 
+std::uint64_t UnpackedLog::lastRelevantEvent() const {
+    const LogMark* found = history::endOfPart(m_marks, m_plan.unpackNs);
+    return found != nullptr ? found->event : UINT64_MAX;
+}
+
 std::span<std::byte> UnpackedLog::callsIn(std::span<std::byte> file, std::uint64_t end) const {
     return file.first(end).subspan(m_marks.front().position.bytes[kCallStream]);
 }

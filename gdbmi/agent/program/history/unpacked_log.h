@@ -20,6 +20,8 @@ class UnpackedLog {
     /// These fall back on the first and the last mark.
     [[nodiscard]] history::LogMark markBefore(std::int64_t timeNs) const;
     [[nodiscard]] history::LogMark endOfPart() const;
+    /// No later event of this rank can reach a saved one in time.
+    [[nodiscard]] std::uint64_t lastRelevantEvent() const;
 
     /// The part of the log that is to stand by itself afterwards.
     struct Window {

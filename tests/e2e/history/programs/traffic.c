@@ -1,6 +1,6 @@
-/* traffic SEED STEPS [threads]: each step makes one kind of communication, which the seed chooses. A rank's state
-   depends on all that it has received, on the order of that, and on the clock, so no second run repeats it.
-   At the end, each rank writes its state after every step to trail.RANK. */
+/* traffic SEED STEPS [threads]: each step makes one kind of communication, which the seed chooses. A rank's
+   state depends on all that it has received, on the order of that, and on the clock, so no second run repeats
+   it. At the end, each rank writes its state after every step to trail.RANK. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -57,7 +57,8 @@ static void wildcards(int count) {
                   requests + 2 * size - 1 - i);
     }
     for (int i = 0; i < 2 * size; i++) {
-        MPI_Isend(out + i * WORDS, count, MPI_UNSIGNED_LONG, i / 2, tag, MPI_COMM_WORLD, requests + 2 * size + i);
+        MPI_Isend(out + i * WORDS, count, MPI_UNSIGNED_LONG, i / 2, tag, MPI_COMM_WORLD,
+                  requests + 2 * size + i);
     }
     for (int i = 0, done = 0; i < 2 * size; i++) {
         MPI_Waitany(2 * size, requests, &done, statuses);
@@ -88,7 +89,8 @@ static void unevenCollectives(word choice, int root) {
         offsets[i] = total;
         total += counts[i];
     }
-    MPI_Alltoallv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts, offsets, MPI_UNSIGNED_LONG, MPI_COMM_WORLD);
+    MPI_Alltoallv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts, offsets, MPI_UNSIGNED_LONG,
+                  MPI_COMM_WORLD);
     absorb(in, total);
     total = 0;
     for (int i = 0; i < size; i++) {
@@ -96,9 +98,10 @@ static void unevenCollectives(word choice, int root) {
         offsets[i] = total;
         total += counts[i];
     }
-    MPI_Gatherv(rank == root ? MPI_IN_PLACE : (void*)out, counts[rank], MPI_UNSIGNED_LONG, out, counts, offsets,
-                MPI_UNSIGNED_LONG, root, MPI_COMM_WORLD);
-    MPI_Scatterv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts[rank], MPI_UNSIGNED_LONG, root, MPI_COMM_WORLD);
+    MPI_Gatherv(rank == root ? MPI_IN_PLACE : (void*)out, counts[rank], MPI_UNSIGNED_LONG, out, counts,
+                offsets, MPI_UNSIGNED_LONG, root, MPI_COMM_WORLD);
+    MPI_Scatterv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts[rank], MPI_UNSIGNED_LONG, root,
+                 MPI_COMM_WORLD);
     absorb(out, total);
     absorb(in, counts[rank]);
 }
@@ -193,6 +196,9 @@ int main(int argc, char** argv) {
         state = mix(state, (word)(MPI_Wtime() * 1e9));
 #pragma omp parallel for schedule(dynamic) num_threads(threads)
         for (int i = 0; i < 8; i++) {
+            if (threads > 1) { /* so the order of the threads varies */
+                usleep(50);
+            }
 #pragma omp critical
             state = mix(state, (word)i);
         }
