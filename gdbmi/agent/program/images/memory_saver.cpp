@@ -16,7 +16,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -299,29 +298,21 @@ class MemorySurvey {
     /// bytes of most pages show that they are needed, so the memory is read only once.
     void removeEmptyPages(std::vector<std::uint64_t>& pages, bool mayEndEarly) const {
         constexpr std::size_t kLookedAtBytes = 64;
-        std::vector<iovec> starts;
-        starts.reserve(pages.size());
-        for (const std::uint64_t page : pages) {
-            starts.push_back({reinterpret_cast<void*>(page), kLookedAtBytes});
-        }
-        std::string first(pages.size() * kLookedAtBytes, '\0'); // stays zero where it cannot be read
-        const iovec local{first.data(), first.size()};
-        std::ignore = ::process_vm_readv(m_memory.pid(), &local, 1, starts.data(), starts.size(), 0);
         const auto isZero = [](std::string_view bytes) {
             static const std::string kZeros(kImagePageBytes, '\0');
             return kZeros.starts_with(bytes);
         };
         std::vector<std::uint64_t> needed;
         std::array<char, kImagePageBytes> whole{};
-        for (std::size_t i = 0; i < pages.size(); ++i) {
-            const bool startsWithZeros =
-                isZero(std::string_view(first).substr(i * kLookedAtBytes, kLookedAtBytes));
-            if (startsWithZeros && m_memory.read(pages[i], whole) != whole.size()) {
+        for (const std::uint64_t page : pages) {
+            const std::size_t got = m_memory.read(page, std::span(whole).first(kLookedAtBytes));
+            const bool startsWithZeros = isZero({whole.data(), got});
+            if (startsWithZeros && m_memory.read(page, whole) != whole.size()) {
                 if (!mayEndEarly) {
                     throw ImageError("its memory cannot be read completely");
                 }
             } else if (!startsWithZeros || !isZero({whole.data(), whole.size()})) {
-                needed.push_back(pages[i]);
+                needed.push_back(page);
             }
         }
         pages = std::move(needed);
@@ -358,13 +349,10 @@ void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
     }
 }
 
+/// process_vm_readv is faster, but it pins the pages. Since Linux 5.19 that copies each page that the process
+/// shares with a fork, which would double the memory of the job.
 std::size_t ProcessMemory::read(std::uint64_t address, std::span<char> bytes) const {
-    const iovec local{bytes.data(), bytes.size()};
-    const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
-    ssize_t got = ::process_vm_readv(m_process, &local, 1, &remote, 1, 0);
-    if (got != std::ssize(bytes)) { // only the slower way reads protected pages
-        got = ::pread(m_file.get(), bytes.data(), bytes.size(), off_t(address));
-    }
+    const ssize_t got = ::pread(m_file.get(), bytes.data(), bytes.size(), off_t(address));
     return static_cast<std::size_t>(std::max<ssize_t>(got, 0));
 }
 
