@@ -1,6 +1,5 @@
-/* Preloaded into the unoptimised build, it gives the program's blocks the same addresses in each run, which
- * MPI's own allocations would disturb. No memory is reused, so each write to an address belongs to one block.
- */
+/* Preloaded into the unoptimised build, it gives the program's blocks the same addresses in each run, which MPI's own
+ * allocations would disturb. No memory is reused, so each write to an address belongs to one block. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -27,8 +26,7 @@ __attribute__((constructor)) static void map_heap(void) {
 static int is_program(void* caller) {
     Dl_info file;
     return is_mapped && dladdr(caller, &file) != 0 &&
-           (strcmp(file.dli_fname, program_invocation_name) == 0 ||
-            strstr(file.dli_fname, "libstdc++") != NULL);
+           (strcmp(file.dli_fname, program_invocation_name) == 0 || strstr(file.dli_fname, "libstdc++") != NULL);
 }
 
 static int is_own(void* block) {
@@ -44,8 +42,7 @@ static void* allocate(size_t size) {
 
 /* The filling differs between runs, so that they disagree about uninitialised values. */
 void* malloc(size_t size) {
-    return is_program(__builtin_return_address(0)) ? memset(allocate(size), getpid(), size)
-                                                   : __libc_malloc(size);
+    return is_program(__builtin_return_address(0)) ? memset(allocate(size), getpid(), size) : __libc_malloc(size);
 }
 
 void* calloc(size_t count, size_t size) {
@@ -54,8 +51,7 @@ void* calloc(size_t count, size_t size) {
 
 void* realloc(void* block, size_t size) {
     if (!is_own(block)) {
-        return block == NULL && is_program(__builtin_return_address(0)) ? allocate(size)
-                                                                        : __libc_realloc(block, size);
+        return block == NULL && is_program(__builtin_return_address(0)) ? allocate(size) : __libc_realloc(block, size);
     }
     const size_t old = ((size_t*)block)[-1];
     return memcpy(allocate(size), block, old < size ? old : size);

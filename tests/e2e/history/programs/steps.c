@@ -10,9 +10,8 @@
      polls   failed polls per step, each with a clock reading
      handles 1: it has a handler for SIGUSR1   dontfork 1: a part of the field is excluded from forks
      error   step in which a send fails        atomics  1: three threads add to the halo
-     nan     step in which rank 2 makes a NaN  flood    at the end, rank 0 sends so many large messages to a
-   slow rank 1 ms      sleep in each step (10)           late     then rank 0 reads the clock for so many
-   seconds, and sends a halo */
+     nan     step in which rank 2 makes a NaN  flood    at the end, rank 0 sends so many large messages to a slow rank 1
+     ms      sleep in each step (10)           late     then rank 0 reads the clock for so many seconds, and sends a halo */
 #include <mpi.h>
 #include <signal.h>
 #include <stdio.h>
@@ -146,8 +145,8 @@ int main(int argc, char** argv) {
         for (const double end = MPI_Wtime() + (double)option("late", 0); rank == 0 && MPI_Wtime() < end;) {
             usleep(10000);
         }
-        MPI_Sendrecv(&out, sizeof out, MPI_BYTE, 1 - rank, 0, &in, sizeof in, MPI_BYTE, 1 - rank, 0,
-                     MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+        MPI_Sendrecv(&out, sizeof out, MPI_BYTE, 1 - rank, 0, &in, sizeof in, MPI_BYTE, 1 - rank, 0, MPI_COMM_WORLD,
+                     MPI_STATUS_IGNORE);
     }
     if (rank == 0 && option("fill", 0)) {
         writeResult(option("fill", 0));

@@ -1,6 +1,6 @@
-/* traffic SEED STEPS [threads]: each step makes one kind of communication, which the seed chooses. A rank's
-   state depends on all that it has received, on the order of that, and on the clock, so no second run repeats
-   it. At the end, each rank writes its state after every step to trail.RANK. */
+/* traffic SEED STEPS [threads]: each step makes one kind of communication, which the seed chooses. A rank's state
+   depends on all that it has received, on the order of that, and on the clock, so no second run repeats it.
+   At the end, each rank writes its state after every step to trail.RANK. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -57,8 +57,7 @@ static void wildcards(int count) {
                   requests + 2 * size - 1 - i);
     }
     for (int i = 0; i < 2 * size; i++) {
-        MPI_Isend(out + i * WORDS, count, MPI_UNSIGNED_LONG, i / 2, tag, MPI_COMM_WORLD,
-                  requests + 2 * size + i);
+        MPI_Isend(out + i * WORDS, count, MPI_UNSIGNED_LONG, i / 2, tag, MPI_COMM_WORLD, requests + 2 * size + i);
     }
     for (int i = 0, done = 0; i < 2 * size; i++) {
         MPI_Waitany(2 * size, requests, &done, statuses);
@@ -89,21 +88,22 @@ static void unevenCollectives(word choice, int root) {
         offsets[i] = total;
         total += counts[i];
     }
-    MPI_Alltoallv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts, offsets, MPI_UNSIGNED_LONG,
-                  MPI_COMM_WORLD);
+    MPI_Alltoallv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts, offsets, MPI_UNSIGNED_LONG, MPI_COMM_WORLD);
     absorb(in, total);
     total = 0;
-    for (int i = 0; i < size; i++) {
+    for (int i = size - 1; i >= 0; i--) { /* so the first offset is not 0 */
         counts[i] = (int)(mix(choice, (word)i) % WORDS);
         offsets[i] = total;
         total += counts[i];
     }
-    MPI_Gatherv(rank == root ? MPI_IN_PLACE : (void*)out, counts[rank], MPI_UNSIGNED_LONG, out, counts,
-                offsets, MPI_UNSIGNED_LONG, root, MPI_COMM_WORLD);
-    MPI_Scatterv(out, counts, offsets, MPI_UNSIGNED_LONG, in, counts[rank], MPI_UNSIGNED_LONG, root,
+    const int *rootCounts = rank == root ? counts : NULL, *rootOffsets = rank == root ? offsets : NULL;
+    MPI_Gatherv(rank == root ? MPI_IN_PLACE : (void*)out, counts[rank], MPI_UNSIGNED_LONG, out, rootCounts,
+                rootOffsets, MPI_UNSIGNED_LONG, root, MPI_COMM_WORLD);
+    MPI_Scatterv(out, rootCounts, rootOffsets, MPI_UNSIGNED_LONG, in, counts[rank], MPI_UNSIGNED_LONG, root,
                  MPI_COMM_WORLD);
     absorb(out, total);
-    absorb(in, counts[rank]);
+    MPI_Allgatherv(in, counts[rank], MPI_UNSIGNED_LONG, out, counts, offsets, MPI_UNSIGNED_LONG, MPI_COMM_WORLD);
+    absorb(out, total);
 }
 
 static void matchedProbe(int count) {

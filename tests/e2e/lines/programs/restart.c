@@ -1,5 +1,4 @@
-/* Rank 1 writes a state as bytes and as text, and rank 0 reads both. With an argument, an earlier run wrote
- * them. */
+/* Rank 1 writes a state as bytes and as text, and rank 0 reads both. With an argument, an earlier run wrote them. */
 #include <mpi.h>
 #include <stdio.h>
 

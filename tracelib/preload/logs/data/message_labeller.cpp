@@ -102,10 +102,11 @@ std::optional<std::uint32_t> MessageLabeller::worldRankOf(const Communicator& co
 MessageLabeller::Block MessageLabeller::blockOf(const LoggedCall& call, const BufferRoles& roles, int peer,
                                                 bool isChecked) {
     static constexpr TypeLayout kNoData{};
-    for (const Role role : {roles.counts, roles.offsets, roles.types}) {
-        if (call.has(role) && call.get(role) == 0) {
-            return {};
-        }
+    // In MPI_Gatherv and its like, both buffers name the offsets, but only one has a block for each peer.
+    const bool hasOffsets = call.has(roles.counts) && call.has(roles.offsets);
+    const auto isNull = [&call](Role role) { return call.has(role) && call.get(role) == 0; };
+    if (isNull(roles.counts) || isNull(roles.types) || (hasOffsets && isNull(roles.offsets))) {
+        return {};
     }
     Block block{.argument = call.argument(roles.buffer), .layout = &kNoData};
     block.count = call.has(roles.counts) ? call.element(roles.counts, peer) : call.get(roles.count);
@@ -117,8 +118,7 @@ MessageLabeller::Block MessageLabeller::blockOf(const LoggedCall& call, const Bu
     const bool mayAsk = isChecked || (isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull);
     block.layout = mayAsk ? dataLog.layouts.of(type) : dataLog.layouts.known(type);
     if (block.layout != nullptr) {
-        const std::int64_t first =
-            call.has(roles.offsets) ? call.element(roles.offsets, peer) : block.count * peer;
+        const std::int64_t first = hasOffsets ? call.element(roles.offsets, peer) : block.count * peer;
         block.offset = first * (call.has(roles.types) ? 1 : block.layout->extent);
     }
     return block;
