@@ -29,7 +29,9 @@ bool continuesLog(const agent::CheckpointImage& older, const agent::CheckpointIm
 }
 
 EventIndex firstEventOf(const agent::CheckpointImage& image) {
-    return EventIndex(image.isOfEnd() ? image.lastEvent : agent::firstReachableEvent(image.checkpoint));
+    const bool staysInPoll = image.lastEvent == image.checkpoint.event && image.lastEvent % 2 == 1;
+    return EventIndex(image.isOfEnd() || staysInPoll ? image.lastEvent
+                                                     : agent::firstReachableEvent(image.checkpoint));
 }
 
 /// Each save stores its newest image first, and an older one is of no use without that one's log.

@@ -104,6 +104,13 @@ class Tests(HistoryCase):
         self.extract("--at", "set:3", "--save", "0")
         self.assertRegex(self.script("verify all 0", *OPEN, code=1), r"\[0\]   (in|out)\.noise")
 
+    def test_part_within_one_series_of_polls(self):
+        with self.recording(*OFTEN, *job(STEPS, "gate=1", "polls=10000000")):
+            self.await_text("Set 3 is complete")
+        for length in ["--last", "0"], []:
+            self.extract("--at", "set:3", *length, "--save", "0")
+            self.script("expect print step rank 0 = 0; expect print polls rank 0 = 10000000", *OPEN)
+
     def test_history_is_gone(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")

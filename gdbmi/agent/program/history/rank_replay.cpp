@@ -30,6 +30,11 @@ namespace {
 
 constexpr int kReplayLookUs = 10'000;
 
+/// A series of failed polls has one odd event, and can outlast a part.
+std::uint64_t firstEventAfter(const trace::CheckpointInfo& checkpoint) {
+    return checkpoint.event % 2 == 1 ? checkpoint.event : firstReachableEvent(checkpoint);
+}
+
 class RankReplay {
   public:
     RankReplay(const history::ReplayPlan& plan, int exchangeFile, std::span<std::byte> exchange,
@@ -112,7 +117,7 @@ class RankReplay {
             m_lastCheckpointEvent =
                 std::min(m_lastCheckpointEvent, end.event - std::min(end.event, kLastEvents + 1));
         }
-        m_goal.event = std::max(m_goal.event, firstReachableEvent(start));
+        m_goal.event = std::max(m_goal.event, firstEventAfter(start));
         m_window = {.firstEvent = std::min(log.markBefore(m_plan.fromNs).event, m_lastCheckpointEvent),
                     .endPosition = m_goal.position.bytes[trace::kCallStream]};
     }
@@ -232,7 +237,7 @@ class RankReplay {
         for (CheckpointSlot& slot :
              std::span(m_start.control().slots).first(1 + std::size(m_joint.checkpointEvents))) {
             const bool isInWindow = slot.info.position.calls <= m_goal.position.calls &&
-                                    firstReachableEvent(slot.info) <= m_goal.event;
+                                    firstEventAfter(slot.info) <= m_goal.event;
             while (isInWindow && slot.state.load() == CheckpointSlot::State::Claimed &&
                    monotonicNs() < deadline) {
                 ::usleep(1000);
