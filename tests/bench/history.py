@@ -5,6 +5,7 @@
                                        time of a replay of the whole run over its recorded time
   history.py BIN sets                  the pause of a set over a plain write of its bytes to the disk, and the memory
                                        that the job takes beyond its plain peak (it needs a cgroup of version 1)
+  history.py BIN duration              the memory and the disk of a job, and of one that takes ten times as long
 """
 import argparse
 import os
@@ -41,10 +42,13 @@ def measure_job(stopline: Path, job: list[str], pairs: int) -> None:
         log = sum(path.stat().st_size for path in Path(folder).glob("*.history/*/*.log"))
         replay = run(stopline, "replay", recording, "--last", "200ms", "--save", "0", "-o", Path(folder) / "part",
                      codes=(0, 1))
-    print(f"time over the plain job ({plain:.1f} s): {spread(ratios)}")
+        replayed = next((at for at, text in replay.lines if "The replay " in text), replay.lines[-1][0])
+        replayed -= replay.lines[0][0]
+    print(f"time over the plain job ({plain:.1f} s): {median(ratios):.2f}; {spread(ratios)}")
     print(f"log: {log / len(calls) / seconds * 3600 / 1e9:.3f} GB per rank and hour, "
           f"{log / sum(calls):.2f} bytes per call")
-    print(f"replay over the recorded time ({seconds:.1f} s): {replay.wall / seconds:.2f}")
+    print(f"replay over the recorded time ({seconds:.1f} s): {replayed / seconds:.2f}; "
+          f"saving the part takes {replay.wall - replayed:.1f} s more")
     print(replay.find(r"The replay .*")[0])
 
 
@@ -62,7 +66,6 @@ def plain_write(size: int) -> float:
 
 
 def measure_sets(stopline: Path, ranks: int, megabytes: int, sets: int) -> None:
-    run("mpicc", "-g", "-O2", "-fopenmp", E2E / "history/programs/steps.c", "-o", "steps")
     job = ["mpirun", "-n", ranks, "./steps", f"mb={megabytes}"]
     limit = ranks * megabytes * 5 // 4
     with memory_cgroup("plain", limit) as group:
@@ -90,6 +93,26 @@ def measure_sets(stopline: Path, ranks: int, megabytes: int, sets: int) -> None:
           f"{kills} kills")
 
 
+def measure_duration(stopline: Path, ranks: int, steps: int) -> None:
+    budget = 300 * MIB
+    memory, disk = [0], [0]
+    with memory_cgroup(f"duration{steps}", 4096) as group:
+        if group is None:
+            sys.exit("no memory cgroup can be made")
+
+        def on_line(text: str) -> None:
+            if "is complete" in text:
+                sizes = re.findall(r"^(?:rss|shmem) (\d+)", (group.folder / "memory.stat").read_text(), re.M)
+                memory.append(sum(map(int, sizes)))
+                disk.append(sum(path.stat().st_size for path in Path().glob(f"{steps}.*.history/*/*")))
+
+        recorded = run(*group.launcher(), stopline, "record", "--history", f"{budget // MIB}M", "--checkpoint-interval",
+                       "500ms", "-o", f"{steps}.stopline", "mpirun", "-n", ranks, "./steps", "mb=8", "ms=1",
+                       "polls=100", f"steps={steps}", on_line=on_line)
+    print(f"{recorded.wall:.0f} s, {len(disk) - 1} sets: at most {max(memory) // MIB} MiB of memory with the recorder, "
+          f"and {max(disk) / budget:.2f} of the budget on the disk")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--pairs", type=int, default=5)
@@ -97,7 +120,7 @@ def main() -> None:
     parser.add_argument("--megabytes", type=int, default=400, help="of each rank")
     parser.add_argument("--folder", type=Path, help="on the disk to be measured")
     parser.add_argument("bin", type=Path, help="the folder of stopline")
-    parser.add_argument("what", choices=("job", "sets"))
+    parser.add_argument("what", choices=("job", "sets", "duration"))
     parser.add_argument("job", nargs=argparse.REMAINDER, help="the arguments of mpirun")
     options = parser.parse_args()
     stopline = options.bin.resolve() / "stopline"
@@ -106,7 +129,12 @@ def main() -> None:
         return
     with tempfile.TemporaryDirectory(dir=options.folder) as folder:
         os.chdir(folder)
-        measure_sets(stopline, options.ranks, options.megabytes, options.pairs)
+        run("mpicc", "-g", "-O2", "-fopenmp", E2E / "history/programs/steps.c", "-o", "steps")
+        if options.what == "sets":
+            measure_sets(stopline, options.ranks, options.megabytes, options.pairs)
+            return
+        for steps in 1500, 15_000:
+            measure_duration(stopline, options.ranks, steps)
 
 
 if __name__ == "__main__":

@@ -348,7 +348,8 @@ class Python(C):
         self.emit(f"def {self.kernel}(n, a, b, step, gain):")
         self.emit("def blend(x):")
         returning = self.declare("return", operand="x")
-        self.emit("return 0.75 * x + 0.125 * gain", f"{self.log(returning, LOG_VISIT, 'x')}return 0.75 * x + 0.125 * gain")
+        self.emit("return 0.75 * x + 0.125 * gain",
+                  f"{self.log(returning, LOG_VISIT, 'x')}return 0.75 * x + 0.125 * gain")
         self.emit(self.END_IF)
         self.emit("s = t = u = gain")
         self.loop()

@@ -9,3 +9,7 @@ stopline_precompile(bench_wide core)
 add_executable(bench_hosts bench_hosts.cpp)
 target_link_libraries(bench_hosts PRIVATE stopline_replay)
 stopline_precompile(bench_hosts core)
+
+add_executable(bench_history bench_history.cpp)
+target_link_libraries(bench_history PRIVATE stopline_replay)
+stopline_precompile(bench_history core)

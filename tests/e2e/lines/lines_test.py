@@ -203,7 +203,8 @@ class Tests(QuestionCase):
                                                 *((1, self.line(one), value) for one in writing)], chain["text"])
         self.assertEqual([one["what"] for one in large["data"]["links"][1:3]],
                          ["read from byte 16000 of state.bin", "written to state.bin"])
-        self.assertEqual(links(text)[1:3], [(0, self.line("SCAN"), "3.8"), (1, self.line("PRINT"), "3.75")], text["text"])
+        self.assertEqual(links(text)[1:3], [(0, self.line("SCAN"), "3.8"), (1, self.line("PRINT"), "3.75")],
+                         text["text"])
         self.assertIn("3.75", [one["value"] for one in text["data"]["operands"]])
 
     def test_read_of_a_file_that_is_written_again(self):

@@ -154,7 +154,8 @@ def parse_options(arguments=None):
     parser.add_argument("--files", default="", help="a pattern for the files to draw from")
     parser.add_argument("--verb", action="append", choices=VERBS, help="ask only these (default: all in turn)")
     parser.add_argument("--keep", type=Path, help="a file of your own for the places, which a later run reuses")
-    parser.add_argument("--log", default=os.devnull, help="a file for the replies and the truth of answers that are not right")
+    parser.add_argument("--log", default=os.devnull,
+                        help="a file for the replies and the truth of answers that are not right")
     parser.add_argument("--stopline", default="stopline")
     parser.add_argument("--ranks", type=int, default=2)
     parser.add_argument("--threads", type=int, default=1)

@@ -140,7 +140,8 @@ class Cell(Line):
                 libraries.append(gdb.solib_name(frame.pc()) or "")
             frame = frame.older()
         try:
-            number = number_of(gdb.Value(gdb.selected_inferior().read_memory(self.address, self.kind.sizeof), self.kind))
+            stored = gdb.selected_inferior().read_memory(self.address, self.kind.sizeof)
+            number = number_of(gdb.Value(stored, self.kind))
         except gdb.error:
             return False
         if libraries and self.writes and self.writes[-1]["lines"] == lines and self.writes[-1]["by_library"]:

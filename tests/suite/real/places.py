@@ -57,7 +57,8 @@ class Draw:
         operands = self.operands(verb, statement)
         task = {"file": file, "line": line, "first": statement.lines[0], "last": statement.lines[-1],
                 "operands": self.random.sample(operands, len(operands)), "is_weighted": is_weighted,
-                "target": statement.target * (verb == "walk"), "most": WALKED_VISITS if verb == "walk" else LISTED_VISITS,
+                "target": statement.target * (verb == "walk"),
+                "most": WALKED_VISITS if verb == "walk" else LISTED_VISITS,
                 "visit": self.random.randint(1, max(1, min(count, LISTED_VISITS) // self.options.threads))}
         return Place(verb, rank, task, self.lines[rank], self.options.is_optimised)
 
@@ -78,7 +79,8 @@ class Draw:
             return place._replace(task=task) if is_known else None
         for text in task["operands"]:
             has_cell = place.verb in ("values", "print") or text in task.get("cells", {})
-            if has_cell and all(one["numbers"][text] is not None and _agree(one["numbers"][text], other["numbers"][text])
+            if has_cell and all(one["numbers"][text] is not None
+                                and _agree(one["numbers"][text], other["numbers"][text])
                                 for one, other in pairs):
                 return place._replace(task={**task, "operands": [text]})
         return None

@@ -29,7 +29,8 @@ class Place(NamedTuple):
     def counts(self):
         """gcov adds the exits of a Fortran DO loop to the last line of its body, so each reading of that is true."""
         file, line = self.task["file"], self.task["line"]
-        exits = [self.lines[file, head].branches[1:2] for head in loops_ending_at(file, line) if (file, head) in self.lines]
+        exits = [self.lines[file, head].branches[1:2] for head in loops_ending_at(file, line)
+                 if (file, head) in self.lines]
         return {self.facts.count, *(self.facts.count - count for own in exits for count in own)}
 
     @property
@@ -94,7 +95,8 @@ def score_why(data, place):
 
 
 def _begins(shown, true):
-    return len(shown[:LISTED_VISITS]) <= len(true) and all(one is None or equal(one, other) for one, other in zip(shown, true))
+    agree = all(one is None or equal(one, other) for one, other in zip(shown, true))
+    return agree and len(shown[:LISTED_VISITS]) <= len(true)
 
 
 def shown_by_thread(data):

@@ -72,7 +72,8 @@ def _parsed(lines, text, is_fortran):
         read = f"{target if assignment[2] else ''} {assignment[3]}"
     elif test := TEST.match(text):
         read = re.sub(r"(?s)(\)\s*[\w{]|:).*", "", test[1]) if test[1] else test[2]
-    found = re.findall(designator, re.sub(r"\.(gt|ge|lt|le|eq|ne|not)\.", " ", SHORT_CIRCUIT.split(read)[0], flags=re.I))
+    certain = re.sub(r"\.(gt|ge|lt|le|eq|ne|not)\.", " ", SHORT_CIRCUIT.split(read)[0], flags=re.I)
+    found = re.findall(designator, certain)
     return Statement(lines, text, target, sorted({one for one in found if not INTRINSIC.match(one)}))
 
 
