@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 from statistics import median
 
-from runs import run, spread
+from runs import Run, run, spread
 
 E2E = Path(__file__).resolve().parents[1] / "e2e"
 sys.path.append(str(E2E / "flight"))
@@ -26,16 +26,22 @@ from memory_cgroup import memory_cgroup  # noqa: E402
 MIB = 1 << 20
 
 
+def working_time(job: Run) -> float:
+    """From the job's first line of output to its last, which leaves out the fixed cost of a start and an end."""
+    times = [at for at, text in job.lines if not text.startswith("stopline:")]
+    return times[-1] - times[0]
+
+
 def measure_job(stopline: Path, job: list[str], pairs: int) -> None:
     with tempfile.TemporaryDirectory() as folder:
         recording = Path(folder) / "run.stopline"
         ratios = []
         for _ in range(pairs):
-            plain = run("mpirun", *job).wall
+            plain = working_time(run("mpirun", *job))
             recorded = run(stopline, "record", "--history", "1T", "--checkpoint-interval", "100h", "-o", recording,
                            "mpirun", *job)
             span = recorded.find(r"reaches from ([\d.]+)s to ([\d.]+)s.*extracts")
-            ratios.append(recorded.wall / plain)
+            ratios.append(working_time(recorded) / plain)
         seconds = float(span[2]) - float(span[1])
         calls = list(map(int, re.findall(r"^  \d+ +\d+ events, (\d+) calls", run(stopline, "info", recording).text(),
                                          re.M)))

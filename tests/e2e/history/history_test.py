@@ -281,7 +281,9 @@ class Tests(HistoryCase):
         record, replay, _ = re.findall(r"```sh\n(stopline record --history.*?)\n```", guide, re.S)[0].splitlines()
         self.stopline(*record.split()[1:-4], *job(BUILD / "demo/seasons", ranks=3), code=None)
         self.assertRegex(self.stopline(*replay.split()[1:]), EXACT)
-        self.assertIn("[0] seasons.c:17  -2145263296", self.script("origin rank 2; operand auto", *OPEN))
+        shown = guide.split("continues the chain:")[1].split("```")[1]
+        output = self.script("; ".join(re.findall(r"^> (.*)", shown, re.M)), *OPEN)
+        self.assertIn(shown.splitlines()[-1], output)
 
     def test_options(self):
         for arguments, message in [
