@@ -8,10 +8,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-void* __libc_malloc(size_t size);
-void* __libc_calloc(size_t count, size_t size);
-void* __libc_realloc(void* block, size_t size);
-void __libc_free(void* block);
+void* __libc_malloc(size_t size); // NOLINT(bugprone-reserved-identifier)
+void* __libc_calloc(size_t count, size_t size); // NOLINT(bugprone-reserved-identifier)
+void* __libc_realloc(void* block, size_t size); // NOLINT(bugprone-reserved-identifier)
+void __libc_free(void* block); // NOLINT(bugprone-reserved-identifier)
 
 enum { ALIGNMENT = 16 };
 static const uintptr_t heap = (uintptr_t)1 << 44, heap_bytes = (uintptr_t)1 << 34;

@@ -84,7 +84,7 @@ static void lateMessages(int steps) {
 static void unevenCollectives(word choice, int root) {
     int counts[MOST_RANKS], offsets[MOST_RANKS], total = 0;
     for (int i = 0; i < size; i++) { /* symmetric, with empty and small blocks */
-        counts[i] = (int)(mix(choice, (word)(i + rank)) % 4) * (int)(mix(choice, (word)(i * rank)) % 200);
+        counts[i] = (int)(mix(choice, (word)i + rank) % 4) * (int)(mix(choice, (word)i * rank) % 200);
         offsets[i] = total;
         total += counts[i];
     }

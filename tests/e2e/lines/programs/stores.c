@@ -32,4 +32,5 @@ int main(int argc, char** argv) {
         hits++;
     }
     MPI_Finalize(); /* LAST */
+    free(mass);
 }
