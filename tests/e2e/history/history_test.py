@@ -201,6 +201,35 @@ class Tests(HistoryCase):
             self.await_text(r"The history ends at \S+, because the log of rank \d has ended: its writer was killed")
         self.assertRegex(self.extract("--at", self.sets()[2], "--save", "0"), EXACT)
 
+    def lose_processes(self, names: tuple[str, ...], most: int) -> None:
+        """Kills so many processes of each name during a recording, without a warning."""
+        command = [STOPLINE, "record", "--history", "2G", *OFTEN, *job(STEPS, ranks=3)]
+        with open(self.gates / "printed", "w") as printed, subprocess.Popen(
+                list(map(str, command)), cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
+                stdout=printed, stderr=printed, start_new_session=True) as process:
+            try:
+                self.await_text("Set 4 is complete")
+                found = self.processes()
+                for name in names:
+                    for pid in sorted(pid for pid in found if found[pid] == name)[:most]:
+                        with contextlib.suppress(ProcessLookupError):
+                            os.kill(pid, signal.SIGKILL)
+                self.assertNotEqual(process.wait(120), 0)
+            finally:
+                process.kill()
+        self.wait_until(lambda: not self.processes())
+
+    def test_lost_node(self):
+        self.lose_processes(("stopline-log", "stopline-agent", "steps"), most=1)
+        self.assertRegex(self.extract("--at", "set:3", "--save", "all"), EXACT)
+        self.assertIn("from set 4", self.extract("--at", "set:4", "--last", "0", "--save", "all"))
+
+    def test_lost_recorder(self):
+        self.lose_processes(("stopline", "mpirun", "stopline-log", "stopline-agent", "steps"), most=9)
+        self.assertRegex(self.stopline("replay", "run.stopline.part", "--at", "set:3", "--save", "0", "-o",
+                                       "part.stopline"), EXACT)
+        self.assertIn("[0] is verified", self.script("verify all 0", *OPEN))
+
     def test_stalled_log_writer(self):
         with self.recording("--log-size", "4M", *job(STEPS, "gate=1", "polls=1000")):
             self.await_text("Set 1 is complete")

@@ -76,7 +76,7 @@ TEST_F(ExchangeTest, KnowsWhenNoRankCanGoOn) {
     of(1).own().activity = Mailbox::Activity::Receiving;
     of(2).own().activity = Mailbox::Activity::Closed;
     EXPECT_FALSE(of(0).othersAdvance());
-    EXPECT_TRUE(of(1).advances(0));
+    EXPECT_FALSE(of(1).advances(0)); // else two throttled ranks would wait for each other
     send(0, 1, 0);
     EXPECT_TRUE(of(0).othersAdvance());
     of(1).collect();
