@@ -86,7 +86,7 @@ class DailyWindowTest : public LaptopWindow {
     /// Checks the frame of main in this step, and again in an earlier iteration of its sweeps.
     void expectOneMomentInStep(int step, Compared& compared) {
         awaitRest();
-        start(u"when sweep == 3 && step == %1 at nested_steps.c:28 rank 0"_s.arg(step));
+        start(u"when sweep == 3 && step == %1 at nested_steps.c:29 rank 0"_s.arg(step));
         SOON(showsValues() && inVariables(u"sweep"_s) == u"3" &&
              inVariables(u"step"_s) == QString::number(step));
         for (int earlier = 0; earlier < 2; ++earlier) {
