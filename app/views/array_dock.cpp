@@ -15,6 +15,7 @@
 #include <QFrame>
 #include <QHBoxLayout>
 #include <QHeaderView>
+#include <QMenu>
 #include <QPointer>
 #include <QRegularExpression>
 #include <QScrollArea>
@@ -30,6 +31,21 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+
+/// The functions with source outside `function`, innermost first. An empty name stands for the innermost one.
+QStringList callersOf(const QString& function, const QVector<mi::Frame>& stack) {
+    QStringList names;
+    for (const mi::Frame& frame : stack) {
+        if (frame.line > 0 && !names.contains(frame.function)) {
+            names << frame.function;
+        }
+    }
+    return names.mid(std::max<qsizetype>(names.indexOf(function), 0) + 1);
+}
+
+} // namespace
+
 ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     : FollowingDock(tr("Array"), u"array"_s, session, look, parent), m_session(session) {
     m_entry->setPlaceholderText(tr("Array or slice"));
@@ -43,6 +59,7 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     m_table->addAction(tr("Stop when this element changes"), this, &ArrayDock::watchElement);
     m_table->addAction(tr("Where did this value come from?"), this, &ArrayDock::traceElement);
     m_statistics->setReadOnly(true);
+    m_status->setObjectName(u"arrayStatus"_s);
     m_status->setTextFormat(Qt::PlainText);
     m_status->setWordWrap(true);
     m_status->setMargin(3);
@@ -78,7 +95,25 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
             m_page->setCurrentIndex(0);
             m_table->setCurrentIndex(m_model.indexOf(array, element));
         });
+        connect(plot, &ArrayPlot::elementMenuWanted, this, &ArrayDock::openElementMenu);
     }
+    connect(m_table->selectionModel(), &QItemSelectionModel::currentChanged, this,
+            [this](const QModelIndex& cell) {
+                m_cell = {cell.column(), cell.row()};
+            });
+}
+
+void ArrayDock::openElementMenu(qsizetype array, qint64 element, const QPoint& globalPoint) {
+    if (m_table->contextMenuPolicy() == Qt::NoContextMenu) {
+        return;
+    }
+    m_table->setCurrentIndex(m_model.indexOf(array, element));
+    auto* menu = new QMenu(this);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    menu->addSection(
+        u"%1 = %2"_s.arg(m_arrays[array]->layout().label(element), m_arrays[array]->text(element)));
+    menu->addActions(m_table->actions());
+    menu->popup(globalPoint);
 }
 
 /// All controls and texts stand at the side, so the picture has the full height and keeps it.
@@ -180,6 +215,8 @@ void ArrayDock::showCell(const QString& array, const QString& function, const Se
 void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
     if (expression.trimmed() != m_expression) {
         m_selected.reset();
+        m_shownIn.clear();
+        m_cell = {-1, -1};
     }
     if (expression.trimmed() != m_expression || ranks.trimmed() != m_ranks) {
         m_whole->forgetFound();
@@ -241,14 +278,28 @@ void ArrayDock::reload() {
         }));
 }
 
-void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
+void ArrayDock::startReader(const QVector<RankId>& ranks, const QString& function) {
     m_reader = std::make_unique<ArrayReader>(m_session.inspector(), ranks, function, m_expression);
     m_status->setText(tr("Reading…"));
     m_button->setText(tr("Cancel"));
     m_button->setEnabled(true);
     connect(m_reader.get(), &ArrayReader::progressed, this,
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
+}
+
+void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
+    startReader(ranks, function);
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
+        if (!m_reader->arrays().isEmpty()) {
+            m_shownIn = look().frames().value(look().frame()).function;
+        } else if (!m_shownIn.isEmpty() && !showsWhole() && m_reader->barePointers().empty()) {
+            m_tasks.start(readInCallers(ranks, m_reader->problems()), [this](const Status& status) {
+                if (!status) {
+                    showArrays({}, {status.error().text});
+                }
+            });
+            return;
+        }
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
         if (std::exchange(m_isNew, false) && ranks.size() == 1 && !m_reader->barePointers().empty()) {
             findLength(m_reader->barePointers().front());
@@ -265,6 +316,30 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
             assemble(ranks, function);
         }
     });
+}
+
+Task<> ArrayDock::readInCallers(QVector<RankId> ranks, QStringList problems) {
+    Future<Result<QVector<mi::Frame>>> answer;
+    m_session.inspector().stack(look().rank(), answer.handler());
+    const Result<QVector<mi::Frame>> stack = co_await answer;
+    const QStringList callers =
+        callersOf(selectedFunction(m_session), stack ? stack.value() : QVector<mi::Frame>());
+    for (const QString& caller : callers) {
+        startReader(ranks, caller);
+        Future<> end;
+        connect(
+            m_reader.get(), &ArrayReader::finished, this, [done = end.handler()] { done(Unit{}); },
+            Qt::QueuedConnection);
+        co_await end;
+        if (!m_reader->arrays().isEmpty()) {
+            m_shownIn = caller;
+            showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts(),
+                       tr("Read in the caller %1.").arg(shortFunction(caller)));
+            co_return Unit{};
+        }
+    }
+    showArrays({}, problems, tr("The array was last shown in %1.").arg(shortFunction(m_shownIn)));
+    co_return Unit{};
 }
 
 void ArrayDock::findLength(const BarePointer& bare) {
@@ -347,15 +422,25 @@ void ArrayDock::readMessage(const QString& words) {
                  }));
 }
 
-void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
-    m_arrays = arrays;
-    answered();
-    m_model.setArrays(arrays);
-    for (qsizetype i = 0; m_selected && i < arrays.size(); ++i) {
-        if (const std::optional<qint64> element = m_selected->elementIn(*arrays[i])) {
+void ArrayDock::fillTable() {
+    const bool wasEmpty = m_model.rowCount({}) == 0;
+    m_model.setArrays(m_arrays);
+    if (const QModelIndex cell = m_model.index(m_cell.y(), m_cell.x()); cell.isValid()) {
+        m_table->setAutoScroll(wasEmpty); // else the user may have scrolled elsewhere
+        m_table->setCurrentIndex(cell);
+        m_table->setAutoScroll(true);
+    }
+    for (qsizetype i = 0; m_selected && i < m_arrays.size(); ++i) {
+        if (const std::optional<qint64> element = m_selected->elementIn(*m_arrays[i])) {
             m_table->setCurrentIndex(m_model.indexOf(i, *element));
         }
     }
+}
+
+void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes, const QString& remark) {
+    m_arrays = arrays;
+    answered();
+    fillTable();
     m_line->setArrays(arrays);
     m_heat->setArrays(arrays);
     if (!showsWhole() || arrays.isEmpty() || !m_reader) {
@@ -381,12 +466,15 @@ void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
         status +=
             nonFinite.isEmpty() ? QString() : tr(", NaN or infinity on %1").arg(rankListText(nonFinite));
     }
-    setStatus(status +
-              (m_model.truncated() ? tr(". The table ends after a million rows or columns.") : QString()));
+    if (m_model.truncated()) {
+        status += tr(". The table ends after a million rows or columns.");
+    }
+    setStatus(remark.isEmpty() ? status : remark + u'\n' + status);
 }
 
 void ArrayDock::cancelOrExport() {
     if (m_reader && !m_reader->done()) {
+        m_tasks.cancel();
         m_reader.reset();
         showArrays({}, {tr("Cancelled.")});
         return;

@@ -40,12 +40,17 @@ class ArrayDock : public FollowingDock {
 
   private:
     void reload() override;
-    void showArrays(const replay::Arrays& arrays, const QStringList& notes);
+    void showArrays(const replay::Arrays& arrays, const QStringList& notes, const QString& remark = {});
+    void fillTable();
+    void openElementMenu(qsizetype array, qint64 element, const QPoint& globalPoint);
     void buildContent(QWidget* pages);
     void connectWholePage();
     void setStatus(const QString& text);
     [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
     void read(const QVector<RankId>& ranks, const QString& function);
+    void startReader(const QVector<RankId>& ranks, const QString& function);
+    /// A move has left the array's scope. `problems` are those of the selected frame.
+    Task<> readInCallers(QVector<RankId> ranks, QStringList problems);
     void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
     Task<> showPicture(replay::WholeArrayPtr whole);
@@ -63,6 +68,8 @@ class ArrayDock : public FollowingDock {
     /// The stack from the selected frame outwards, when the whole array was first read. Later it is read
     /// in the innermost of these functions that is still active.
     QStringList m_scopes;
+    QString m_shownIn;     ///< the function in which the expression last had a value
+    QPoint m_cell{-1, -1}; ///< the table's current column and row, which outlast a move
     std::optional<SelectedCell> m_selected;
     std::optional<EventIndex> m_triedAt; ///< where the length of that cell's array was last sought
     std::unique_ptr<replay::ArrayReader> m_reader;

@@ -158,8 +158,15 @@ bool ArrayPlot::event(QEvent* event) {
             return true;
         }
     } else if (event->type() == QEvent::MouseButtonPress) {
-        if (const auto found = elementAt(static_cast<QMouseEvent*>(event)->position())) {
+        const auto* press = static_cast<QMouseEvent*>(event);
+        if (const auto found = elementAt(press->position()); found && press->button() == Qt::LeftButton) {
             emit elementClicked(found->first, found->second);
+        }
+    } else if (event->type() == QEvent::ContextMenu) {
+        const auto* request = static_cast<QContextMenuEvent*>(event);
+        if (const auto found = elementAt(request->pos())) {
+            emit elementMenuWanted(found->first, found->second, request->globalPos());
+            return true;
         }
     }
     return QWidget::event(event);

@@ -16,6 +16,7 @@ class ArrayPlot : public QWidget {
 
   signals:
     void elementClicked(qsizetype array, qint64 element);
+    void elementMenuWanted(qsizetype array, qint64 element, const QPoint& globalPoint);
 
   protected:
     bool event(QEvent* event) override;

@@ -4,6 +4,7 @@
 #include "app/source/print_line.h"
 #include "app/source/python_call.h"
 #include "app/source/run_annotator.h"
+#include "app/views/array_dock.h"
 #include "app/window/automatic_view.h"
 #include "app/window/launch_dialog.h"
 #include "replay/session/api/past_values_api.h"
@@ -65,6 +66,9 @@ class MomentWindowTest : public LaptopWindow {
         QTest::mouseClick(editor()->viewport(), Qt::LeftButton, {}, pointOfPiece(line, kind));
     }
     void chooseInContextMenu(const QPoint& point, const QString& text) {
+        chooseInMenuOf(editor()->viewport(), point, text);
+    }
+    static void chooseInMenuOf(QWidget* widget, const QPoint& point, const QString& text) {
         QTimer user;
         user.callOnTimeout([&] {
             if (auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget())) {
@@ -77,8 +81,8 @@ class MomentWindowTest : public LaptopWindow {
             }
         });
         user.start(20);
-        QContextMenuEvent click(QContextMenuEvent::Mouse, point, editor()->mapToGlobal(point));
-        QCoreApplication::sendEvent(editor()->viewport(), &click);
+        QContextMenuEvent click(QContextMenuEvent::Mouse, point, widget->mapToGlobal(point));
+        QCoreApplication::sendEvent(widget, &click);
         SOON(!user.isActive());
     }
     QString valueOf(const QString& name) {
@@ -95,6 +99,7 @@ class MomentWindowTest : public LaptopWindow {
         }
         return cells.join(u' ');
     }
+    QString arrayStatus() { return named<QLabel>(u"arrayStatus"_s)->text().section(u'\n', 0, 0); }
     QString originValue() {
         const QVector<OriginLink>& links = api().origin().chain().links;
         return idle() && links.size() > 1 ? links.last().value.left(6) : QString();
@@ -357,8 +362,11 @@ class MomentWindowTest : public LaptopWindow {
     }
 
     void theSliderKeepsTheFrameAtACall() {
-        run(u"first_call.c"_s);
+        prepare(u"first_call.c"_s, u"mpicc"_s);
+        QCOMPARE(named<QAbstractButton>(u"timeLoop"_s)->text(), u"no loop"_s);
+        click(u"Run"_s);
         SOON(api().ranks().retired() && button(u"of 6"_s) != nullptr);
+        QCOMPARE(named(u"timeStep"_s)->parentWidget()->findChild<QSpinBox*>()->text(), u"choose"_s);
         const auto moveTo = [this](int step) {
             named<QSlider>(u"timeStep"_s)->setValue(step);
             SOON(isInStep(step) && !m_window->actions()->commands()->isAtWork(u"goto-time-step"_s));
@@ -371,6 +379,32 @@ class MomentWindowTest : public LaptopWindow {
         moveTo(3);
         BECOMES(column(u"array"_s, 0), u"0 30"_s);
         QCOMPARE(editor()->cursorLine(), 5);
+    }
+
+    void anArrayOutlastsTheSearchForItsOrigin() {
+        runToFourthStep();
+        m_window->look()->selectFrame(1);
+        emit m_window->look()->viewWanted(u"array"_s, u"heat"_s);
+        BECOMES(column(u"array"_s, 0).section(u' ', -1), u"12.012"_s);
+        auto* dock = dynamic_cast<ArrayDock*>(named(u"array"_s));
+        dock->showPlot();
+        auto* map = dock->findChildren<ArrayPlot*>().last();
+        SOON(map->isVisible());
+        settleWindow(m_window.get());
+        QTest::mouseClick(map, Qt::RightButton, {}, map->rect().center());
+        QVERIFY(map->isVisible());
+        chooseInMenuOf(map, map->rect().center(), u"Where did this value come from?"_s);
+        BECOMES(originValue(), u"7.2072"_s);
+
+        BECOMES(arrayStatus(), u"Read in the caller time_loop."_s);
+        BECOMES(column(u"array"_s, 0), u"1.4 4.8048 5.148 6.864 8.58"_s);
+        QCOMPARE(in<QTableView>(u"array"_s)->currentIndex().row(), 2);
+
+        emit m_window->look()->viewWanted(u"array"_s, u"field"_s);
+        SOON(arrayStatus().contains(u"5 values"));
+        m_window->look()->selectFrame(1);
+        BECOMES(arrayStatus(), u"The array was last shown in warm."_s);
+        QCOMPARE(column(u"array"_s, 0), QString());
     }
 
     void printsFollowAnAssignment() {
@@ -401,6 +435,14 @@ class MomentWindowTest : public LaptopWindow {
         BECOMES(noteAt(kCallsKernel), u"4×"_s);
         QCOMPARE(noteAt(kTimeLoop), QString());
         QCOMPARE(noteAt(20), u"◆0×"_s);
+    }
+
+    void optimisedCountsAreNotCompared() {
+        LineCounts counts;
+        counts.visits.lines[1].counts = {{RankId(0), 4}, {RankId(1), 0}};
+        QVERIFY(counts.ranksDiffer(1));
+        counts.visits.lines[1].isBlurred = true;
+        QVERIFY(!counts.ranksDiffer(1));
     }
 
     void aRecordingOffersItsSavedTime() {
@@ -458,11 +500,13 @@ class MomentWindowTest : public LaptopWindow {
         SOON(isInStep(first) && !m_window->messageBar()->text().contains(u"only the time steps"));
 
         start(u"present"_s);
+        SOON(idle() && !m_window->actions()->commands()->isAtWork(u"present"_s) &&
+             !named(u"pastBanner"_s)->isVisible());
         click(u"Explain"_s);
         const auto* summary = in<QTextBrowser>(u"explanation"_s);
         SOON(summary->toPlainText().contains(u"traced back to here"));
         const QString lead = summary->toPlainText().section(u"traced back to here."_s, 1).simplified();
-        QVERIFY2(lead.startsWith(u"traced [0] seasons.c:17 -2145263296"), qPrintable(lead));
+        QVERIFY2(lead.startsWith(u"3. traced [0] seasons.c:17 -2145263296"), qPrintable(lead));
     }
 };
 
