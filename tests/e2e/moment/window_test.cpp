@@ -4,11 +4,12 @@
 #include "app/source/print_line.h"
 #include "app/source/python_call.h"
 #include "app/source/run_annotator.h"
-#include "app/views/array_dock.h"
+#include "app/views/array_plot.h"
 #include "app/window/automatic_view.h"
 #include "app/window/launch_dialog.h"
 #include "replay/session/api/past_values_api.h"
 
+#include <QComboBox>
 #include <QDir>
 #include <QPushButton>
 #include <QScopeGuard>
@@ -386,9 +387,10 @@ class MomentWindowTest : public LaptopWindow {
         m_window->look()->selectFrame(1);
         emit m_window->look()->viewWanted(u"array"_s, u"heat"_s);
         BECOMES(column(u"array"_s, 0).section(u' ', -1), u"12.012"_s);
-        auto* dock = dynamic_cast<ArrayDock*>(named(u"array"_s));
-        dock->showPlot();
-        auto* map = dock->findChildren<ArrayPlot*>().last();
+        for (auto* pages : named(u"array"_s)->findChildren<QComboBox*>()) {
+            pages->setCurrentText(u"Heat map"_s);
+        }
+        auto* map = named(u"array"_s)->findChildren<ArrayPlot*>().last();
         SOON(map->isVisible());
         settleWindow(m_window.get());
         QTest::mouseClick(map, Qt::RightButton, {}, map->rect().center());
