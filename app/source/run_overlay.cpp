@@ -217,6 +217,9 @@ bool RunOverlay::openMenu(int line, const Piece& piece, const QPoint& point) {
 }
 
 QVector<RunOverlay::Piece> RunOverlay::piecesOf(int line) const {
+    if (!m_notes.lines.contains(line) && !m_counts.visits.lines.contains(line)) {
+        return {}; // the layout of a line is costly
+    }
     const QRect text = m_editor.textArea(line);
     const int space = fontMetrics().horizontalAdvance(u' ');
     QVector<Piece> pieces;
