@@ -60,6 +60,19 @@ constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
     nullptr,
     nullptr};
 
+/// Tells libdw the processor. Without a file, libdw borrows the backend of the first module, and frees it
+/// when a rebuild renames that module.
+Elf* ownProgram() {
+    static Elf* const program = [] {
+        const int file = ::open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+        Elf* elf = elf_begin(file, ELF_C_READ_MMAP, nullptr);
+        elf_cntl(elf, ELF_C_FDDONE);
+        ::close(file);
+        return elf;
+    }();
+    return program;
+}
+
 std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* begin = nullptr) {
     return withoutDeleted(dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr));
 }
@@ -114,7 +127,7 @@ void ProcessImage::map(int pid) {
         }
     }
     if (dwfl_pid(m_dwfl) < 0) {
-        dwfl_attach_state(m_dwfl, nullptr, pid, &kThreadCallbacks, static_cast<void*>(&m_unwound));
+        dwfl_attach_state(m_dwfl, ownProgram(), pid, &kThreadCallbacks, static_cast<void*>(&m_unwound));
     }
 }
 
