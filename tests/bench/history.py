@@ -86,7 +86,7 @@ def measure_sets(stopline: Path, ranks: int, megabytes: int, sets: int) -> None:
 
     with memory_cgroup("history", limit) as group:
         assert group is not None
-        recorded = run(stopline, "record", "--history", "1T", "--checkpoint-interval", "1s", *group.launcher(), *job,
+        recorded = run(*group.launcher(), stopline, "record", "--history", "1T", "--checkpoint-interval", "1s", *job,
                        "gate=1", on_line=on_line)
         peak, kills = group.peak_bytes(), group.oom_kills()
     pauses = list(map(float, re.findall(r"after a pause of ([\d.]+)s", recorded.text())))[1:sets + 1]
