@@ -359,7 +359,8 @@ class Tests(Case):
         """Each block of the transcript has verbs after "> ", and lines that they print."""
         tutorial = (SOURCES.parents[3] / "resources/docs/tutorial-batch.md").read_text()
         commands = re.findall(r"^stopline (record --last .*) mpirun -n 3 ./seasons(.*)", tutorial, re.M)
-        transcripts = re.findall(r"```\n(> .*?)\n```", tutorial, re.S)
+        without_history = tutorial.split("stopline record --history")[0]  # the tests of histories perform the rest
+        transcripts = re.findall(r"```\n(> .*?)\n```", without_history, re.S)
         self.assertEqual((len(commands), len(transcripts)), (2, 2))
         for (options, argument), transcript in zip(commands, transcripts):
             log = self.stopline(*options.split(), *job(BUILD / "demo/seasons", *argument.split(), ranks=3), code=None)
