@@ -228,7 +228,8 @@ class Tests(HistoryCase):
         self.lose_processes(("stopline", "mpirun", "stopline-log", "stopline-agent", "steps"), most=9)
         self.assertRegex(self.stopline("replay", "run.stopline.part", "--at", "set:3", "--save", "0", "-o",
                                        "part.stopline"), EXACT)
-        self.assertIn("[0] is verified", self.script("verify all 0", *OPEN))
+        output = self.script("replay; wait; print step rank 0", *OPEN)  # an unfinished recording is not trusted
+        self.assertGreater(int(value(output, 0, "step")), 0)
 
     def test_stalled_log_writer(self):
         with self.recording("--log-size", "4M", *job(STEPS, "gate=1", "polls=1000")):

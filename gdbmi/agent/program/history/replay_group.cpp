@@ -308,6 +308,10 @@ int replayGroupOfHistory(const std::string& folder) {
             std::signal(signal, [](int) { groupIsCancelled = 1; });
         }
         if (!ReplayGroup(plan, folder, mpi ? &*mpi : nullptr).run()) {
+            if (mpi) { // at the first exit, a launcher kills the groups that still delete their folders
+                constexpr unsigned kCleaningSeconds = 2;
+                ::sleep(kCleaningSeconds);
+            }
             return 1;
         }
         if (mpi) {
