@@ -228,8 +228,7 @@ class Tests(HistoryCase):
         self.lose_processes(("stopline", "mpirun", "stopline-log", "stopline-agent", "steps"), most=9)
         self.assertRegex(self.stopline("replay", "run.stopline.part", "--at", "set:3", "--save", "0", "-o",
                                        "part.stopline"), EXACT)
-        output = self.script("replay; wait; print step rank 0", *OPEN)  # an unfinished recording is not trusted
-        self.assertGreater(int(value(output, 0, "step")), 0)
+        self.assertIn("it is a part of an unfinished recording", self.script("echo opened", *OPEN))
 
     def test_stalled_log_writer(self):
         with self.recording("--log-size", "4M", *job(STEPS, "gate=1", "polls=1000")):
