@@ -228,8 +228,8 @@ Subcommand replayEntry() {
                  u"Or runs one rank of a recording alone, from the data log that `stopline record "
                  u"--data=all` has stored. Or replays the whole job to add such a log."_s},
             .examples = {u"run.stopline --at 3h10m --last 60s --save 13 -o part.stopline"_s,
-                         u"run.stopline --launcher srun -o part.stopline"_s,
-                         u"run.stopline --rank 3"_s, u"run.stopline --rank 3 --under 'valgrind -q'"_s,
+                         u"run.stopline --launcher srun -o part.stopline"_s, u"run.stopline --rank 3"_s,
+                         u"run.stopline --rank 3 --under 'valgrind -q'"_s,
                          u"run.stopline --data=all -o full.stopline"_s},
             .groups = {{u"Extracting a part of a history"_s, extractionOptions()},
                        {u"Replaying one rank"_s, aloneOptions() + OptionList{under}},

@@ -71,7 +71,7 @@ class DwarfMachine {
             throw Unsupported("a location needs a value at the function's entry");
         }
         DwarfMachine entry(m_context, m_steps);
-        entry.execute(source.operations().front(), &inner);
+        entry.execute(source.operations().front(), attribute); // `inner` has no unit in which to find a type
         return (entry.m_value.pieces.empty() ? entry.pop() : entry.m_value.pieces[0].value).atEntry();
     }
 

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/lines/visited_line.h"
 
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
@@ -110,7 +111,8 @@ std::optional<VisitedLine> VisitedLine::withEntries(const ProgramImage& image) c
         }
     }
     return line;
-} catch (const expression::Unsupported&) {
+} catch (const expression::Unsupported& error) {
+    STOPLINE_LOG("no argument can be recovered, because ", error.what());
     return std::nullopt;
 }
 

@@ -78,7 +78,8 @@ void startProbe(trace::ReplayControl& replay) {
         makeStdoutLineBuffered(); // each line is to reach the kernel from the statement that prints it
         watchAllocator();
     }
-    control.copyFunctions[0] = reinterpret_cast<std::uint64_t>(&std::memcpy);
+    // In glibc, memcpy is memmove. mempcpy has an entry of its own into that code, and stdio uses it.
+    control.copyFunctions[0] = reinterpret_cast<std::uint64_t>(&::mempcpy);
     control.copyFunctions[1] = reinterpret_cast<std::uint64_t>(&std::memmove);
     kernel(SYS_setpgid, 0, 0); // the seeker waits for the threads of one probe by their group
     control.waiting.store(1);
