@@ -19,3 +19,5 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     flight_budgets_tests(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIRUN_MPICH} "culprit_of|history_after" "")
 endif()
 stopline_program_targets(flight_budgets_programs "^mpich/" ${built})
+# The advice follows from the rate of the log, so the test's runs need the same speed.
+set_tests_properties(e2e.flight_budgets.openmpi.advice_works PROPERTIES RUN_SERIAL ON)

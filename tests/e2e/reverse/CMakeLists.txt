@@ -118,3 +118,6 @@ target_compile_definitions(discard_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}
 add_test(NAME e2e.discard.window COMMAND discard_window_test)
 set_tests_properties(e2e.origin.statements e2e.origin.window e2e.discard.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300
     ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto")
+# These accept no note, and on a busy machine the search for races runs out of time.
+set_tests_properties(e2e.long_sums.openmpi.reduction_of_a_team
+    e2e.long_sums.openmpi.reduction_that_the_main_thread_ends PROPERTIES RUN_SERIAL ON)
