@@ -60,6 +60,18 @@ void readMarks(const HistoryFolder& folder, const HistoryIndex& index, std::int3
     }
 }
 
+/// The complete sets whose cuts precede this event of the rank.
+std::vector<ImageSet> setsBeforeEvent(const HistoryFolder& folder, const HistoryIndex& index,
+                                      std::int32_t rank, std::uint64_t event) {
+    const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
+    std::vector<ImageSet> sets = index.completeSets();
+    const auto later = std::ranges::partition_point(sets, [&](const ImageSet& set) {
+        return StoredState::read(folder, set.number, host, rank).image.checkpoint.event < event;
+    });
+    sets.erase(later, sets.end());
+    return sets;
+}
+
 } // namespace
 
 std::optional<std::string> memoryInSet(const HistoryFolder& folder, const HistoryIndex& index,
@@ -103,15 +115,11 @@ std::map<std::int32_t, bool> floatFlagsInSet(const HistoryFolder& folder, const 
 
 std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const HistoryIndex& index,
                                         std::int32_t rank, std::uint64_t event) {
-    const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
-    const std::vector<ImageSet> complete = index.completeSets();
-    const auto later = std::ranges::partition_point(complete, [&](const ImageSet& set) {
-        return StoredState::read(folder, set.number, host, rank).image.checkpoint.event < event;
-    });
-    if (later == complete.begin()) {
+    const std::vector<ImageSet> earlier = setsBeforeEvent(folder, index, rank, event);
+    if (earlier.empty()) {
         return std::nullopt;
     }
-    const ImageSet& start = *std::prev(later);
+    const ImageSet& start = earlier.back();
     std::optional<std::int64_t> timeNs;
     readMarks(folder, index, rank, start.number, [&](const std::vector<LogMark>& marks) {
         if (const auto mark = std::ranges::lower_bound(marks, event, {}, &LogMark::event);
@@ -144,6 +152,31 @@ std::optional<std::int64_t> endTimeOfPart(const HistoryFolder& folder, const His
     });
     const LogMark* end = endOfPart(later, timeNs);
     return end != nullptr ? std::optional(end->timeNs) : std::nullopt;
+}
+
+std::optional<std::int64_t> lastTimeWithin(const HistoryFolder& folder, const HistoryIndex& index,
+                                           std::int32_t rank, std::uint64_t lastEvent) {
+    const std::vector<ImageSet> earlier = setsBeforeEvent(folder, index, rank, lastEvent);
+    if (earlier.empty()) {
+        return INT64_MIN;
+    }
+    // A part needs some marks after its time, which the last set may not have.
+    const ImageSet& start = earlier[earlier.size() - std::min<std::size_t>(earlier.size(), 2)];
+    const auto isWithin = [lastEvent](const LogMark& mark) { return mark.event <= lastEvent; };
+    std::vector<LogMark> within;
+    bool goesFurther = false;
+    readMarks(folder, index, rank, start.number, [&](const std::vector<LogMark>& marks) {
+        std::ranges::copy_if(marks, std::back_inserter(within), isWithin);
+        goesFurther = !std::ranges::all_of(marks, isWithin);
+        return !goesFurther;
+    });
+    if (!goesFurther) {
+        return std::nullopt;
+    }
+    const auto last = std::find_if(within.rbegin(), within.rend(), [&within](const LogMark& mark) {
+        return endOfPart(within, mark.timeNs) != nullptr;
+    });
+    return last != within.rend() ? last->timeNs : INT64_MIN;
 }
 
 } // namespace stopline::history

@@ -31,4 +31,10 @@ namespace stopline::history {
 [[nodiscard]] std::optional<std::int64_t>
 endTimeOfPart(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank, std::int64_t timeNs);
 
+/// The latest time whose part needs no event of the rank after `lastEvent`, or INT64_MIN. Nothing if the log
+/// has no later event.
+[[nodiscard]] std::optional<std::int64_t> lastTimeWithin(const HistoryFolder& folder,
+                                                         const HistoryIndex& index, std::int32_t rank,
+                                                         std::uint64_t lastEvent);
+
 } // namespace stopline::history

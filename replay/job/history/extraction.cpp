@@ -24,6 +24,17 @@ std::int64_t nanosecondsOf(std::chrono::milliseconds time) {
     return std::chrono::nanoseconds(time).count();
 }
 
+constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
+
+std::uint64_t lastRecordedEvent(const RecordedRank& rank) {
+    if (rank.image.header.size() < sizeof(trace::MappingHeader)) {
+        return 0;
+    }
+    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(rank.image.header.data());
+    return rank.image.staging.empty() ? std::max<std::uint64_t>(header.stagedFirst.load(), 1) - 1
+                                      : header.eventCount.load();
+}
+
 } // namespace
 
 Extraction::Extraction(QString recording, ExtractionOptions options, Installation installation)
@@ -33,8 +44,9 @@ Extraction::Extraction(QString recording, ExtractionOptions options, Installatio
 }
 
 void Extraction::begin() {
-    for (const auto step : {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::findStep,
-                            &Extraction::findSet, &Extraction::chooseTime, &Extraction::startReplays}) {
+    for (const auto step :
+         {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::findStep, &Extraction::findSet,
+          &Extraction::stayWithinEvents, &Extraction::chooseTime, &Extraction::startReplays}) {
         if (const QString why = (this->*step)(); !why.isEmpty()) {
             m_run.reset();
             fail(why);
@@ -129,9 +141,42 @@ QString Extraction::findSet() {
     return {};
 }
 
+/// The log of a rank can go further than its events, if the recorder was killed or has lost it.
+QString Extraction::stayWithinEvents() {
+    const bool isTimeGiven = m_options.at.has_value();
+    for (const std::int32_t rank : m_saved) {
+        const RecordedRank& recorded = m_file->ranks[std::size_t(rank)];
+        if (recorded.waitStatus != -1) {
+            continue;
+        }
+        std::optional<std::int64_t> lastNs;
+        try {
+            lastNs =
+                history::lastTimeWithin(m_history.folder, m_history.index, rank, lastRecordedEvent(recorded));
+        } catch (const history::HistoryError& error) {
+            return fromNative(error.what());
+        }
+        // The index of a killed recorder can be older than the logs.
+        m_history.index.activeNs = std::max(m_history.index.activeNs, lastNs.value_or(0) + 1);
+        if (!lastNs || (m_options.at && nanosecondsOf(*m_options.at) <= *lastNs)) {
+            continue;
+        }
+        if (*lastNs < m_history.index.completeSets().front().timeNs) {
+            return u"the recording has ended before it got the events of rank %1"_s.arg(rank);
+        }
+        const QString limit =
+            u"the recording has the events of rank %1 only up to %2"_s.arg(rank).arg(jobTimeText(*lastNs));
+        if (m_options.set != 0 || (isTimeGiven && nanosecondsOf(*m_options.at) > *lastNs + kRoundingNs)) {
+            return limit + u". Choose an earlier --at"_s;
+        }
+        emit said(u"The part ends early, because %1."_s.arg(limit));
+        m_options.at = std::chrono::floor<std::chrono::milliseconds>(std::chrono::nanoseconds(*lastNs));
+    }
+    return {};
+}
+
 QString Extraction::chooseTime() {
-    constexpr std::int64_t kNearSetNs = 100'000'000;    // such a part begins with the set itself
-    constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
+    constexpr std::int64_t kNearSetNs = 100'000'000; // such a part begins with the set itself
     const history::HistoryIndex& index = m_history.index;
     const history::ImageSet first = index.completeSets().front();
     const std::int64_t lastNs = m_history.endNs();

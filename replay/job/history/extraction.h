@@ -29,6 +29,7 @@ class Extraction final : public SessionSave {
     [[nodiscard]] QString chooseRanks();
     [[nodiscard]] QString findStep();
     [[nodiscard]] QString findSet();
+    [[nodiscard]] QString stayWithinEvents();
     [[nodiscard]] QString chooseTime();
     [[nodiscard]] QString startReplays();
     [[nodiscard]] QString whyIncomplete() const;

@@ -412,9 +412,15 @@ void RecordingJob::fetchNext() {
         fetch(*rank, [this, rank](bool ok) {
             rank->fetching = false;
             if (ok && !rank->ending && !rank->complete) {
-                keep(*rank, false);
-                if (const auto& bytes = rank->link->image().header; bytes.size() >= sizeof(trace::MappingHeader)) {
-                    const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
+                const auto& bytes = rank->link->image().header;
+                const auto* header = bytes.size() >= sizeof(trace::MappingHeader) ? reinterpret_cast<const trace::MappingHeader*>(bytes.data()) : nullptr;
+                const bool keepsStaged = header != nullptr && m_flight && m_flight->history() &&
+                                         rank->stagedEvents.isDue({.time = std::chrono::milliseconds(m_clock.elapsed()),
+                                                                   .events = header->eventCount.load(),
+                                                                   .firstStaged = header->stagedFirst.load(),
+                                                                   .ranks = m_ranks.size()});
+                keep(*rank, keepsStaged);
+                if (header != nullptr) {
                     emit fetched(RankId(rank->number), EventIndex(header->eventCount.load()), header->insideCall.load() != 0);
                 }
             }

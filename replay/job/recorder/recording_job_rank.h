@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/job/recorder/recording_job.h"
+#include "replay/job/recorder/staged_events_clock.h"
 
 #include <QPointer>
 
@@ -18,6 +19,7 @@ struct RecordingJob::Rank {
     std::string modules;
     std::string faults;
     std::set<std::uint64_t> sites; ///< addresses of calls of which only blocks have told that are written and let go of
+    StagedEventsClock stagedEvents;
     bool dataLost = false; ///< a piece of its data log did not fit, so later ones are of no use
     bool fetching = false;
     bool ending = false;    ///< its end has been seen

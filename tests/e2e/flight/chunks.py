@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+STAGING = 5
 VALUES = 13
 IMAGE_DATA = 22
 IMAGE_END = 23

@@ -11,6 +11,7 @@ from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("checkpoints", "flight")]
 from checkpoint_case import BUILD, STOPLINE, job  # noqa: E402
+from chunks import STAGING, chunks_of  # noqa: E402
 from history_case import EXACT, OFTEN, OPEN, SOURCES, STEPS, TRAFFIC, HistoryCase, line, value  # noqa: E402
 from memory_cgroup import memory_cgroup  # noqa: E402
 
@@ -201,14 +202,14 @@ class Tests(HistoryCase):
             self.await_text(r"The history ends at \S+, because the log of rank \d has ended: its writer was killed")
         self.assertRegex(self.extract("--at", self.sets()[2], "--save", "0"), EXACT)
 
-    def lose_processes(self, names: tuple[str, ...], most: int) -> None:
+    def lose_processes(self, names: tuple[str, ...], most: int, sets: int = 4) -> None:
         """Kills so many processes of each name during a recording, without a warning."""
         command = [STOPLINE, "record", "--history", "2G", *OFTEN, *job(STEPS, ranks=3)]
         with open(self.gates / "printed", "w") as printed, subprocess.Popen(
                 list(map(str, command)), cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
                 stdout=printed, stderr=printed, start_new_session=True) as process:
             try:
-                self.await_text("Set 4 is complete")
+                self.await_text(f"Set {sets} is complete")
                 found = self.processes()
                 for name in names:
                     for pid in sorted(pid for pid in found if found[pid] == name)[:most]:
@@ -219,16 +220,40 @@ class Tests(HistoryCase):
                 process.kill()
         self.wait_until(lambda: not self.processes())
 
+    def expect_step_back(self, start: str = "replay; wait") -> None:
+        """The part of an unfinished recording is not signed, so its ranks are restored only on request."""
+        stop = f"{start}; break {line('REDUCE')}; focus 0; reverse-continue; print step rank 0"
+        output = self.script(f"{stop}; reverse-continue; print step rank 0", *OPEN)
+        later, earlier = map(int, re.findall(r"(?m)^\[0\] step = (\d+)", output))
+        self.assertEqual(earlier, later - 1)
+
     def test_lost_node(self):
         self.lose_processes(("stopline-log", "stopline-agent", "steps"), most=1)
         self.assertRegex(self.extract("--at", "set:3", "--save", "all"), EXACT)
+        self.expect_step_back(start="ranks")
         self.assertIn("from set 4", self.extract("--at", "set:4", "--last", "0", "--save", "all"))
 
     def test_lost_recorder(self):
-        self.lose_processes(("stopline", "mpirun", "stopline-log", "stopline-agent", "steps"), most=9)
-        self.assertRegex(self.stopline("replay", "run.stopline.part", "--at", "set:3", "--save", "0", "-o",
-                                       "part.stopline"), EXACT)
+        """The job has too few events to fill a block. The log of each set is stored, and its events may not be."""
+        self.lose_processes(("stopline", "mpirun", "stopline-log", "stopline-agent", "steps"), most=9, sets=12)
+        extract = ("replay", "run.stopline.part", "--save", "0", "-o", "part.stopline")
+        self.assertRegex(self.stopline(*extract, "--at", "set:3"), EXACT)
         self.assertIn("it is a part of an unfinished recording", self.script("echo opened", *OPEN))
+        self.expect_step_back()
+        self.assertRegex(self.stopline(*extract, "--last", "1s"), EXACT)
+        self.expect_step_back()
+
+    def test_log_without_its_events(self):
+        self.record(*OFTEN, *job(STEPS, "steps=500"))
+        recording = self.folder / "run.stopline"
+        staged = [chunk for chunk in chunks_of(recording.read_bytes()) if (chunk.kind, chunk.rank) == (STAGING, 0)]
+        os.truncate(recording, staged[1].data.stop)
+        output = self.extract("--last", "500ms", "--save", "0")
+        last = re.findall(r"The part ends early, because the recording has the events of rank 0 only up to (\S+)s\.",
+                          output)[0]
+        self.assertLess(float(last), 4)
+        self.expect_step_back()
+        self.assertIn(f"only up to {last}s. Choose an earlier --at", self.extract("--at", "5s", "--save", "0", code=1))
 
     def test_stalled_log_writer(self):
         with self.recording("--log-size", "4M", *job(STEPS, "gate=1", "polls=1000")):
