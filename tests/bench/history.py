@@ -100,6 +100,7 @@ def measure_sets(stopline: Path, ranks: int, megabytes: int, sets: int) -> None:
 
 
 def measure_duration(stopline: Path, ranks: int, steps: int) -> None:
+    """Both jobs read the clock so often that they fill the bounded log of readings."""
     budget = 300 * MIB
     memory, disk = [0], [0]
     with memory_cgroup(f"duration{steps}", 4096) as group:
@@ -114,7 +115,7 @@ def measure_duration(stopline: Path, ranks: int, steps: int) -> None:
 
         recorded = run(*group.launcher(), stopline, "record", "--history", f"{budget // MIB}M", "--checkpoint-interval",
                        "500ms", "-o", f"{steps}.stopline", "mpirun", "-n", ranks, "./steps", "mb=8", "ms=1",
-                       "polls=100", f"steps={steps}", on_line=on_line)
+                       "polls=1000", f"steps={steps}", on_line=on_line)
     print(f"{recorded.wall:.0f} s, {len(disk) - 1} sets: at most {max(memory) // MIB} MiB of memory with the recorder, "
           f"and {max(disk) / budget:.2f} of the budget on the disk")
 

@@ -39,13 +39,16 @@ HistoryError damagedBlock() {
     return HistoryError("a block of its log is damaged");
 }
 
-std::string compressBytes(std::string_view bytes) {
-    constexpr int kLevel = 3;
+constexpr int kStructureLevel = 3;
+/// Contents are mostly floating-point numbers, for which a higher level gains little.
+constexpr int kContentLevel = 1;
+
+std::string compressBytes(std::string_view bytes, int level = kStructureLevel) {
     if (bytes.empty()) {
         return {};
     }
     std::string packed(ZSTD_compressBound(bytes.size()), '\0');
-    const std::size_t size = ZSTD_compress(packed.data(), packed.size(), bytes.data(), bytes.size(), kLevel);
+    const std::size_t size = ZSTD_compress(packed.data(), packed.size(), bytes.data(), bytes.size(), level);
     if (ZSTD_isError(size) != 0) {
         throw HistoryError(std::string("its log cannot be compressed (") + ZSTD_getErrorName(size) + ")");
     }
@@ -255,7 +258,7 @@ LogBlock LogPacker::takeBlock() {
     block.calls = compressBytes(wire::encode(PackedCalls{.structure = std::move(m_structure),
                                                          .differences = std::move(m_differences),
                                                          .literals = std::move(m_literals)}));
-    block.contents = compressBytes(m_contents);
+    block.contents = compressBytes(m_contents, kContentLevel);
     *this =
         LogPacker({.bytes = {block.callsBegin + block.callBytes, block.contentsBegin + block.contentBytes}});
     return block;

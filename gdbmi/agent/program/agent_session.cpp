@@ -4,6 +4,7 @@
 #include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/program/live/fail_safe.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/agent/host/common_ticks.h"
 #include "gdbmi/agent/host/container.h"
 #include "gdbmi/agent/host/preload_plan.h"
 #include "tracelib/format/logs/check_log.h"
@@ -248,7 +249,8 @@ int Session::timeoutMs() const {
     if (m_record && !m_gateOpened && m_gateSoon > monotonicNs()) {
         return 5;
     }
-    return m_hold.stoppedByGdb() && !m_gdbDeferred && !m_rankEnded ? kHeldTickMs : tickMs();
+    const int periodMs = m_hold.stoppedByGdb() && !m_gdbDeferred && !m_rankEnded ? kHeldTickMs : tickMs();
+    return static_cast<int>(untilCommonTick(std::chrono::milliseconds(periodMs)).count());
 }
 
 void Session::loop() {

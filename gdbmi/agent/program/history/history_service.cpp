@@ -144,13 +144,26 @@ void HistoryService::watchLog(std::uint64_t mostBacklogBytes) {
         m_logWriter.reset();
         return endLog({});
     }
-    feedWriter();
-    m_files.discardBefore(read);
+    const bool isCutOpen = m_report.cut != Cut::Stored && m_report.cut != Cut::Failed;
+    const bool hasEnded = m_control.limit.load() != trace::DataLimit::None;
+    if (m_feedTicks.takeTick() || isCutOpen || hasEnded) {
+        feedWriter();
+        discardReadLog(read, mostBacklogBytes);
+    }
     if (m_control.limit.load() != trace::DataLimit::None) {
         endLog(obstacleText(m_control.history.obstacle));
     } else if (const std::uint64_t event = m_mapping.guard().header().eventCount; event != m_seenEvent) {
         m_seenEvent = event;
         m_report.activeNs = now();
+    }
+}
+
+/// Punching a hole has a high fixed cost.
+void HistoryService::discardReadLog(const trace::LogPosition& read, std::uint64_t mostBacklogBytes) {
+    constexpr std::uint64_t kHoleBytes = std::uint64_t{1} << 20;
+    if (read.totalBytes() >= m_discardedBytes + std::min(kHoleBytes, mostBacklogBytes / 8)) {
+        m_discardedBytes = read.totalBytes();
+        m_files.discardBefore(read);
     }
 }
 

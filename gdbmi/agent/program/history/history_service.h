@@ -3,6 +3,7 @@
 #pragma once
 
 #include "gdbmi/agent/host/agent_mapping.h"
+#include "gdbmi/agent/host/common_ticks.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
 #include "gdbmi/agent/program/history/log_writer.h"
 #include "gdbmi/agent/program/history/set_image.h"
@@ -33,6 +34,7 @@ class HistoryService {
     void feedWriter();
     void askForLastBlock();
     void watchLog(std::uint64_t mostBacklogBytes);
+    void discardReadLog(const trace::LogPosition& read, std::uint64_t mostBacklogBytes);
     void watchDisk();
     void advanceCut();
     void startImage();
@@ -57,6 +59,8 @@ class HistoryService {
     history::Order m_order; ///< of the latest cut
     history::RankReport m_report;
     history::RankReport m_told;
+    CommonTicks m_feedTicks{std::chrono::milliseconds(200)};
+    std::uint64_t m_discardedBytes = 0;
     std::uint64_t m_seenEvent = 0;
     std::int64_t m_reportTime = 0;
     std::int64_t m_diskLookTime = 0;

@@ -18,7 +18,6 @@ using trace::kContentStream;
 namespace {
 
 constexpr std::uint64_t kLogReadBytes = std::uint64_t{512} << 10;
-constexpr std::int64_t kStorePeriodNs = 5'000'000'000;
 /// The recorder gives a set up earlier, unless it is unreachable.
 constexpr std::int64_t kCountsPatienceNs = 600'000'000'000;
 
@@ -46,7 +45,7 @@ void LogWriter::run() {
             publishOwed();
         }
         const bool isUrgent = std::exchange(m_storeRequests, requests) != requests || isLast;
-        if (isUrgent || monotonicNs() > m_storeTime + kStorePeriodNs) {
+        if (m_storeTicks.takeTick() || isUrgent) {
             mark();
             storeBlock();
         }
@@ -165,7 +164,6 @@ void LogWriter::store(FileKind file, RecordKind kind, const std::string& payload
 }
 
 void LogWriter::storeBlock() {
-    m_storeTime = monotonicNs();
     if (m_packer && !m_packer->isEmpty()) {
         store(FileKind::Log, RecordKind::LogBlock, wire::encode(m_packer->takeBlock()));
     }

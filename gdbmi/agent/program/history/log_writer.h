@@ -5,6 +5,7 @@
 #include "gdbmi/agent/history/history_protocol.h"
 #include "gdbmi/agent/history/log_packer.h"
 #include "gdbmi/agent/history/message_ledger.h"
+#include "gdbmi/agent/host/common_ticks.h"
 #include "gdbmi/agent/program/history/writer_process.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
 
@@ -59,7 +60,7 @@ class LogWriter {
     history::MessageLedger m_ledger;
     history::LogMark m_read; ///< without a time
     history::LogMark m_marked;
-    std::int64_t m_storeTime = 0;
+    CommonTicks m_storeTicks{std::chrono::seconds(5)};
     std::uint32_t m_storeRequests = 0;
 
     std::uint32_t m_cut = 0;

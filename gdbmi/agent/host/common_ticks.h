@@ -1,0 +1,31 @@
+// An agent takes a core from its rank, and the other ranks soon wait for that one. Routine work therefore
+// happens at multiples of its period in the time of day, so that the delays of all ranks overlap.
+#pragma once
+
+#include <chrono>
+#include <utility>
+
+namespace stopline::agent {
+
+/// Rounded up, so that a wait of this length does not end before the tick.
+[[nodiscard]] inline std::chrono::milliseconds untilCommonTick(std::chrono::milliseconds period) {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    return std::chrono::ceil<std::chrono::milliseconds>(period - now % period);
+}
+
+class CommonTicks {
+  public:
+    explicit CommonTicks(std::chrono::milliseconds period) : m_period(period) {}
+
+    /// True at the first call in each period.
+    [[nodiscard]] bool takeTick() {
+        const std::int64_t tick = std::chrono::system_clock::now().time_since_epoch() / m_period;
+        return std::exchange(m_tick, tick) != tick;
+    }
+
+  private:
+    std::chrono::milliseconds m_period;
+    std::int64_t m_tick = 0;
+};
+
+} // namespace stopline::agent
