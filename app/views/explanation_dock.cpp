@@ -149,7 +149,11 @@ QString ExplanationDock::overview() const {
         add(tr("Good run"), report->totalsText(), u"comparison"_s);
     }
     if (const auto& links = m_session.origin().chain().links; !links.isEmpty()) {
-        add(tr("Origin"), tr("The chain leads to %1.").arg(links.last().placeText()), u"origin"_s);
+        const bool isKnown = links.last().kind != seek::Link::Kind::Unknown;
+        add(tr("Origin"),
+            isKnown ? tr("The chain leads to %1.").arg(links.last().placeText())
+                    : tr("The chain stops on rank %1, without an answer.").arg(rankText(links.last().rank)),
+            u"origin"_s);
     } else if (const auto& saved = m_session.saving().savedChain(); !saved.empty()) {
         add(tr("Origin"), tr("The saved chain leads to %1.").arg(saved.back().where), u"origin"_s);
     }

@@ -247,8 +247,10 @@ void MainWindow::connectSession() {
     connect(m_actions->commands(), &CommandLauncher::replied, this,
             [this](const QString& verb, const Reply& reply) {
                 if (reply.error &&
-                    (verb == u"keep-good" || verb == u"time-steps" || verb == u"goto-time-step")) {
+                    (verb == u"keep-good" || verb == u"extract" || verb == u"time-steps" || verb == u"goto-time-step")) {
                     m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
+                } else if (verb == u"extract" && !m_session.origin().chain().links.isEmpty()) {
+                    m_inspection->open(QStringLiteral("origin"), {}, {}); // the new part has shown its summary
                 }
             });
     connect(m_session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {

@@ -32,12 +32,15 @@ def working_time(job: Run) -> float:
     return times[-1] - times[0]
 
 
-def measure_job(stopline: Path, job: list[str], pairs: int) -> None:
+def measure_job(stopline: Path, job: list[str], pairs: int, with_floor: bool) -> None:
     with tempfile.TemporaryDirectory() as folder:
         recording = Path(folder) / "run.stopline"
-        ratios = []
+        ratios, floors = [], []
         for _ in range(pairs):
             plain = working_time(run("mpirun", *job))
+            if with_floor:
+                traced = run(stopline, "record", "-o", Path(folder) / "trace", "mpirun", *job)
+                floors.append(working_time(traced) / plain)
             recorded = run(stopline, "record", "--history", "1T", "--checkpoint-interval", "100h", "-o", recording,
                            "mpirun", *job)
             span = recorded.find(r"reaches from ([\d.]+)s to ([\d.]+)s.*extracts")
@@ -51,6 +54,8 @@ def measure_job(stopline: Path, job: list[str], pairs: int) -> None:
         replayed = next((at for at, text in replay.lines if "The replay " in text), replay.lines[-1][0])
         replayed -= replay.lines[0][0]
     print(f"time over the plain job ({plain:.1f} s): {median(ratios):.2f}; {spread(ratios)}")
+    if floors:
+        print(f"the same with only a trace: {median(floors):.2f}; {spread(floors)}")
     print(f"log: {log / len(calls) / seconds * 3600 / 1e9:.3f} GB per rank and hour, "
           f"{log / sum(calls):.2f} bytes per call")
     print(f"replay over the recorded time ({seconds:.1f} s): {replayed / seconds:.2f}; "
@@ -123,6 +128,7 @@ def measure_duration(stopline: Path, ranks: int, steps: int) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--floor", action="store_true", help="also time the job under a plain `stopline record`")
     parser.add_argument("--ranks", type=int, default=2)
     parser.add_argument("--megabytes", type=int, default=400, help="of each rank")
     parser.add_argument("--folder", type=Path, help="on the disk to be measured")
@@ -132,7 +138,7 @@ def main() -> None:
     options = parser.parse_args()
     stopline = options.bin.resolve() / "stopline"
     if options.what == "job":
-        measure_job(stopline, options.job, options.pairs)
+        measure_job(stopline, options.job, options.pairs, options.floor)
         return
     with tempfile.TemporaryDirectory(dir=options.folder) as folder:
         os.chdir(folder)

@@ -3,11 +3,11 @@
 #include "app/dispatch/invocation.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/origin_report.h"
+#include "app/verbs/past/piece_offer.h"
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
-#include "replay/job/history/piece_finder.h"
 #include "replay/session/api/saved_rank_api.h"
 #include "replay/session/steps/time_steps.h"
 
@@ -27,22 +27,9 @@ using namespace replay;
 
 namespace {
 
-/// What `extract` does once the part is open.
-struct PieceSequel {
-    std::optional<ScriptLine> line = {};
-    std::optional<OriginChoice> choice = {}; ///< it extends `links`
-    QVector<OriginLink> links = {};
-};
-
-struct PieceOffer {
-    explicit PieceOffer(Dispatcher& dispatcher) {
-        QObject::connect(dispatcher.session().events(), &SessionEvents::timelineReplaced, &listener,
-                         [this] { piece.reset(); });
-    }
-    std::optional<HistoryPiece> piece;
-    PieceSequel sequel;
-    QObject listener;
-};
+PieceOffer& offerOf(const Context& c) {
+    return PieceOffer::of(*c.session.events());
+}
 
 using PieceSearch = std::function<std::optional<HistoryPiece>(const PieceFinder&)>;
 
@@ -60,34 +47,29 @@ Task<QStringList> findPiece(Context& c, HistorySource source, PieceSearch search
     c.progress(u"Reading the older images"_s);
     co_await c.until([&] { return found.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
     c.progress({});
-    auto& offer = c.dispatcher.state<PieceOffer>();
-    offer.piece.reset();
-    offer.sequel = std::move(sequel);
+    PieceOffer& offer = offerOf(c);
+    offer.withdraw();
     QStringList notes;
+    std::optional<HistoryPiece> piece;
     try {
-        offer.piece = found.get();
+        piece = found.get();
     } catch (const history::HistoryError& error) {
         notes << u"the history cannot be read, because "_s + fromNative(error.what());
     }
-    if (!offer.piece) {
+    if (!piece) {
         co_return notes;
     }
-    const QStringList command = QStringList(u"stopline"_s) + offer.piece->arguments();
-    if (!offer.piece->finding.isEmpty()) {
-        notes << offer.piece->finding;
+    offer.set(*piece, std::move(sequel));
+    if (!piece->finding.isEmpty()) {
+        notes << piece->finding;
     }
-    notes << (offer.piece->fitsHost
+    notes << (piece->fitsHost
                   ? u"to go on in the history, use `extract`, which runs: %1"_s
                   : u"to go on in the history, run this with --launcher, or on a host with more memory: %1"_s)
-                 .arg(agent::joinWords(command));
-    c.reply.set(u"nextPart", QJsonObject{{u"command"_s, QJsonArray::fromStringList(command)},
-                                         {u"hint"_s, offer.piece->finding},
-                                         {u"fitsHost"_s, offer.piece->fitsHost}});
-    if (c.options().window != nullptr) {
-        emit c.session.events()->message(Severity::Info,
-                                         u"The search can go on in another part of the history."_s,
-                                         u"In Commands: "_s + notes.join(u"; "));
-    }
+                 .arg(agent::joinWords(offer.command()));
+    c.reply.set(u"nextPart", QJsonObject{{u"command"_s, QJsonArray::fromStringList(offer.command())},
+                                         {u"hint"_s, piece->finding},
+                                         {u"fitsHost"_s, piece->fitsHost}});
     co_return notes;
 }
 
@@ -123,7 +105,7 @@ Task<> chooseStep(Context& c, std::uint32_t number) {
     sequel.line = c.dispatcher.line(u"goto-time-step"_s, QString::number(number));
     Task<QStringList> finding = findPiece(c, *source, search, sequel);
     const QStringList notes = co_await finding;
-    if (!c.dispatcher.state<PieceOffer>().piece) {
+    if (!offerOf(c).piece()) {
         co_return failure(notes.value(0, u"the history begins after that time step"_s));
     }
     co_return Unit{};
@@ -144,7 +126,7 @@ Task<> extractPiece(Context& c, HistoryPiece piece) {
             replay.waitForFinished(kCancelPatienceMs);
         }
     });
-    replay.start(QCoreApplication::applicationFilePath(), piece.arguments());
+    replay.start(QCoreApplication::applicationDirPath() + u"/stopline"_s, piece.arguments());
     co_await c.until([&] {
         while (replay.canReadLine()) {
             const QString line = QString::fromLocal8Bit(replay.readLine()).trimmed();
@@ -184,13 +166,13 @@ Task<> extractVerb(Context& c) {
     if (!c.line.words.isEmpty()) {
         co_await chooseStep(c, c.line.words.value(1).toUInt());
     }
-    const auto& offer = c.dispatcher.state<PieceOffer>();
-    if (!offer.piece || !historyBehind(c)) {
+    const std::optional<HistoryPiece> offered = offerOf(c).piece();
+    if (!offered || !historyBehind(c)) {
         co_return failure(
             u"no search has asked for another part of a history; `extract step N` takes a time step"_s);
     }
-    const HistoryPiece piece = *offer.piece;
-    const PieceSequel sequel = offer.sequel;
+    const HistoryPiece& piece = *offered;
+    const PieceSequel sequel = offerOf(c).sequel();
     co_await extractPiece(c, piece);
     c.reply.set(u"file", piece.output);
     if (c.session.ranks().anyoneLives()) { // only restored ranks have a history behind them
@@ -228,6 +210,7 @@ Task<> offerPieceForChain(Context& c) {
     using Kind = seek::OriginRequest::Kind;
     const std::optional<HistorySource> source = historyBehind(c);
     const OriginChain& chain = c.session.origin().chain();
+    offerOf(c).withdraw(); // it belongs to an earlier search
     if (!source || chain.links.isEmpty() || chain.links.last().kind != seek::Link::Kind::Unknown) {
         co_return Unit{};
     }

@@ -6,6 +6,7 @@
 #include "app/source/run_annotator.h"
 #include "app/views/array_plot.h"
 #include "app/window/automatic_view.h"
+#include "app/window/inspection_panels.h"
 #include "app/window/launch_dialog.h"
 #include "replay/session/api/past_values_api.h"
 
@@ -509,6 +510,35 @@ class MomentWindowTest : public LaptopWindow {
         SOON(summary->toPlainText().contains(u"traced back to here"));
         const QString lead = summary->toPlainText().section(u"traced back to here."_s, 1).simplified();
         QVERIFY2(lead.startsWith(u"3. traced [0] seasons.c:17 -2145263296"), qPrintable(lead));
+    }
+
+    void aChainGoesOnInTheHistory() {
+        const QString recording = m_folder.emplace().filePath(u"run.stopline"_s);
+        const QString part = m_folder->filePath(u"part.stopline"_s);
+        QProcess::execute(QStringLiteral(STOPLINE), {u"record"_s, u"--history"_s, u"1G"_s, u"-o"_s, recording,
+                                                     u"-n"_s, u"3"_s, QStringLiteral(DEMOS "/seasons")});
+        QCOMPARE(QProcess::execute(QStringLiteral(STOPLINE), {u"replay"_s, recording, u"--last"_s, u"1s"_s,
+                                                              u"--save"_s, u"2"_s, u"-o"_s, part}),
+                 0);
+        openWindow();
+        api().job().openRecording(part);
+        SOON(idle() && editor() != nullptr);
+        const auto lastLink = [this] { return api().origin().chain().links.last(); };
+        const QString offer = u"Go on in the history"_s;
+        start(u"origin year rank 2"_s);
+        m_window->inspection()->open(u"origin"_s, {}, {});
+        click(u"Follow to the source"_s);
+        for (const int sender : {1, 0}) {
+            SOON(button(offer) != nullptr);
+            QCOMPARE(lastLink().rank.value(), sender);
+            shoot(u"offer"_s);
+            click(offer);
+            SOON(idle() && !m_window->actions()->commands()->isAtWork(u"extract"_s));
+        }
+        QCOMPARE(button(offer), nullptr);
+        click(u"Follow to the source"_s);
+        SOON(idle() && lastLink().location.line == 17);
+        QCOMPARE(lastLink().value, u"-2145263296"_s);
     }
 };
 

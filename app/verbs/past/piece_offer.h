@@ -1,0 +1,41 @@
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "replay/causes/chains/origin_chain.h"
+#include "replay/job/history/piece_finder.h"
+
+namespace stopline::app {
+
+/// What `extract` does once the part is open.
+struct PieceSequel {
+    std::optional<ScriptLine> line = {};
+    std::optional<replay::OriginChoice> choice = {}; ///< it extends `links`
+    QVector<replay::OriginLink> links = {};
+};
+
+/// The part of a history that the last search needs. The panels and the prompt of a session share it.
+class PieceOffer : public QObject {
+    Q_OBJECT
+
+  public:
+    [[nodiscard]] static PieceOffer& of(replay::SessionEvents& events);
+
+    void set(replay::HistoryPiece piece, PieceSequel sequel);
+    void withdraw();
+
+    [[nodiscard]] const std::optional<replay::HistoryPiece>& piece() const { return m_piece; }
+    [[nodiscard]] const PieceSequel& sequel() const { return m_sequel; }
+    /// The command line that extracts the piece. There must be one.
+    [[nodiscard]] QStringList command() const;
+
+  signals:
+    void changed();
+
+  private:
+    explicit PieceOffer(replay::SessionEvents& events);
+
+    std::optional<replay::HistoryPiece> m_piece;
+    PieceSequel m_sequel;
+};
+
+} // namespace stopline::app
