@@ -10,9 +10,11 @@ import json
 import re
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+TIMES = HERE / "long-times.txt"
 BUDGET_SECONDS = 950  # the sum of the estimates; 500 of them took 95 s on 2 idle cores, two tests at a time
 LONGEST_SECONDS = 60
 
@@ -22,10 +24,17 @@ def long_tests(build: str) -> list[str]:
     return [test["name"] for test in json.loads(listing)["tests"]]
 
 
+@cache
+def read_times(text: str) -> tuple[dict[str, int], list[tuple[int, str]]]:
+    """The measured seconds by name, and the estimates with their patterns."""
+    rules = [line.split(" ", 1) for line in text.splitlines() if line and not line.startswith("#")]
+    return ({key[1:]: int(cost) for cost, key in rules if key.startswith("=")},
+            [(int(cost), key) for cost, key in rules if not key.startswith("=")])
+
+
 def seconds(name: str) -> int:
-    lines = (HERE / "long-times.txt").read_text().splitlines()
-    rules = (line.split() for line in lines if line and not line.startswith("#"))
-    return next(int(cost) for cost, pattern in rules if re.search(pattern, name))
+    measured, patterns = read_times(TIMES.read_text())
+    return measured.get(name) or next(cost for cost, pattern in patterns if re.search(pattern, name))
 
 
 def choose(names: list[str], commit: str) -> list[str]:

@@ -11,7 +11,9 @@ add_test(NAME structure.processor COMMAND Python3::Interpreter ${CMAKE_CURRENT_S
 set_tests_properties(structure.processor PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
-set_tests_properties(structure.long_sample PROPERTIES LABELS structure)
+add_test(NAME structure.long_results
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_results_test.py)
+set_tests_properties(structure.long_sample structure.long_results PROPERTIES LABELS structure)
 add_test(NAME structure.statement_rules
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/statement_rules_test.py)
 set_tests_properties(structure.statement_rules PROPERTIES LABELS structure)
