@@ -13,7 +13,7 @@ macro(history_tests mpi compiler launcher all quick)
     stopline_case_tests(history history ${mpi} ${launcher} "${all}" "${quick}")
 endmacro()
 
-history_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "cause_on_another_rank|seeded_traffic_with_threads|options")
+history_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "cause_on_another_rank|seeded_traffic_with_threads|options|fast_log")
 stopline_case_tests(history pieces openmpi ${MPIRUN_OPENMPI} . chain_goes_on)
 stopline_case_tests(history relay openmpi ${MPIRUN_OPENMPI} . seeded_traffic_1)
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)

@@ -7,7 +7,7 @@
      gate    1: it runs until the file `gate` exists, and writes its pid to `running` first
      fill    at the end, rank 0 writes so many MiB to `result`
      noise   1: the halo has bytes that differ in a replay; 2: so has the reduction
-     polls   failed polls per step, each with a clock reading
+     polls   failed polls per step, each with a clock reading    clocks  further readings per step
      handles 1: it has a handler for SIGUSR1   dontfork 1: a part of the field is excluded from forks
      error   step in which a send fails        atomics  1: three threads add to the halo
      nan     step in which rank 2 makes a NaN  flood    at the end, rank 0 sends so many large messages to a slow rank 1
@@ -123,6 +123,8 @@ int main(int argc, char** argv) {
         }
         for (long i = 0; i < polls && MPI_Wtime() >= 0; i++) {
             MPI_Iprobe(MPI_ANY_SOURCE, 1, MPI_COMM_WORLD, &found, MPI_STATUS_IGNORE);
+        }
+        for (long i = option("clocks", 0); i > 0 && MPI_Wtime() >= 0; i--) {
         }
         if (rank == 1 && step == crash) {
             field[slot] = 1; /* CRASH */
