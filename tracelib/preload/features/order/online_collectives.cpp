@@ -54,6 +54,8 @@ void Online::arrive(const DetailsView& d, std::uint64_t number, std::uint32_t se
     const std::uint64_t instance = comm->collectives++;
     SharedClocks::Counter& count = m_shared.arrivalCount(m_rank);
     const std::uint64_t place = count.value.load(std::memory_order_relaxed);
+    // A reader that sees any of the new contents must see this count too; see joinArrival().
+    std::atomic_thread_fence(std::memory_order_release);
     ArrivalSlot& slot = m_shared.arrival(m_rank, place);
     slot.comm = comm->id;
     slot.number = instance;
