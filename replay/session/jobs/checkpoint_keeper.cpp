@@ -88,7 +88,8 @@ void CheckpointKeeper::watch(RankProcess* live) {
             m_notices.say(Severity::Warning,
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("Its message data is not logged, and it takes no checkpoints. Going back will "
-                             "re-execute the job. If it uses no GPU, pass `--env STOPLINE_USES_GPU=0`."));
+                             "re-execute the job. To search the past, run the program's CPU back end. "
+                             "If it uses no GPU, pass `--env STOPLINE_USES_GPU=0`."));
         }
         if (!state.forkHazard.isEmpty() && m_notices.firstTime(state.forkHazard)) {
             m_notices.say(
