@@ -153,6 +153,7 @@ int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments,
     case app::RunMode::Export:
         return app::runExport(line);
     case app::RunMode::Doctor:
+    case app::RunMode::SelfTest:
         return app::runDoctor(line, STOPLINE_GUI != 0);
     case app::RunMode::Check:
         if (line.check.searchesHistory() && !line.check.list) {
@@ -217,6 +218,7 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Replay:
     case app::RunMode::Verify:
     case app::RunMode::Doctor:
+    case app::RunMode::SelfTest:
     case app::RunMode::Record:
     case app::RunMode::Info:
     case app::RunMode::Diff:

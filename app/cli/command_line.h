@@ -43,6 +43,7 @@ enum class RunMode {
     Invalid, ///< `text` says what is wrong and the remedy
     Demo,      ///< demo: build the demo that `text` names, and open it
     BuildDemo, ///< demo --build-only
+    SelfTest,  ///< doctor --self-test: a job of our own, with the launcher of `launch`
 };
 
 enum class ColourStyle { System, Light, Dark };

@@ -359,6 +359,9 @@ Subcommand mcpEntry() {
 }
 
 Subcommand doctorEntry() {
+    const QCommandLineOption selfTest(
+        u"self-test"_s,
+        u"In place of the checks, record, crash, restore and replay a small job of Stopline's own, with -n and the launcher."_s);
     return {
         .name = u"doctor"_s,
         .task = u"Setup and help"_s,
@@ -367,8 +370,8 @@ Subcommand doctorEntry() {
         .paragraphs = {u"Checks gdb, the launcher, the MPI library and its module, debug information, ptrace "
                        u"permission, slots, shared memory and the display. The program is not started."_s,
                        u"The exit code is 1 if there is a problem."_s},
-        .examples = {QString(), u"mpirun -n 16 ./app"_s},
-        .groups = {launchGroup(), traceGroup(), generalGroup()}};
+        .examples = {QString(), u"mpirun -n 16 ./app"_s, u"--self-test -n 8 --launcher srun"_s},
+        .groups = {launchGroup(), traceGroup(), generalGroup({selfTest})}};
 }
 
 Subcommand dapEntry() {

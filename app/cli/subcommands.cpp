@@ -203,8 +203,11 @@ CommandLine readDap(const QCommandLineParser& parser) {
 CommandLine readDoctor(const QCommandLineParser& parser) {
     const LaunchOptions launch;
     CommandLine result;
-    result.mode = RunMode::Doctor;
+    result.mode = parser.isSet(u"self-test"_s) ? RunMode::SelfTest : RunMode::Doctor;
     const QString wrong = launch.read(parser, result.launch);
+    if (result.mode == RunMode::SelfTest && result.hasProgram()) {
+        return only(RunMode::Invalid, u"--self-test has its own program: stopline doctor --self-test -n 8 --launcher srun"_s);
+    }
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 

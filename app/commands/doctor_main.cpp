@@ -1,5 +1,6 @@
 #include "app/commands/doctor_main.h"
 
+#include "app/commands/self_test.h"
 #include "replay/job/launch/doctor.h"
 
 #include <QCoreApplication>
@@ -56,8 +57,12 @@ int runDoctor(const CommandLine& line, bool hasWindow) {
         }
         std::fflush(stdout);
     };
-    print(diagnoseDisplay(hasWindow));
-    replay::diagnose(line.launch, replay::Installation::find(), print);
+    if (line.mode == RunMode::SelfTest) {
+        SelfTest(line.launch, print).run();
+    } else {
+        print(diagnoseDisplay(hasWindow));
+        replay::diagnose(line.launch, replay::Installation::find(), print);
+    }
     std::printf("%d %s found.\n", problems, problems == 1 ? "problem" : "problems");
     return problems == 0 ? 0 : 1;
 }

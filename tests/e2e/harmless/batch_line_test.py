@@ -98,6 +98,16 @@ class Tests(ClusterCase):
         self.assertEqual(len(re.findall(r"(?s)from set 2,.*?The replay is exact", self.log())), 2, self.log())
         self.expect_no_process()
 
+    def test_self_test(self):
+        os.environ.update(self.cluster.start_slurm(front_computes=True))
+        done = subprocess.run([STOPLINE, "doctor", "--self-test", "-n", "4", "--launcher", "srun", "--launcher-args",
+                               "--mpi=pmix --kill-on-bad-exit --overcommit -N 3"], stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, timeout=600)
+        logs = "".join(map(Path.read_text, Path().glob("stopline-*/*.log")))
+        self.assertEqual(done.returncode, 0, done.stdout + logs)
+        self.assertRegex(done.stdout, r"(?s)4 ranks on 3 hosts.*ok +going back")
+        self.expect_no_process()
+
     def test_outage(self):
         self.submit()
         self.cluster.plug("node2", False)

@@ -243,6 +243,22 @@ class Tests(HistoryCase):
         self.assertRegex(self.stopline(*extract, "--last", "1s"), EXACT)
         self.expect_step_back()
 
+    def test_self_test(self):
+        (self.folder / "stopline-self_test").mkdir()
+        output = self.stopline("doctor", "--self-test", "-n", 3, '--launcher-args=--tag-output -x "A=b c"')
+        self.assertEqual(re.findall(r"(?m)^ok +(.*?):", output),
+                         ["compiling", "recording", "history", "restoring", "replaying", "going back"])
+        self.assertIn("3 ranks on 1 host, up to a crash of rank 2", output)
+        self.assertEqual([path.name for path in self.folder.glob("stopline-*")], ["stopline-self_test"])
+
+    def test_self_test_names_its_problem(self):
+        output = self.stopline("doctor", "--self-test", "--launcher-args", "--no-such-option", code=1)
+        self.assertRegex(output, r"problem +recording: The job has not started")
+        self.assertIn("--no-such-option", Path(re.findall(r"Read (\S+)\. ", output)[0]).read_text())
+        self.environment["STOPLINE_GDB"] = "/bin/false"
+        self.assertRegex(self.stopline("doctor", "--self-test", "-n", 2, code=1), r"ok +history.*\nproblem +restoring")
+        self.assertIn("has its own program", self.stopline("doctor", "--self-test", "./app", code=2))
+
     def test_log_without_its_events(self):
         self.record(*OFTEN, *job(STEPS, "steps=500"))
         recording = self.folder / "run.stopline"
@@ -254,6 +270,13 @@ class Tests(HistoryCase):
         self.assertLess(float(last), 4)
         self.expect_step_back()
         self.assertIn(f"only up to {last}s. Choose an earlier --at", self.extract("--at", "5s", "--save", "0", code=1))
+
+    def test_fast_log(self):
+        """The agent writes many megabytes per second while the log's writer reads them."""
+        output = self.record("--checkpoint-interval", "1h", *job(STEPS, "steps=300", "ms=1", "mb=1", "clocks=5000"))
+        self.assertNotIn("The history ends", output)
+        self.assertRegex(self.extract("--last", "100ms", "--save", "0"), EXACT)
+        self.script("expect print step rank 0 = 300", *OPEN)
 
     def test_stalled_log_writer(self):
         with self.recording("--log-size", "4M", *job(STEPS, "gate=1", "polls=1000")):
