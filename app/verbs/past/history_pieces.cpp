@@ -218,18 +218,21 @@ Task<> offerPieceForChain(Context& c) {
     PieceSequel sequel;
     sequel.links = chain.links.first(chain.links.size() - 1);
     PieceSearch search;
-    if (chain.answer.nextSegment != 0) {
-        const seek::Cell cell = chain.links.last().cell;
+    const std::optional<LoneRank> saved = SavedRankApi::of(*c.session.events())->savedEvents(RankId(rank));
+    const bool isSent = chain.unanswered && chain.unanswered->query.kind == Kind::SentOrigin;
+    // Before its first saved call, a rank has nothing to search.
+    const bool isAtStart = chain.unanswered && !isSent && saved && !sequel.links.isEmpty() &&
+                           sequel.links.last().event <= saved->first;
+    if (chain.answer.nextSegment != 0 || isAtStart) {
+        const seek::Cell cell = isAtStart ? chain.unanswered->scalar.cell : chain.links.last().cell;
         OriginChoice& choice = sequel.choice.emplace(OriginChoice{RankId(rank), {}, {}});
         choice.scalar.kind = chain.kind;
         choice.scalar.cell = choice.query.cell = cell;
         choice.query.kind = Kind::Operand;
-        choice.query.mark.calls = chain.answer.nextSegment;
+        choice.query.mark.calls = isAtStart ? chain.unanswered->query.mark.calls : chain.answer.nextSegment;
         search = [rank, cell](const PieceFinder& finder) { return finder.withChangeOf(rank, cell); };
-    } else if (chain.unanswered && chain.unanswered->query.kind == Kind::SentOrigin) {
+    } else if (isSent) {
         const std::uint64_t send = chain.unanswered->query.sent.event;
-        const std::optional<LoneRank> saved =
-            SavedRankApi::of(*c.session.events())->savedEvents(RankId(rank));
         if (saved && saved->first.value() < send && send < saved->last.value()) {
             co_return Unit{};
         }

@@ -33,6 +33,14 @@ class Tests(HistoryCase):
         self.assertIn("note: the time between links 1 and 2 was not searched", output)
         self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline"])
 
+    def test_chain_from_the_first_saved_call(self):
+        self.record_late_crash()
+        self.extract("--last", "100ms", "--save", "1")
+        first = re.findall(r"saved time of rank 1 is events (\d+) ", self.script("origin slot rank 1", *OPEN))[0]
+        output = self.script(f"point 1 {first} before; go alone; origin slot rank 1; extract", *OPEN)
+        self.assertIn("rank 1 has no history before event", output)
+        self.assertIn(f"[1] {line('TAKE')}  {SPOILT}  assigned to slot", output)
+
     def test_printed_command_and_writes(self):
         """No question extracts anything by itself."""
         self.record_late_crash()

@@ -537,8 +537,10 @@ class MomentWindowTest : public LaptopWindow {
         }
         QCOMPARE(button(offer), nullptr);
         click(u"Follow to the source"_s);
-        SOON(idle() && lastLink().location.line == 17);
-        QCOMPARE(lastLink().value, u"-2145263296"_s);
+        const auto isOverflow = [](const OriginLink& link) {
+            return link.location.line == 17 && link.value == u"-2145263296";
+        };
+        SOON(idle() && std::ranges::any_of(api().origin().chain().links, isOverflow));
     }
 };
 
