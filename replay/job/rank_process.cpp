@@ -451,7 +451,7 @@ void RankProcess::tryJoin() {
 
 void RankProcess::deferGdb(const QVector<mi::Library>& libraries) {
     m_deferred = std::make_unique<DeferredGdb>(*m_gdb, libraries, [this] {
-        tracedByAgent() ? m_tracer->startGdb() : m_link->requestRewind({{"do", "gdb"}});
+        tracedByAgent() ? m_tracer->startGdb() : m_link->requestRewind(agent::commands::StartGdb());
         tryJoin();
     });
 }

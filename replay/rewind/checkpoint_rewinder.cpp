@@ -317,7 +317,8 @@ void CheckpointRewinder::restore() {
     }
     for (const RankId rank : std::vector(m_awaited.begin(), m_awaited.end())) {
         const RankProcess* live = m_ranks.live(rank);
-        live->link()->requestRewind({{"do", "movers"}, {"count", std::to_string(movers[live->view().host])}});
+        live->link()->requestRewind(
+            agent::commands::AnnounceMovers{std::uint64_t(movers[live->view().host])});
         startPast(rank);
     }
     emit progressed();

@@ -33,7 +33,7 @@ void DominoLog::prune(std::function<void()> done) {
     m_whenPruned.push_back(std::move(done));
     for (const RankProcess* live : m_ranks.liveProcesses()) {
         m_listing.insert(live->rank());
-        live->link()->requestRewind({{"do", "messages"}});
+        live->link()->requestRewind(agent::commands::ListMessages());
     }
 }
 
@@ -194,9 +194,7 @@ void DominoLog::regenerate(RankId rank, quint64 position) {
     }
     for (const auto& [interval, last] : replays) {
         linkOf(interval.rank)
-            ->requestRewind({{"do", "regenerate"},
-                             {"from", std::to_string(now.firstEvent(interval))},
-                             {"to", std::to_string(last)}});
+            ->requestRewind(agent::commands::Regenerate{.from = now.firstEvent(interval), .to = last});
     }
 }
 
@@ -205,7 +203,7 @@ void DominoLog::cancelRegeneration() {
         m_stored[index].contents = Contents::Dropped;
     }
     for (const RankProcess* live : m_ranks.liveProcesses()) {
-        live->link()->requestRewind({{"do", "cancel"}});
+        live->link()->requestRewind(agent::commands::CancelRegenerations());
     }
 }
 

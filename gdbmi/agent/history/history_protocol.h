@@ -29,8 +29,9 @@ struct RankSettings {
     }
 };
 
-/// The field `request` of the command history, on Channel::Rewind.
+/// A Command on Channel::Rewind.
 struct Order {
+    static constexpr std::string_view kName = "history";
     /// After End the log is stored up to here. After Discard nothing more is written.
     enum class Kind : std::uint8_t { Cut, Abandon, End, Discard };
     Kind kind = Kind::End;

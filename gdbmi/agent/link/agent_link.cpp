@@ -105,11 +105,11 @@ AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb, in
 }
 
 void AgentLink::markStop(quint64 stop, quint64 worker) {
-    requestRewind({{"do", "stop"}, {"number", std::to_string(stop)}, {"worker", std::to_string(worker)}});
+    requestRewind(commands::MarkStop{.number = stop, .worker = worker});
 }
 
-void AgentLink::requestRewind(const Fields& command) {
-    m_impl->send(Channel::Rewind, command);
+void AgentLink::requestRewind(const Command& command) {
+    m_impl->send(Channel::Rewind, command.encode());
 }
 
 void AgentLink::sendData(DataHeader header, std::string_view bytes) {
@@ -153,42 +153,42 @@ void AgentLink::setName(const QString& name) {
 }
 
 void AgentLink::openGate() {
-    m_impl->command("opengate");
+    m_impl->command(commands::OpenGate());
 }
 void AgentLink::setThreshold(EventIndex event) {
-    m_impl->send(Channel::Command, Fields{{"do", "threshold"}, {"value", std::to_string(event.value())}});
+    m_impl->command(commands::SetThreshold{event.value()});
 }
 void AgentLink::release() {
-    m_impl->command("release");
+    m_impl->command(commands::Release());
 }
 void AgentLink::giveWholeOrder(const QByteArray& log) {
     m_impl->sendInParts(Channel::Order, bytesView(log));
-    m_impl->command("wholeorder");
+    m_impl->command(commands::PublishOrder());
 }
 void AgentLink::leaveOrder() {
-    m_impl->command("leaveorder");
+    m_impl->command(commands::LeaveOrder());
 }
 void AgentLink::stopRank() {
-    m_impl->command("stop");
+    m_impl->command(commands::Stop());
 }
 void AgentLink::checkStuckGdb(bool isFirst) {
-    m_impl->send(Channel::Command, Fields{{"do", "stuckgdb"}, {"first", isFirst ? "1" : "0"}});
+    m_impl->command(commands::CheckStuckGdb{isFirst});
 }
 void AgentLink::restartGdb(bool resumeRank) {
     m_impl->transport->reopen();
-    m_impl->send(Channel::Command, Fields{{"do", "newgdb"}, {"resume", resumeRank ? "1" : "0"}});
+    m_impl->command(commands::RestartGdb{resumeRank});
 }
 void AgentLink::kill() {
-    m_impl->command("kill");
+    m_impl->command(commands::Kill());
 }
 void AgentLink::finish() {
-    m_impl->command("finish");
+    m_impl->command(commands::Finish());
 }
 void AgentLink::retire() {
-    m_impl->command("retire");
+    m_impl->command(commands::Retire());
 }
 void AgentLink::poll() {
-    m_impl->command("poll");
+    m_impl->command(commands::Poll());
 }
 
 void AgentLink::pull(std::function<void(bool)> handler) {

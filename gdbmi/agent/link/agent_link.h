@@ -3,6 +3,7 @@
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
 #include "gdbmi/agent/link/rewind_state.h"
+#include "gdbmi/agent/protocol/commands.h"
 #include "tracelib/format/mapping.h"
 #include "tracelib/reader/reader.h"
 #include "tracelib/format/types.h"
@@ -147,7 +148,7 @@ class AgentLink : public QObject {
     /// Call it before the user's command resumes the process, so that it can be restored at this stop.
     /// `worker` is the pointer of the stopped thread of a past process, unless that is the main one.
     void markStop(quint64 stop, quint64 worker = 0);
-    void requestRewind(const Fields& command); ///< see rewind_protocol.h
+    void requestRewind(const Command& command); ///< on Channel::Rewind
     void sendData(DataHeader header, std::string_view bytes);
 
   signals:

@@ -110,7 +110,7 @@ struct AgentLink::Impl {
             send(channel, bytes.substr(at, kPart));
         }
     }
-    void command(const char* what) { send(Channel::Command, Fields{{"do", what}}); }
+    void command(const Command& what) { send(Channel::Command, what.encode()); }
 
     void receive(std::string_view bytes);
     void attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received);

@@ -25,7 +25,7 @@ AgentLink* DirectLink::create(const QString& gdb, const QString& scriptDirectory
 }
 
 AgentLink* DirectLink::around(mi::MiTransport& gdb, const Hello& hello, qint64 pid,
-                              const std::function<void(const std::string&)>& perform) {
+                              const std::function<void(const Command&)>& perform) {
     auto* link = new AgentLink;
     AgentLink::Impl& impl = *link->m_impl;
     impl.mappingWanted = false;
@@ -36,7 +36,7 @@ AgentLink* DirectLink::around(mi::MiTransport& gdb, const Hello& hello, qint64 p
         if (channel == Channel::Mi) {
             gdb.send(QByteArray(body.data(), qsizetype(body.size())));
         } else if (channel == Channel::Command) {
-            perform(textField(decodeFields(body), "do"));
+            perform(Command::decode(body));
         }
     };
     connect(&gdb, &mi::MiTransport::received, link->gdb(), &mi::MiTransport::received);
@@ -51,10 +51,10 @@ DirectLink::~DirectLink() {
     withdrawStop();
 }
 
-void DirectLink::perform(const std::string& command) {
-    if (command == "stop" && m_pid > 0) {
+void DirectLink::perform(const Command& command) {
+    if (command.is<commands::Stop>() && m_pid > 0) {
         m_stopSent = ::kill(pid_t(m_pid), SIGSTOP) == 0;
-    } else if (command == "kill") {
+    } else if (command.is<commands::Kill>()) {
         m_gdb.closeInput();
     }
 }

@@ -14,12 +14,12 @@ class DirectLink : public QObject {
                              qint64 pid);
     /// Such a link for a gdb that runs elsewhere. `perform` gets the commands that an agent would.
     static AgentLink* around(mi::MiTransport& gdb, const Hello& hello, qint64 pid,
-                             const std::function<void(const std::string&)>& perform);
+                             const std::function<void(const Command&)>& perform);
     ~DirectLink() override;
 
   private:
     explicit DirectLink(qint64 pid) : m_pid(pid) {}
-    void perform(const std::string& command);
+    void perform(const Command& command);
     void withdrawStop();
 
     mi::GdbProcess m_gdb;

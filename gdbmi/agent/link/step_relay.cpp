@@ -46,9 +46,11 @@ AgentLink* StepRelay::open(int rank, const QString& host, const QString& program
     hello.program = program;
     hello.host = host;
     hello.remote = true;
-    AgentLink* link = DirectLink::around(*gdb, hello, pid, [this, rank](const std::string& command) {
-        if (command == "stop" || command == "kill") {
-            send({rank, command == "stop" ? Kind::Stop : Kind::Detach});
+    AgentLink* link = DirectLink::around(*gdb, hello, pid, [this, rank](const Command& command) {
+        if (command.is<commands::Stop>()) {
+            send({rank, Kind::Stop});
+        } else if (command.is<commands::Kill>()) {
+            send({rank, Kind::Detach});
         }
     });
     gdb->setParent(link);

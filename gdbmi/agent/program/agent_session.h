@@ -15,6 +15,7 @@
 #include "gdbmi/agent/program/live/stuck_gdb.h"
 #include "gdbmi/agent/program/seekers/peek_service.h"
 #include "gdbmi/agent/program/past/rewind_service.h"
+#include "gdbmi/agent/protocol/commands.h"
 
 #include <csignal>
 #include <cstdint>
@@ -70,8 +71,8 @@ class Session {
 
     void readSignals();
     void readWindow();
-    void obey(const Fields& command);
-    void obeySaver(const Fields& command);
+    void obey(const Command& command);
+    void obeySaver(const Command& command);
     void obeyWithoutGdb(std::string_view data);
     void onTracerReport(TracerReport report);
     void abandonTracing();

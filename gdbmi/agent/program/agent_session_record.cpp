@@ -3,6 +3,7 @@
 
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/agent/program/live/fail_safe.h"
+#include "gdbmi/agent/protocol/flight_protocol.h"
 #include "gdbmi/agent/protocol/link_timeout.h"
 
 #include <csignal>
@@ -86,7 +87,7 @@ void Session::letThroughGate() {
     m_gateOpened = true;
     // No gate any more: nobody stops the rank before it ends either.
     header.gate.store(static_cast<std::uint32_t>(trace::Gate::None));
-    obey(Fields{{"do", "opengate"}});
+    obey(commands::OpenGate());
 }
 
 void Session::surviveOwnFaults() {
@@ -124,7 +125,7 @@ void Session::followRecorder() {
         return;
     }
     if (m_link != before && !m_recorderAwaited) { // a save may have been cut off
-        Frame resume{.header = {}, .body = encodeFields({{"do", "resume"}})};
+        Frame resume{.header = {}, .body = Command(flight::ResumeRequest()).encode()};
         resume.header.channel = static_cast<std::uint8_t>(Channel::Rewind);
         m_rewind->handle(resume, m_rankEnded ? 0 : rankPid());
     }

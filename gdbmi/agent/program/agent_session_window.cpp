@@ -48,13 +48,13 @@ void Session::readWindow() {
             toGdb(frame.body);
             break;
         case Channel::Command:
-            obey(decodeFields(frame.body));
+            obey(Command::decode(frame.body));
             break;
         case Channel::Data:
             obeyWithoutGdb(frame.body);
             break;
         case Channel::Rewind:
-            obeySaver(decodeFields(frame.body));
+            obeySaver(Command::decode(frame.body));
             break;
         case Channel::Order:
             m_mapping.appendOrder(frame.body);
@@ -106,54 +106,51 @@ void Session::obeyWithoutGdb(std::string_view data) {
 }
 
 /// These commands also work without a data log.
-void Session::obeySaver(const Fields& command) {
-    const std::string what = textField(command, "do");
-    if (what == "modules") {
+void Session::obeySaver(const Command& command) {
+    if (command.is<commands::SendModules>()) {
         const pid_t process = !m_rankEnded ? rankPid() : m_rewind ? m_rewind->anyCheckpoint() : 0;
         const std::string modules = process > 0 ? m_modules.read(process) : std::string();
         tellModules(modules.empty() ? m_modulesTold : modules);
-    } else if (what == "blocks") {
-        trace::CopiedBlocks copied = m_mapping.blocksFrom(unsignedField(command, "from", 0));
+    } else if (const auto blocks = command.as<commands::SendBlocks>()) {
+        trace::CopiedBlocks copied = m_mapping.blocksFrom(blocks->from);
         const TracePiece piece{copied.from, std::move(copied.blocks), std::move(copied.start)};
         m_window.send(Channel::Data, encodeData({DataHeader::Kind::Blocks, 0}, wire::encode(piece)));
     }
 }
 
-void Session::obey(const Fields& command) {
+void Session::obey(const Command& command) {
     trace::MappingHeader& header = m_mapping.header();
-    const std::string what = textField(command, "do");
-    if (what == "opengate") {
+    if (command.is<commands::OpenGate>()) {
         m_tracer.watchStopFunction(m_mapping.guard().header().stopFunction.load());
         header.gateOpen.store(1, std::memory_order_release);
         wakeFutex(header.gateOpen);
-    } else if (what == "threshold") {
-        header.threshold.store(unsignedField(command, "value", kNoThreshold.value()),
-                               std::memory_order_release);
-    } else if (what == "leaveorder") {
+    } else if (const auto threshold = command.as<commands::SetThreshold>()) {
+        header.threshold.store(threshold->event, std::memory_order_release);
+    } else if (command.is<commands::LeaveOrder>()) {
         header.orderLeft.store(1, std::memory_order_release);
-    } else if (what == "wholeorder") {
+    } else if (command.is<commands::PublishOrder>()) {
         m_mapping.publishOrder();
-    } else if (what == "release") {
+    } else if (command.is<commands::Release>()) {
         header.release.store(1, std::memory_order_release);
         wakeFutex(header.release);
-    } else if (what == "stop") {
+    } else if (command.is<commands::Stop>()) {
         const pid_t caller = m_mapping.guard().header().callerTid.load(std::memory_order_relaxed);
         if (m_tracer.process() != 0) {
             m_tracer.pause(caller);
         } else if (!m_rankEnded && (caller <= 0 || ::syscall(SYS_tgkill, rankPid(), caller, SIGSTOP) != 0)) {
             ::kill(rankPid(), SIGSTOP);
         }
-    } else if (what == "kill") {
+    } else if (command.is<commands::Kill>()) {
         killAll();
-    } else if (what == "stuckgdb") {
-        m_stuckGdb.check(m_gdb.pid, rankPid(), numberField(command, "first", 0) != 0);
-    } else if (what == "newgdb") {
-        restartGdb(numberField(command, "resume", 0) != 0);
-    } else if (what == "finish") {
+    } else if (const auto check = command.as<commands::CheckStuckGdb>()) {
+        m_stuckGdb.check(m_gdb.pid, rankPid(), check->isFirst);
+    } else if (const auto restart = command.as<commands::RestartGdb>()) {
+        restartGdb(restart->resumesRank);
+    } else if (command.is<commands::Finish>()) {
         m_finish = true;
-    } else if (what == "retire") {
+    } else if (command.is<commands::Retire>()) {
         m_retireAsked = true;
-    } else if (what == "poll") {
+    } else if (command.is<commands::Poll>()) {
         m_lastState.clear();
     }
 }

@@ -12,7 +12,7 @@
 namespace stopline::agent {
 
 inline constexpr std::uint16_t kFrameMagic = 0x4c53; // "SL"
-inline constexpr std::uint8_t kProtocolVersion = 4;
+inline constexpr std::uint8_t kProtocolVersion = 5;
 inline constexpr std::uint32_t kMaxFrameBytes = 64u << 20;
 
 /// Environment of the agent; removed from the rank's.
@@ -32,7 +32,7 @@ enum class Channel : std::uint8_t {
     Mi = 3,      ///< both ways: bytes of GDB/MI as they are
     Output = 4,  ///< agent: one byte stream (1 or 2), then bytes the rank wrote
     State = 5,   ///< agent: fields, whenever something changes, see below
-    Command = 6, ///< window: fields; `do` names the command
+    Command = 6, ///< window: a Command of commands.h
     Pull = 7,    ///< window: fields id, dictionary, comms, stops, blocks, values: lengths it already has
     Trace = 8,   ///< agent: TraceHeader, then the bytes; answers Pull in order
     Fault = 9,   ///< agent: fields code, text, remedy: something the user must know

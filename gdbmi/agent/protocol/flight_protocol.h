@@ -1,9 +1,10 @@
-// What a recorder or a debugger and the agents exchange to save ranks. A request is the field `request` of
-// its command on Channel::Rewind, and an answer is a frame on Channel::Data. Both are encoded as in wire.h.
+// What a recorder or a debugger and the agents exchange to save ranks. A request is a Command on
+// Channel::Rewind, and an answer is a frame on Channel::Data. Both are encoded as in wire.h.
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -12,8 +13,9 @@ namespace stopline::flight {
 /// The ranks that are stopped, so that their final states can be saved.
 enum class Stopping : std::uint8_t { None, WithoutHistory, All };
 
-/// Of the command keep, which goes to all ranks. The answer is Kind::Kept.
+/// It goes to all ranks. The answer is Kind::Kept.
 struct KeepRequest {
+    static constexpr std::string_view kName = "keep";
     std::uint64_t nearEvent = 0; ///< is to be quick to reach; 0: none
     Stopping stopping = Stopping::None;
     bool jobGoesOn = false;  ///< a stopped rank then goes on by itself after some minutes
@@ -36,8 +38,9 @@ struct Kept {
     }
 };
 
-/// Of the command save. The answer is Kind::ImageSize, or NoImage.
+/// The answer is Kind::ImageSize, or NoImage.
 struct SaveRequest {
+    static constexpr std::string_view kName = "save";
     bool finalState = false;
     std::uint64_t checkpoint = 0; ///< otherwise; 0 is the newest
     // As in agent::CheckpointImage.
@@ -50,9 +53,10 @@ struct SaveRequest {
     auto fields() { return std::tie(finalState, checkpoint, save, order, age, keyName, key); }
 };
 
-/// Of the command write, which follows Kind::ImageSize. The agent answers with ImageProgress, or with
+/// It follows Kind::ImageSize. The agent answers with ImageProgress, or with
 /// ImageData if it cannot reach the file. ImageEnd, NoImage or ImageUnwritten comes last.
 struct WriteRequest {
+    static constexpr std::string_view kName = "write";
     std::string path = {};    ///< of the recording; empty: the agent sends the data
     std::uint64_t offset = 0; ///< of the space for the data
     /// Bytes at `markOffset` that tell the recording from another file of that name on the agent's host.
@@ -60,6 +64,20 @@ struct WriteRequest {
     std::uint64_t markOffset = 0;
 
     auto fields() { return std::tie(path, offset, mark, markOffset); }
+};
+
+/// The stopped rank goes on, unless it is at its end.
+struct UnstopRequest {
+    static constexpr std::string_view kName = "unstop";
+};
+
+/// The save is over.
+struct ResumeRequest {
+    static constexpr std::string_view kName = "resume";
+    bool releasesFailures = false; ///< failing ranks go on, since no further save follows
+    bool releasesNans = false;     ///< the same for those that hold at a NaN
+
+    auto fields() { return std::tie(releasesFailures, releasesNans); }
 };
 
 /// Kind::FinalStop: the agent of a restored rank has its final state. This comes before the rank's first

@@ -4,22 +4,16 @@
 // logdir, and for DataUse::Alone: calls, stream0 and stream1 (paths), ignoresends. For DataUse::Recent: last
 // (ns). For DataUse::Restored: images (the path of a RestorePlan), neighbours (restored ranks of the host).
 //
-// Commands on Channel::Rewind: stop (number: the rank is about to leave this stop), hold (call), warm (start
-// the gdb), shadow (event), messages (list the new ones, and keep the checkpoints so far), regenerate (from,
-// to: events), cancel (all regenerations), movers (count: ranks of the host that are about to move). The
+// Channel::Rewind brings the commands of commands.h, flight_protocol.h and history_protocol.h. On it, the
 // agent sends: limit and refusal (trace::DataLimit), error (errno), logdir, logbytes, memory and disk (its
 // budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
 // (trace::PastEnd) and why.
 //
-// Commands for saving a rank: keep, save and write (see flight_protocol.h), unstop (the stopped rank goes on,
-// unless it is at its end), resume (the save is over. last: 1 lets failing ranks go on; nan: 1 does so for
-// those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks for Kind::Blocks).
-// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field and the command
-// history.
+// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field history.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
-// the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
-// has these further fields: way (PastWay), ended, why, missing, origin and untouched (see
+// the fields event, stop and defer (1: no gdb until commands::StartGdb comes on its Channel::Rewind). Its
+// State has these further fields: way (PastWay), ended, why, missing, origin and untouched (see
 // trace::VerifyControl), and for a process that may differ from the live run since (an event) and differs
 // (the cause).
 #pragma once

@@ -326,7 +326,7 @@ void HistoryKeeper::discard() {
 
 void HistoryKeeper::order(const Rank& rank, const Order& order) const {
     if (rank.link && rank.link->connected()) {
-        rank.link->requestRewind({{"do", "history"}, {"request", wire::encode(order)}});
+        rank.link->requestRewind(order);
     }
 }
 

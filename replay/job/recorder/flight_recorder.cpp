@@ -1,6 +1,7 @@
 #include "replay/job/recorder/flight_recorder.h"
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "gdbmi/agent/protocol/flight_protocol.h"
 #include "gdbmi/agent/protocol/link_timeout.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/end_words.h"
@@ -282,7 +283,7 @@ void FlightRecorder::onSaved() {
     for (const auto& [rank, link] : m_links) {
         if (link && link->connected()) {
             link->requestRewind(
-                {{"do", "resume"}, {"last", m_lastRequested ? "1" : "0"}, {"nan", m_nanSaved ? "1" : "0"}});
+                flight::ResumeRequest{.releasesFailures = m_lastRequested, .releasesNans = m_nanSaved});
         }
     }
     if (m_endJob) {

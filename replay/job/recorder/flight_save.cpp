@@ -61,7 +61,7 @@ FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options
                                           .stopping = m_order.stopping,
                                           .jobGoesOn = m_order.jobGoesOn,
                                           .terminates = m_order.terminates};
-        link->requestRewind({{"do", "keep"}, {"request", wire::encode(request)}});
+        link->requestRewind(request);
         link->pull([self = QPointer(this)](bool) { // so the trace covers what is kept
             if (!self || self->m_fetching == 0) {
                 return;
@@ -297,7 +297,7 @@ void FlightSave::unstopRanks() {
     }
     for (const auto& [rank, link] : m_links) {
         if (isConnected(link)) {
-            link->requestRewind({{"do", "unstop"}});
+            link->requestRewind(flight::UnstopRequest());
         }
     }
 }

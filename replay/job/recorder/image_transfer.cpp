@@ -28,7 +28,7 @@ ImageTransfer::ImageTransfer(RankId rank, agent::AgentLink& link, FlightFile fil
             [this] { finish(Outcome::AgentLost, tr("its agent was ended")); });
     request.keyName = newImageKeyName();
     request.key = imageKeyOf(request.keyName);
-    link.requestRewind({{"do", "save"}, {"request", wire::encode(std::move(request))}});
+    link.requestRewind(request);
 }
 
 void ImageTransfer::onData(agent::DataHeader header, const QByteArray& bytes) {
@@ -88,7 +88,7 @@ void ImageTransfer::onSize(std::uint64_t bytes) {
                    .markOffset = m_space->markOffset};
     }
     m_patience.start(kImagePatienceMs);
-    m_link->requestRewind({{"do", "write"}, {"request", wire::encode(std::move(request))}});
+    m_link->requestRewind(request);
 }
 
 void ImageTransfer::freeSpace() {

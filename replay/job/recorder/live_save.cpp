@@ -1,5 +1,6 @@
 #include "replay/job/recorder/live_save.h"
 
+#include "gdbmi/agent/protocol/flight_protocol.h"
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/staging_transfer.h"
 #include "gdbmi/agent/protocol/trace_piece.h"
@@ -94,7 +95,7 @@ void LiveSave::onImagesSaved() {
 void LiveSave::releaseImages() {
     for (const int rank : m_images ? m_run.imaged : std::vector<int>()) {
         if (const auto& one = m_run.links.at(RankId(rank)); one && one->connected()) {
-            one->requestRewind({{"do", "resume"}});
+            one->requestRewind(flight::ResumeRequest());
         }
     }
     m_images.reset();
@@ -123,7 +124,7 @@ void LiveSave::fetchRank() {
                     onBlocks(bytes);
                 }
             });
-    link()->requestRewind({{"do", "modules"}});
+    link()->requestRewind(agent::commands::SendModules());
     link()->pull([this, fetch = QPointer(m_fetch.get())](bool ok) {
         if (fetch && ok) {
             onPulled();
@@ -159,7 +160,7 @@ void LiveSave::fetchBlocks() {
         return m_run.ask ? fetchData() : writeRank();
     }
     m_patience.start(kFetchPatienceMs);
-    link()->requestRewind({{"do", "blocks"}, {"from", std::to_string(have)}});
+    link()->requestRewind(agent::commands::SendBlocks{have});
 }
 
 void LiveSave::onBlocks(const QByteArray& bytes) {

@@ -71,7 +71,7 @@ bool PastRunner::leaveStop(RankProcess* rank, Verb verb, std::function<void()> r
     if (const RankArrival* present = m_pasts.present(rank->rank());
         rank->view().past && present != nullptr && present->target.mark.endsInKnownWorker() &&
         !passesUnseen(rank->rank())) {
-        rank->link()->requestRewind({{"do", "workers"}});
+        rank->link()->requestRewind(agent::commands::AwaitWorkers());
     }
     const auto index = std::size_t(rank->rank().value());
     rank->markStop(index < m_targets.all().size() ? m_targets.all()[index] : Target());
@@ -148,7 +148,7 @@ void PastRunner::catchUp(RankProcess* past) {
     connect(live, &RankProcess::ended_, past, onStop, Qt::QueuedConnection);
     connect(live, &RankProcess::arrived, past, [live] { live->release(); });
     const auto holdAt = [live](quint64 call) {
-        live->link()->requestRewind({{"do", "hold"}, {"call", std::to_string(call)}});
+        live->link()->requestRewind(agent::commands::HoldAtCall{call});
     };
     connect(past, &QObject::destroyed, live, [holdAt] { holdAt(0); });
     holdAt(live->link()->status().replay.calls + 1);

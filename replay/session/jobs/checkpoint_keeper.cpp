@@ -153,18 +153,18 @@ void CheckpointKeeper::prepareRewind() {
         if ((rank->stopped() || m_ranks.retired()) &&
             (m_ranks.count() <= PastProcesses::kMostRanksWithGdb || rank->rank() == m_focus.shown())) {
             agent::AgentLink* link = m_ranks.live(rank->rank())->link();
-            link->requestRewind({{"do", "warm"}});
+            link->requestRewind(agent::commands::WarmUpGdb());
             if (!m_job->domino) {
                 const auto index = std::size_t(rank->rank().value());
                 const bool toLine = line && index < line->cut.size() &&
                                     line->cut[index] < m_ranks.live(rank->rank())->view().place;
                 const Place place = toLine ? line->cut[index] : rank->view().place;
-                link->requestRewind({{"do", "shadow"}, {"event", std::to_string(place.event.value())}});
+                link->requestRewind(agent::commands::PlanShadow{.event = place.event.value()});
             }
         } else if (stopIsNew && (rank->stopped() || m_ranks.retired()) && !m_job->domino) {
             if (agent::AgentLink* link = m_ranks.live(rank->rank())->link();
                 !link->rewindState().checkpoints.empty()) {
-                link->requestRewind({{"do", "shadow"}}); // only for long gaps
+                link->requestRewind(agent::commands::PlanShadow{.onlyForLongGaps = true});
             }
         }
     }

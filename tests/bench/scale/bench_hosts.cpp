@@ -5,6 +5,7 @@
 //   one   (default) the last rank for a message from rank 0, and the others in a second reduction
 //   half  the odd ranks for a message from any source, and the even ones in that reduction
 //   ring  each rank for a message from the next one
+#include "gdbmi/agent/protocol/commands.h"
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
 #include "gdbmi/agent/link/agent_link_impl.h"
@@ -167,7 +168,8 @@ class SimulatedHost : public QObject {
             sendState(rank, {{"gate", "1"}});
         } else if (frame.channel() == Channel::Pull) {
             m_merger.add(rank, Channel::Trace, m_job.traceOf(rank, agent::decodeFields(body)));
-        } else if (frame.channel() == Channel::Command && body == "do stop\n") {
+        } else if (frame.channel() == Channel::Command &&
+                   agent::Command::decode(body).is<agent::commands::Stop>()) {
             report(rank, {.kind = TracerReport::Kind::Paused, .pc = 0x7000, .libraries = m_job.libraries()});
         } else if (frame.channel() != Channel::Data || !agent::takeDataHeader(body, header)) {
             return;

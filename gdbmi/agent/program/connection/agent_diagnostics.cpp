@@ -1,5 +1,6 @@
 #include "gdbmi/agent/program/connection/agent_diagnostics.h"
 
+#include "gdbmi/agent/protocol/commands.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 
@@ -25,6 +26,18 @@ const char* loggedNameOf(Channel channel) {
     }
 }
 
+/// Only those of the small commands, which are numbers. A request to save a rank has a secret key.
+std::string textOfArguments(std::string_view encoded) {
+    constexpr std::size_t kMostBytes = 4 * sizeof(std::uint64_t);
+    std::string text;
+    if (encoded.size() <= kMostBytes) {
+        for (std::uint64_t number = 0; wire::take(encoded, number);) {
+            text += ' ' + std::to_string(number);
+        }
+    }
+    return text;
+}
+
 } // namespace
 
 void connectDiagnostics(Connection& window, const Fields& config) {
@@ -45,7 +58,9 @@ void logFrame(const char* direction, Channel channel, std::string_view body) {
     if (diagnostics::logIsOn && name != nullptr) {
         std::string text;
         for (const auto& [field, value] : decodeFields(body)) {
-            if (field != "history") { // it has a secret key
+            if (field == Command::kArguments) {
+                text += textOfArguments(value);
+            } else if (field != "history") { // it has a secret key
                 text += diagnostics::joinText(" ", field, "=", value);
             }
         }

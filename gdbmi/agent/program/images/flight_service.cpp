@@ -30,11 +30,6 @@ std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& s
     return event;
 }
 
-template <typename Request>
-Request requestIn(const Fields& command) {
-    return wire::decode<Request>(textField(command, "request")).value_or(Request());
-}
-
 } // namespace
 
 FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control,
@@ -44,39 +39,38 @@ FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::Data
     m_control.holdsFailure = holds;
 }
 
-void FlightService::obey(const Fields& command) {
-    const std::string what = textField(command, "do");
-    if (what == "keep") {
-        keep(requestIn<flight::KeepRequest>(command));
-    } else if (what == "save") {
+void FlightService::obey(const Command& command) {
+    if (const auto kept = command.as<flight::KeepRequest>()) {
+        keep(*kept);
+    } else if (const auto save = command.as<flight::SaveRequest>()) {
         try {
             m_writer.reset();
-            m_writer = prepareImage(requestIn<flight::SaveRequest>(command));
+            m_writer = prepareImage(*save);
             m_recorder.send(Channel::Data,
                             encodeData({DataHeader::Kind::ImageSize, m_writer->image().dataBytes()}, {}));
         } catch (const ImageError& error) {
             m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::NoImage, 0}, error.what()));
         }
-    } else if (what == "write" && m_writer) {
-        m_writer->start(requestIn<flight::WriteRequest>(command), m_recorder);
+    } else if (const auto write = command.as<flight::WriteRequest>(); write && m_writer) {
+        m_writer->start(*write, m_recorder);
         followWriter();
-    } else if (what == "unstop" && !m_live.isAtEnd()) {
+    } else if (command.is<flight::UnstopRequest>() && !m_live.isAtEnd()) {
         releaseRank("the job had to go on");
-    } else if (what == "resume") {
-        resume(command);
+    } else if (const auto end = command.as<flight::ResumeRequest>()) {
+        resume(*end);
     }
 }
 
-void FlightService::resume(const Fields& command) {
+void FlightService::resume(const flight::ResumeRequest& request) {
     releaseRank("the save is over");
     if (m_writer) {
         m_writer->cancel("the save is over");
     }
     m_kept.clear();
-    if (unsignedField(command, "last", 0) != 0) {
+    if (request.releasesFailures) {
         m_pmixConnection.emplace();
         storeAndWake(m_control.holdsFailure, 0);
-    } else if (unsignedField(command, "nan", 0) != 0) {
+    } else if (request.releasesNans) {
         storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
     }
 }

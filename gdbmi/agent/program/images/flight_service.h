@@ -10,6 +10,7 @@
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/past/checkpoint_set.h"
 #include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "gdbmi/agent/protocol/commands.h"
 
 namespace stopline::agent {
 
@@ -21,7 +22,7 @@ class FlightService {
 
     [[nodiscard]] OwnLibraries& libraries() { return m_libraries; }
     /// Takes the commands keep, save, write, unstop and resume, and ignores others.
-    void obey(const Fields& command);
+    void obey(const Command& command);
     /// Call it whenever the rank may have advanced.
     void update();
     void reaped(pid_t pid, int status);
@@ -45,7 +46,7 @@ class FlightService {
     void followWriter();
     /// Lets the stopped rank go on. `why` follows "because".
     void releaseRank(const std::string& why);
-    void resume(const Fields& command);
+    void resume(const flight::ResumeRequest& request);
 
     Connection& m_recorder;
     Mapping& m_mapping;

@@ -54,7 +54,7 @@ void PastSession::handle(const Frame& frame) {
         });
         m_gdb.send(frame.body);
     } else if (frame.channel() == Channel::Command) {
-        obey(decodeFields(frame.body));
+        obey(Command::decode(frame.body));
     } else if (frame.channel() == Channel::Pull) {
         TraceHeader answer{};
         answer.id = unsignedField(decodeFields(frame.body), "id", 0);
@@ -65,19 +65,18 @@ void PastSession::handle(const Frame& frame) {
     }
 }
 
-void PastSession::obey(const Fields& command) {
-    const std::string what = textField(command, "do");
-    if (what == "threshold") {
-        m_process->header().threshold = unsignedField(command, "value", kNoThreshold.value());
-    } else if (what == "release") {
+void PastSession::obey(const Command& command) {
+    if (const auto threshold = command.as<commands::SetThreshold>()) {
+        m_process->header().threshold = threshold->event;
+    } else if (command.is<commands::Release>()) {
         storeAndWake(m_process->header().release, 1);
-    } else if (what == "stop" && m_process->pid() > 0) {
+    } else if (command.is<commands::Stop>() && m_process->pid() > 0) {
         ::syscall(SYS_tgkill, m_process->pid(), m_process->pid(), SIGSTOP);
-    } else if (what == "stuckgdb") {
-        m_stuckGdb.check(m_gdb.pid(), m_process->pid(), numberField(command, "first", 0) != 0);
-    } else if (what == "newgdb" && numberField(command, "resume", 0) != 0) {
+    } else if (const auto check = command.as<commands::CheckStuckGdb>()) {
+        m_stuckGdb.check(m_gdb.pid(), m_process->pid(), check->isFirst);
+    } else if (const auto restart = command.as<commands::RestartGdb>(); restart && restart->resumesRank) {
         m_process->fail(kLostGdb); // it was still on its way to its place
-    } else if (what == "poll") {
+    } else if (command.is<commands::Poll>()) {
         m_lastState.clear();
     }
 }

@@ -9,6 +9,7 @@
 #include "gdbmi/agent/program/past/busy_workers.h"
 #include "gdbmi/agent/program/past/checkpoint_set.h"
 #include "gdbmi/agent/program/past/past_gdb.h"
+#include "gdbmi/agent/protocol/commands.h"
 
 #include <memory>
 
@@ -37,7 +38,7 @@ class PastSession {
     void onGdbEnded(int status);
 
   private:
-    void obey(const Fields& command);
+    void obey(const Command& command);
     void send(Channel channel, std::string_view body);
 
     Connection& m_window;

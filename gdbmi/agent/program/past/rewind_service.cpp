@@ -654,7 +654,7 @@ void RewindService::reaped(pid_t pid, int status) {
 
 void RewindService::handle(const Frame& frame, pid_t live) {
     if (frame.channel() == Channel::Rewind) {
-        obey(decodeFields(frame.body), live);
+        obey(Command::decode(frame.body), live);
     } else if (frame.channel() == Channel::Past) {
         handlePast(frame.body, live);
     } else if (frame.channel() == Channel::Data) {
@@ -667,49 +667,46 @@ void RewindService::handle(const Frame& frame, pid_t live) {
     }
 }
 
-void RewindService::obey(const Fields& command, pid_t live) {
-    const std::string what = textField(command, "do");
-    if (what == "stop" && live > 0) {
+void RewindService::obey(const Command& command, pid_t live) {
+    if (const auto stop = command.as<commands::MarkStop>(); stop && live > 0) {
         m_verifier.cancel();
         m_shadow.stop();
         const bool inCall = unsignedField(progress(), "incall", 0) != 0;
-        m_checkpoints.markStop(unsignedField(command, "number", 0), live,
-                               inCall ? m_files.end().calls + 1 : 0);
-    } else if (what == "warm") {
+        m_checkpoints.markStop(stop->number, live, inCall ? m_files.end().calls + 1 : 0);
+    } else if (command.is<commands::WarmUpGdb>()) {
         if (m_budget.hasAmpleProcesses() &&
             m_budget.shortage(2 * RewindBudget::kGdbBytes, m_localRanks).empty()) {
             startGdb(live);
         }
-    } else if (what == "movers") {
-        m_movers = unsignedField(command, "count", 1);
-    } else if (what == "shadow" && (command.contains("event") || mayHaveLongGaps())) {
-        m_shadow.plan(unsignedField(command, "event", 0));
+    } else if (const auto movers = command.as<commands::AnnounceMovers>()) {
+        m_movers = movers->count;
+    } else if (const auto shadow = command.as<commands::PlanShadow>();
+               shadow && (!shadow->onlyForLongGaps || mayHaveLongGaps())) {
+        m_shadow.plan(shadow->event);
         advanceShadow();
-    } else if (what == "messages") {
+    } else if (command.is<commands::ListMessages>()) {
         listMessages();
-    } else if (what == "cancel") {
+    } else if (command.is<commands::CancelRegenerations>()) {
         m_regenerators.clear();
-    } else if (what == "hold") {
-        m_control.holdAtCall = unsignedField(command, "call", 0);
-    } else if (what == "regenerate") {
+    } else if (const auto hold = command.as<commands::HoldAtCall>()) {
+        m_control.holdAtCall = hold->call;
+    } else if (const auto sends = command.as<commands::Regenerate>()) {
         if (auto process = prepareReplay()) {
-            process->replay().lastEvent = unsignedField(command, "to", 0);
-            m_checkpoints.startBefore(m_regenerators.emplace_back(std::move(process)).process(),
-                                      unsignedField(command, "from", 0));
+            process->replay().lastEvent = sends->to;
+            m_checkpoints.startBefore(m_regenerators.emplace_back(std::move(process)).process(), sends->from);
         } else {
             sendData({DataHeader::Kind::RegenerationEnd, 0}, "has no memory for a replay");
         }
-    } else if (what == "history" && m_longHistory) {
-        m_longHistory->obey(
-            wire::decode<history::Order>(textField(command, "request")).value_or(history::Order()));
+    } else if (const auto order = command.as<history::Order>(); order && m_longHistory) {
+        m_longHistory->obey(*order);
     } else if (m_flight) {
         update(); // adopts the newest checkpoint
-        if (what == "keep" && m_contributions) {
+        if (command.is<flight::KeepRequest>() && m_contributions) {
             sendData({DataHeader::Kind::Contributions, 0},
                      entryBytes<trace::Contribution>(m_contributions->copy()));
         }
         m_flight->obey(command);
-        if (what == "keep" && m_longHistory) {
+        if (command.is<flight::KeepRequest>() && m_longHistory) {
             m_longHistory->storeLog();
         }
     }
@@ -815,26 +812,26 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         return;
     }
     const std::uint32_t number = frame.header.incarnation;
-    const Fields fields = frame.channel() == Channel::Mi ? Fields() : decodeFields(frame.body);
+    const Command command = Command::decode(frame.channel() == Channel::Mi ? std::string_view() : frame.body);
     if (frame.channel() == Channel::Config) {
-        startPast(number, fields, live);
+        startPast(number, decodeFields(frame.body), live);
     } else if (!m_past || m_past->number() != number) {
         return;
-    } else if (textField(fields, "do") == "kill") {
+    } else if (command.is<commands::Kill>()) {
         m_past.reset();
         m_pastBuild = 0;
         m_gdb.reset();
-    } else if (textField(fields, "do") == "gdb") {
+    } else if (command.is<commands::StartGdb>()) {
         if (!startGdb(live)) {
             m_past->process().fail("cannot start the gdb of its past process (check ulimit -u)");
         }
-    } else if (textField(fields, "do") == "workers") {
+    } else if (command.is<commands::AwaitWorkers>()) {
         m_past->awaitWorkers();
-    } else if (frame.channel() == Channel::Rewind) {
+    } else if (const auto stop = command.as<commands::MarkStop>()) {
         m_shadow.stop();
         trace::ReplayControl& replay = m_past->process().replay();
-        replay.shownThread = unsignedField(fields, "worker", 0);
-        shownCheckpoints().markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
+        replay.shownThread = stop->worker;
+        shownCheckpoints().markStop(stop->number, m_past->process().pid(),
                                     replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
                                     replay.shownThread != 0);
         storeAndWake(replay.interactive, 1);

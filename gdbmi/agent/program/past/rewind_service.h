@@ -19,6 +19,7 @@
 #include "gdbmi/agent/program/seekers/digest_taker.h"
 #include "gdbmi/agent/program/seekers/seeker_process.h"
 #include "gdbmi/agent/program/seekers/verify_service.h"
+#include "gdbmi/agent/protocol/commands.h"
 
 #include <list>
 
@@ -92,7 +93,7 @@ class RewindService {
     [[nodiscard]] CheckpointSet& shownCheckpoints();
     void startPast(std::uint32_t number, const Fields& config, pid_t live);
     void report();
-    void obey(const Fields& command, pid_t live);
+    void obey(const Command& command, pid_t live);
     [[nodiscard]] pid_t sampleOfRank(pid_t live);
     bool startGdb(pid_t live);
     void handlePast(std::string_view bytes, pid_t live);
