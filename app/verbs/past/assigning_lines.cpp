@@ -49,7 +49,7 @@ Task<> printAssigningLines(Context& c, RankId rank, QString expression) {
     c.session.searches().askSeeker(rank, query, [answer](const seek::Answer& files) { answer(files); });
     co_await c.until([&] { return answer.ready(); });
     const seek::ProgramFiles files =
-        wire::decode<seek::ProgramFiles>(answer.result().value().data).value_or(seek::ProgramFiles());
+        answer.result().value().result.as<seek::ProgramFiles>().value_or(seek::ProgramFiles());
     QStringList lines;
     for (const std::string& path : files.sources) {
         lines << linesThatAssign(path, name);

@@ -30,8 +30,8 @@ Task<std::set<std::uint64_t>> continuingCalls(Context& c, CallRef middle) {
         {middle.rank, seek::PythonStacksRequest{range, true}, ScanApi::End::MarkOfQuery}};
     auto scan = awaitScanTask(c, c.session.pastValues().scans().run(jobs));
     const Result<std::vector<seek::Answer>> answers = co_await scan;
-    const std::string data = answers ? answers.value().front().data : std::string();
-    const seek::CallList list = wire::decode<seek::CallList>(data).value_or(seek::CallList());
+    const wire::Box found = answers ? answers.value().front().result : wire::Box();
+    const seek::CallList list = found.as<seek::CallList>().value_or(seek::CallList());
     std::set<std::uint64_t> events;
     for (std::size_t i = 0; i < list.events.size(); ++i) {
         const seek::SourceStack& stack = list.stacks.at(list.stackNumbers.at(i));

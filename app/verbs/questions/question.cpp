@@ -3,7 +3,6 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/queries/seek_client.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
@@ -93,12 +92,12 @@ void Question::add(RankId rank, seek::Query query, ScanApi::End end) {
     m_jobs.push_back({rank, std::move(query), end});
 }
 
-Task<std::map<RankId, std::string>> Question::askForData() {
+Task<std::map<RankId, wire::Box>> Question::askForData() {
     const std::vector<ScanApi::Job> jobs = std::exchange(m_jobs, {});
     auto scan = awaitScanTask(m_context, m_context.session.pastValues().scans().run(jobs));
     const Result<std::vector<seek::Answer>> result = co_await scan;
     const std::vector<seek::Answer> answers = co_await result;
-    std::map<RankId, std::string> data;
+    std::map<RankId, wire::Box> data;
     std::map<std::string, QVector<RankId>> remarks;
     for (std::size_t i = 0; i < jobs.size(); ++i) {
         if (!answers[i].error.empty()) {
@@ -106,9 +105,9 @@ Task<std::map<RankId, std::string>> Question::askForData() {
             m_errors[jobs[i].rank] = QString::fromStdString(answers[i].error);
             continue;
         }
-        data[jobs[i].rank] = answers[i].data;
+        data[jobs[i].rank] = answers[i].result;
         m_hasAnswers = true;
-        for (const std::string& doubt : doubtsOf(answers[i]).shown) {
+        for (const std::string& doubt : answers[i].doubts.texts()) {
             remarks[doubt] << jobs[i].rank;
         }
     }

@@ -39,10 +39,10 @@ class Question {
     /// The answers to the added queries. The error of a rank becomes a note, unless no rank answers.
     template <typename Data>
     Task<std::map<RankId, Data>> ask() {
-        const std::map<RankId, std::string> encoded = co_await askForData();
+        const std::map<RankId, wire::Box> encoded = co_await askForData();
         std::map<RankId, Data> answers;
-        for (const auto& [rank, bytes] : encoded) {
-            std::optional<Data> data = wire::decode<Data>(bytes);
+        for (const auto& [rank, box] : encoded) {
+            std::optional<Data> data = box.template as<Data>();
             if (!data) {
                 co_return failure(QStringLiteral("a rank sent an answer that cannot be read"));
             }
@@ -67,7 +67,7 @@ class Question {
     [[nodiscard]] QString textOf(const std::vector<seek::NamedValue>& values) const;
 
   private:
-    Task<std::map<RankId, std::string>> askForData();
+    Task<std::map<RankId, wire::Box>> askForData();
 
     [[nodiscard]] replay::Coverage coverage() const;
 

@@ -5,7 +5,7 @@
 
 namespace stopline::debug_build {
 
-/// Starts the build if it is new, and replays it. The answer's data is a Run.
+/// Starts the build if it is new, and replays it. The answer's result is a Run.
 struct Request {
     static constexpr std::string_view kName = "debug build";
     std::string path;
@@ -13,7 +13,7 @@ struct Request {
     auto fields() { return std::tie(path, lastEvent); }
 };
 
-/// For the job's program. The answer's data is a Deviation.
+/// For the job's program. The answer's result is a Deviation.
 struct CompareRequest {
     static constexpr std::string_view kName = "compare builds";
     static auto fields() { return std::tie(); }

@@ -63,8 +63,8 @@ struct Source {
 struct Request {
     static constexpr std::string_view kName = "dependence";
     std::vector<Seed> seeds = {};
-    Place read = {}; ///< instead of seeds: the answer's data are its bytes
-    /// A number. The answer's data are empty unless the instruction at `read` only multiplies it by zero.
+    Place read = {}; ///< instead of seeds: the answer's result is a string with its bytes
+    /// A number. The answer's result is a bool: the instruction at `read` only multiplies it by zero.
     std::string factor = {};
     auto fields() { return std::tie(seeds, read, factor); }
 };

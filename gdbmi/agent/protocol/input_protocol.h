@@ -6,7 +6,7 @@
 
 namespace stopline::inputs {
 
-/// Each kind names the type of the answer's data.
+/// Each kind names the type of the answer's result.
 struct Request {
     static constexpr std::string_view kName = "input";
     enum class Kind : std::uint8_t {

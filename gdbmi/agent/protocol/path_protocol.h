@@ -1,5 +1,5 @@
 // The control flow of one run, for a comparison with another one. Each kind of PathRequest
-// names the type of the answer's data. See
+// names the type of the answer's result. See
 // resources/docs/internals/comparing.md.
 #pragma once
 
@@ -7,11 +7,6 @@
 
 namespace stopline::seek {
 
-/// Link::by of an access.
-inline constexpr const char* kStores = "a store";
-inline constexpr const char* kLoads = "a load";
-/// Of a call whose target is no code.
-inline constexpr const char* kBadAddress = "a bad address";
 /// OriginRequest::term for the operands of the last store alone, with the previous value as one of them.
 inline constexpr std::uint64_t kLastUpdate = UINT64_MAX;
 

@@ -1,4 +1,4 @@
-// The requests of `counts`, `why`, `writes` and `walk`. Each is followed by the type of its answer's data.
+// The requests of `counts`, `why`, `writes` and `walk`. Each is followed by the type of its answer's result.
 #pragma once
 
 #include "gdbmi/agent/protocol/path_protocol.h"

@@ -8,7 +8,7 @@
 
 namespace stopline::inputs {
 
-/// The answer's spot is the writing statement, and its data is an experiment::LineWrites. It has the number
+/// The answer's spot is the writing statement, and its result is an experiment::LineWrites. It has the number
 /// as an operand, if that was found there.
 struct ReadNumber {
     static constexpr std::string_view kName = "read number";

@@ -29,7 +29,7 @@ struct LocalPart {
 struct RegisterRequest {
     static constexpr std::string_view kName = "registers";
     enum class Task : std::uint8_t {
-        LastValues, ///< the answer's data is a LastValue for each of the `parts`
+        LastValues, ///< the answer's result is a LastValue for each of the `parts`
         Starts,     ///< the same, but only with values that can be followed
         Crash,      ///< the data is a CrashCause
     };

@@ -26,7 +26,7 @@ struct LastLineRequest {
     static auto fields() { return std::tie(); }
 };
 
-/// The data is the reply of gdb's helper calls.evaluate at the query's mark.
+/// The result is a string with the reply of gdb's helper calls.evaluate at the query's mark.
 struct EvaluateRequest {
     static constexpr std::string_view kName = "evaluate";
     std::string arguments; ///< JSON
@@ -73,7 +73,13 @@ struct AddressRequest {
     auto fields() { return std::tie(direction, address); }
 };
 
-/// The agent answers with bytes of the data log, and with the first kept position as the address.
+struct LogBytes {
+    std::uint64_t firstKept = 0; ///< position of the stream
+    std::string bytes = {};
+    auto fields() { return std::tie(firstKept, bytes); }
+};
+
+/// The agent answers it with LogBytes.
 struct LogRequest {
     static constexpr std::string_view kName = "log";
     int stream = 0;

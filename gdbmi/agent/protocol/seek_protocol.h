@@ -2,6 +2,8 @@
 // relays them to its seeker. The seeker answers them in order.
 #pragma once
 
+#include "gdbmi/agent/protocol/box.h"
+#include "gdbmi/agent/protocol/doubts.h"
 #include "gdbmi/agent/protocol/mark.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "tracelib/format/control/probe_control.h"
@@ -12,9 +14,6 @@
 namespace stopline::seek {
 
 inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
-
-/// The doubt about a rank with threads. It explains values that differ in a replay.
-inline constexpr const char* kSeveralThreads = "has several threads, whose races a replay does not repeat";
 
 /// The agent puts this before each query.
 struct QueryContext {
@@ -210,11 +209,14 @@ struct Link {
         Thread,    ///< another thread wrote it
         Unknown,   ///< `by` says why
     };
+    /// What the instruction of an Accessed or Called link does with its address.
+    enum class Use : std::uint8_t { Other, Store, BadCall };
     Kind kind = Kind::Unknown;
     Spot spot = {};
     std::string value = {};
     std::string by = {};
-    auto fields() { return std::tie(kind, spot, value, by); }
+    Use use = Use::Other;
+    auto fields() { return std::tie(kind, spot, value, by, use); }
 };
 
 /// A value that has flowed into that of the last link.
@@ -294,8 +296,8 @@ struct Answer {
         GaveWay, ///< to other work, so the query can be asked again
         NoProcess,
     };
-    std::string error;               ///< completes "rank N ...", as the next ones
-    std::vector<std::string> doubts; ///< why the result may not be exact
+    std::string error; ///< completes "rank N ..."
+    Doubts doubts;
     Spot spot;
     int site = 0;        ///< the id of the one that was hit
     Address address = 0; ///< as translated, or of the value at the last link
@@ -306,11 +308,11 @@ struct Answer {
     std::vector<Address> stack; ///< return addresses, innermost first
     Computation computation;
     std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
-    std::string data;              ///< encoded as the request says
+    wire::Box result;              ///< of the type that the request names
     bool partial = false;          ///< further answers to this query follow
     Dropped dropped = Dropped::No;
     auto fields() {
-        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, result,
                         partial, computation, nextSegment, dropped);
     }
 };

@@ -17,7 +17,7 @@ struct WrittenLine {
     auto fields() { return std::tie(before, line, after); }
 };
 
-/// The answer's data. Its spot belongs to the last of these writes.
+/// The answer's result. Its spot belongs to the last of these writes.
 struct LineWrites {
     bool hasContext = false; ///< the rank has also written the text around them
     std::uint64_t count = 0;

@@ -56,6 +56,10 @@ bool isFiniteText(const QString& value) {
     return !value.contains(u"nan") && !value.contains(u"inf");
 }
 
+QString noteOnDoubt(RankId rank, const std::string& doubt) {
+    return u"the chain may not be exact: "_s + rankSentence(rank, doubt);
+}
+
 } // namespace
 
 Scalar Scalar::fromJson(const QJsonValue& json) {
@@ -177,24 +181,32 @@ std::optional<qsizetype> OriginChain::copiedChoice() const {
     return isCopy ? std::optional<qsizetype>(0) : std::nullopt;
 }
 
-void OriginChain::addDoubt(RankId rank, const std::string& doubt) {
-    const QString cause = QString::fromStdString(doubt);
-    const QString note = u"the chain may not be exact: "_s + rankSentence(rank, doubt);
-    if (notes.filter(cause).isEmpty()) {
-        cause.contains(u"another value") || cause.contains(u"other data") ? addMismatch(note)
-                                                                          : notes.append(note);
+void OriginChain::addDoubts(RankId rank, const seek::Doubts& doubts) {
+    using Kind = seek::Doubt::Kind;
+    if (doubts.hasThreads() && !threadedRank) {
+        threadedRank = rank;
+    }
+    hasMismatch = hasMismatch || doubts.contains(Kind::OtherData);
+    for (const seek::Doubt& doubt : doubts.all()) {
+        if (doubt.kind == Kind::Threads || !notes.filter(QString::fromStdString(doubt.text)).isEmpty()) {
+            continue;
+        }
+        if (doubt.kind == Kind::OtherValue) {
+            addMismatch(noteOnDoubt(rank, doubt.text));
+        } else {
+            notes << noteOnDoubt(rank, doubt.text);
+        }
     }
 }
 
 void OriginChain::addMismatch(const QString& note) {
-    const QString effect = u"; here values differ between replays, as after a data race"_s;
-    const auto threads = std::ranges::find_if(
-        notes, [](const QString& one) { return one.contains(QLatin1String(seek::kSeveralThreads)); });
-    if (threads != notes.end()) {
-        *threads += threads->endsWith(effect) ? QString() : effect;
-    } else if (notes.filter(u"another value").isEmpty() && notes.filter(u"other data").isEmpty()) {
-        notes << note;
+    if (std::exchange(hasMismatch, true)) {
+        return;
     }
+    notes << (threadedRank
+                  ? noteOnDoubt(*threadedRank, "has several threads, whose races a replay does not repeat; "
+                                               "here values differ between replays, as after a data race")
+                  : note);
 }
 
 QStringList OriginChain::lines(qsizetype first) const {

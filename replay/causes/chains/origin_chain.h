@@ -122,14 +122,16 @@ struct OriginChain {
     QString kind;        ///< of their value, as in Scalar
     /// The search for the last link, if its rank has given no answer.
     std::optional<OriginChoice> unanswered;
+    std::optional<RankId> threadedRank; ///< the first one of the chain that has threads
+    bool hasMismatch = false;           ///< a note says that a replay has other values
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.
     [[nodiscard]] std::optional<qsizetype> likelyChoice() const;
     /// The only operand, if the last link is a statement that has copied it.
     [[nodiscard]] std::optional<qsizetype> copiedChoice() const;
-    /// Adds a note on a doubt of a seeker, unless one has the same cause.
-    void addDoubt(RankId rank, const std::string& doubt);
+    /// Adds a note on each doubt of a seeker, unless one has the same cause.
+    void addDoubts(RankId rank, const seek::Doubts& doubts);
     /// Adds a note that a value differs in a replay, unless a known cause explains that.
     void addMismatch(const QString& note);
     [[nodiscard]] QStringList lines(qsizetype first) const;

@@ -49,7 +49,8 @@ std::optional<std::int64_t> GhostSource::distanceToGoodValue() const {
     }
     const experiment::Request request{
         experiment::Request::Kind::Memory, {}, {.sent = {send().event.value()}}};
-    const auto memory = wire::decode<std::vector<seek::Cell>>(m_runs.ask(Run::Bad, send().rank, request).data)
+    const auto memory = m_runs.ask(Run::Bad, send().rank, request)
+                            .result.as<std::vector<seek::Cell>>()
                             .value_or(std::vector<seek::Cell>());
     const seek::Address source = m_chain.links[std::min(m_send + 2, m_chain.links.size() - 1)].cell.address;
     std::optional<std::int64_t> nearest;

@@ -196,7 +196,7 @@ void LinkComparison::compareLinks() {
         return;
     }
     // Unset memory often holds a stale pointer, which looks like that of the good run.
-    if (lastLink(Run::Bad).by == seek::kBadAddress && chain.choices.at(0).good) {
+    if (lastLink(Run::Bad).use == seek::Link::Use::BadCall && chain.choices.at(0).good) {
         chain.choices[0].good = {0, m_chains.good.choices.at(0).scalar.text()};
         chain.summary = m_summary;
     }
@@ -248,7 +248,7 @@ void LinkComparison::noteStatements(const Places& places) {
             // An optimiser gives the start of a counter any line.
             std::ranges::copy(loops[run], std::back_inserter(statements));
             const seek::SourceFrame own = statements.front();
-            if (lastLink(run).by == seek::kStores &&
+            if (lastLink(run).use == seek::Link::Use::Store &&
                 haveOneTarget(m_runs.sources().at(run, own.file, own.line).text)) {
                 std::erase(statements, own);
                 statements.push_back({{}, own.line, own.function});
@@ -406,8 +406,7 @@ bool LinkComparison::explainControl(const Places& places) {
     const bool sameStatement = correspond(places);
     const bool hasLead = m_chains.bad.differing.has_value();
     // Threads can share their work in another way.
-    if (sameStatement && hasLead &&
-        std::ranges::count(m_chains.bad.answer.doubts, seek::kSeveralThreads) != 0) {
+    if (sameStatement && hasLead && m_chains.bad.answer.doubts.hasThreads()) {
         return false;
     }
     const std::vector<Run> runs = runsToExamine(places);

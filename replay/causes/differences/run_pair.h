@@ -33,7 +33,7 @@ class RunPair {
     template <typename Result>
     [[nodiscard]] Result get(Run run, const seek::PathRequest& request, const seek::Mark& mark = {},
                              std::uint64_t event = 0) const {
-        auto result = wire::decode<Result>(ask(run, request, mark, event).data);
+        auto result = ask(run, request, mark, event).result.as<Result>();
         return result ? *std::move(result) : throw compare::CompareError("a seeker's answer cannot be read");
     }
 

@@ -202,13 +202,13 @@ void LiveSave::onData(const seek::Answer& answer) {
                                : writeRank();
     }
     const ChunkType type = m_stream == trace::kCallStream ? ChunkType::DataCalls : ChunkType::DataContents;
-    if (const QString why =
-            answer.data.empty() ? QString() : add(type, rank, answer.data, m_data.bytes[m_stream]);
+    const std::string piece = answer.result.as<seek::LogBytes>().value_or(seek::LogBytes()).bytes;
+    if (const QString why = piece.empty() ? QString() : add(type, rank, piece, m_data.bytes[m_stream]);
         !why.isEmpty()) {
         return fail(why);
     }
-    m_data.bytes[m_stream] += answer.data.size();
-    if (answer.data.size() == kDataPieceBytes || ++m_stream < trace::kDataStreams) {
+    m_data.bytes[m_stream] += piece.size();
+    if (piece.size() == kDataPieceBytes || ++m_stream < trace::kDataStreams) {
         return fetchData();
     }
     add(ChunkType::DataEnd, rank,

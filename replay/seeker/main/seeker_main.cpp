@@ -177,7 +177,7 @@ void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, memory::Ra
     seek::Answer answer = races.audited([&] { return seeker.answer(query); });
     setProgressTimer({});
     if (const trust::Doubt& doubt = inquiry.trust.doubt; doubt.sign != trust::Sign::None) {
-        answer.doubts.push_back(doubt.reason);
+        answer.doubts.insert(doubt.reason);
     }
     if (queryPriority.exchange(Priority::Command) == Priority::Overtaken ||
         inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
@@ -203,13 +203,13 @@ class HigherQuestions {
         } else if (const auto read = query.as<inputs::ReadNumber>()) {
             experiment::findWriterOfNumber({inquiry, search, {}}, *read, answer);
         } else if (const auto input = query.as<inputs::Request>()) {
-            answer.data = inputs::answerRequest({inquiry, search, {}}, *input);
+            answer.result = inputs::answerRequest({inquiry, search, {}}, *input);
         } else if (const auto graph = query.as<dependences::Request>()) {
-            answer.data = dependences::answerRequest(inquiry, search, *graph);
+            answer.result = dependences::answerRequest(inquiry, search, *graph);
         } else if (const auto computed = query.as<numbers::Request>()) {
-            answer.data = numbers::answerRequest(inquiry, search, *computed);
+            answer.result = numbers::answerRequest(inquiry, search, *computed);
         } else if (const auto survey = query.as<growth::Request>()) {
-            answer.data = growth::answerRequest(inquiry, search, *survey);
+            answer.result = growth::answerRequest(inquiry, search, *survey);
         } else {
             m_lines.answer(inquiry, search, query, answer);
         }

@@ -86,7 +86,7 @@ Task<> DebugBuilds::replay(RankView until) {
     build->select(query.mark.build, file());
     const seek::Answer answer = co_await m_search.ask(rank, query);
     RankBuildResult& result = entryOf(rank) = {rank};
-    const auto run = wire::decode<debug_build::Run>(answer.data);
+    const auto run = answer.result.as<debug_build::Run>();
     if (!run || !build) {
         result.error =
             answer.error.empty() ? tr("sent an answer that cannot be read") : fromNative(answer.error);
@@ -96,7 +96,7 @@ Task<> DebugBuilds::replay(RankView until) {
     for (const debug_build::Report& report : run->reports) {
         result.stacks.push_back(stackInBuild(build->lines(), report.stack));
     }
-    std::ranges::transform(answer.doubts, std::back_inserter(result.doubts), &QString::fromStdString);
+    std::ranges::transform(answer.doubts.texts(), std::back_inserter(result.doubts), &QString::fromStdString);
     co_return Unit{};
 }
 
@@ -104,7 +104,7 @@ Task<> DebugBuilds::compare(RankId rank) {
     const seek::Query query = debug_build::CompareRequest();
     if (entryOf(rank).error.isEmpty()) {
         const seek::Answer answer = co_await m_search.ask(rank, query);
-        entryOf(rank).deviation = wire::decode<debug_build::Deviation>(answer.data);
+        entryOf(rank).deviation = answer.result.as<debug_build::Deviation>();
         if (!answer.error.empty()) {
             entryOf(rank).doubts
                 << tr("has not had its messages compared, because it %1").arg(fromNative(answer.error));

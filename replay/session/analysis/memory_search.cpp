@@ -185,7 +185,7 @@ Task<> MemorySearch::askInTurn(std::shared_ptr<std::vector<RankId>> queue) {
 void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) const {
     const std::string unreadable = "sent an answer that cannot be read";
     if (answer.partial) {
-        if (auto problem = wire::decode<memory::Problem>(answer.data)) {
+        if (auto problem = answer.result.as<memory::Problem>()) {
             const std::uint32_t draft = problem->race.draft;
             std::erase_if(result.problems, [draft](const memory::Problem& one) {
                 return draft != 0 && one.race.draft != 0 && one.race.draft != draft;
@@ -200,7 +200,7 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
     }
     if (m_asksReceivers && result.summary) {
         std::vector<std::string>& gaps = result.summary->gaps;
-        const auto second = wire::decode<memory::Summary>(answer.data);
+        const auto second = answer.result.as<memory::Summary>();
         for (const std::string& gap :
              second ? second->gaps : std::vector{answer.error.empty() ? unreadable : answer.error}) {
             if (std::ranges::count(gaps, gap) == 0) {
@@ -210,7 +210,7 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
         return;
     }
     if (answer.error.empty() && result.error.isEmpty()) {
-        result.summary = wire::decode<memory::Summary>(answer.data);
+        result.summary = answer.result.as<memory::Summary>();
     }
     if (!result.summary) {
         result.error = QString::fromStdString(answer.error.empty() ? unreadable : answer.error);

@@ -5,7 +5,6 @@
 #include "gdbmi/source/kept_sources.h"
 #include "replay/causes/differences/run_pair.h"
 #include "replay/job/rank_table.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/queries/rank_debug_build.h"
 #include "replay/session/search/scans.h"
 #include "replay/session/steps/python_outline.h"
@@ -20,7 +19,7 @@ namespace {
 
 template <typename Data>
 Result<Data> dataOfAnswer(const seek::Answer& answer) {
-    if (std::optional<Data> data = wire::decode<Data>(answer.data)) {
+    if (std::optional<Data> data = answer.result.as<Data>()) {
         return *std::move(data);
     }
     return failure(QObject::tr("a rank sent an answer that cannot be read"));
@@ -28,7 +27,7 @@ Result<Data> dataOfAnswer(const seek::Answer& answer) {
 
 QStringList doubtsOfAnswer(RankId rank, const seek::Answer& answer) {
     QStringList doubts;
-    for (const std::string& doubt : doubtsOf(answer).shown) {
+    for (const std::string& doubt : answer.doubts.texts()) {
         doubts << rankSentence(rank, doubt);
     }
     return doubts;

@@ -44,7 +44,8 @@ Task<CallEvaluator::Value> CallEvaluator::evaluateInReplay(RankId rank, const QJ
             ErrorCode::GdbError,
             QObject::tr("calls are made in a replay, but %1").arg(rankSentence(rank, answer.error))};
     }
-    const QJsonValue reply = QJsonDocument::fromJson(QByteArray::fromStdString(answer.data)).array().at(0);
+    const std::string json = answer.result.as<std::string>().value_or(std::string());
+    const QJsonValue reply = QJsonDocument::fromJson(QByteArray::fromStdString(json)).array().at(0);
     if (!reply[u"value"].isString()) {
         co_return Error{ErrorCode::GdbError, reply[u"error"].toString()};
     }

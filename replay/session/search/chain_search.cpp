@@ -45,17 +45,7 @@ struct ChainSearch::Draft {
             chain.notes << note;
         }
     }
-    void addDoubts(RankId of, std::vector<std::string> doubts) {
-        std::ranges::stable_partition(doubts,
-                                      [](const std::string& one) { return one == seek::kSeveralThreads; });
-        for (const std::string& doubt : doubts) {
-            chain.addDoubt(of, doubt);
-        }
-    }
     Outcome finish() {
-        // The note on threads stays only if a mismatch has been added to it.
-        chain.notes.removeIf(
-            [](const QString& one) { return one.endsWith(QLatin1String(seek::kSeveralThreads)); });
         chain.kind = scalar.kind;
         return {chain, last};
     }
@@ -174,7 +164,7 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
                   "comes back to an earlier link, so the chain ends here"}};
         draft.chain.answer.computation = {};
     }
-    draft.addDoubts(rank, answer.doubts);
+    draft.chain.addDoubts(rank, answer.doubts);
     if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
         draft.addNote(
             tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
@@ -285,7 +275,7 @@ Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& s
         } else {
             choice.scalar.cell.bytes = answer.links.front().value;
         }
-        draft.addDoubts(choice.rank, answer.doubts);
+        draft.chain.addDoubts(choice.rank, answer.doubts);
         draft.chain.choices << choice;
     }
     co_return Unit{};

@@ -46,7 +46,7 @@ Task<FilePassage::Outcome> FilePassage::extend(Task<Outcome> search) {
 }
 
 std::optional<FilePassage::Writer> FilePassage::writerIn(RankId rank, const seek::Answer& answer) {
-    const auto writes = wire::decode<experiment::LineWrites>(answer.data);
+    const auto writes = answer.result.as<experiment::LineWrites>();
     if (!answer.error.empty() || !writes || writes->count == 0 || !writes->hasContext) {
         return std::nullopt;
     }
@@ -110,11 +110,7 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
                    .arg(chain.links.size())
                    .arg(writer.writes.count);
     }
-    for (const std::string& doubt : writer.answer.doubts) {
-        if (doubt != seek::kSeveralThreads) {
-            chain.addDoubt(writer.rank, doubt);
-        }
-    }
+    chain.addDoubts(writer.rank, writer.answer.doubts);
     if (numbers.empty()) {
         chain.notes
             << tr("the number was not found among the values that link %1 formats; name one with `origin`")

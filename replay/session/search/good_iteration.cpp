@@ -12,7 +12,7 @@ std::optional<std::uint64_t> passesBefore(const parting::RunPair& runs, parting:
                                           const seek::LineRange& head, std::uint64_t call) {
     const seek::WhyRequest request{
         .range = {.to = {call - 1, call}, .exited = true}, .file = head.file, .line = head.first};
-    const auto reasons = wire::decode<seek::LineReasons>(runs.ask(run, rank, request).data);
+    const auto reasons = runs.ask(run, rank, request).result.as<seek::LineReasons>();
     return reasons ? std::optional(reasons->runs) : std::nullopt;
 }
 

@@ -30,7 +30,7 @@ Task<inputs::Source> originalOf(const SearchOperation& search, inputs::Source so
     }
     const seek::Query query = inputs::Request{.kind = inputs::Request::Kind::Locate, .text = source.text};
     const seek::Answer answer = co_await search.ask(RankId(0), query);
-    inputs::Source original = wire::decode<inputs::Source>(answer.data).value_or(inputs::Source());
+    inputs::Source original = answer.result.as<inputs::Source>().value_or(inputs::Source());
     original.isScaled = source.isScaled;
     co_return original.kind != inputs::Source::Kind::None ? original : source;
 }
@@ -48,13 +48,13 @@ Task<> searchInput(const SearchOperation& search, OriginChain& chain, OriginChoi
     request.mayBeScaled = mayBeRead(chain);
     const seek::Query query = request;
     const seek::Answer answer = co_await search.ask(end.rank, query);
-    const inputs::Source found = wire::decode<inputs::Source>(answer.data).value_or(inputs::Source());
+    const inputs::Source found = answer.result.as<inputs::Source>().value_or(inputs::Source());
     if (found.kind == inputs::Source::Kind::None) {
         co_return Unit{};
     }
     const inputs::Source source = co_await originalOf(search, found);
     chain.summary = (source.isScaled ? u"computed from "_s : u"read from "_s) + inputText(source);
-    chain.answer.data = wire::encode(source);
+    chain.answer.result = wire::Box::of(source);
     // The other operands are the parser's.
     seek::Computation& computation = chain.answer.computation;
     std::erase_if(computation.operands,
@@ -65,7 +65,7 @@ Task<> searchInput(const SearchOperation& search, OriginChain& chain, OriginChoi
 }
 
 std::optional<inputs::Source> inputOf(const OriginChain& chain) {
-    return wire::decode<inputs::Source>(chain.answer.data);
+    return chain.answer.result.as<inputs::Source>();
 }
 
 QString inputText(const inputs::Source& source) {

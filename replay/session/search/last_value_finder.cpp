@@ -2,7 +2,6 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/job/rank_table.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -138,10 +137,10 @@ Task<std::vector<seek::LastValue>> LastValueFinder::askSeeker(Job& job, const se
     job.replays = true;
     const seek::Answer answer = co_await m_search.ask(job.rank, query);
     job.replays = false;
-    for (const std::string& doubt : doubtsOf(answer).shown) {
+    for (const std::string& doubt : answer.doubts.texts()) {
         job.found.variables.notes << u"this may not be exact: "_s + rankSentence(job.rank, doubt);
     }
-    const auto values = wire::decode<std::vector<seek::LastValue>>(answer.data);
+    const auto values = answer.result.as<std::vector<seek::LastValue>>();
     if (!answer.error.empty() || !values || values->size() != job.request.parts.size()) {
         co_return failure(rankSentence(job.rank, answer.error));
     }

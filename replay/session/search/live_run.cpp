@@ -87,7 +87,7 @@ class LiveRun::Rank final : public compare::RankSource {
                 (found.function.isEmpty() ? found.module : found.function).toStdString()};
     }
 
-    std::uint64_t firstRecord() override { return ask(trace::kCallStream, 0, 0).address; }
+    std::uint64_t firstRecord() override { return ask(trace::kCallStream, 0, 0).firstKept; }
 
     std::string read(std::size_t stream, std::uint64_t position, std::uint64_t size) override {
         constexpr std::uint64_t kReadAhead = 512 << 10;
@@ -97,7 +97,7 @@ class LiveRun::Rank final : public compare::RankSource {
         while (bytes.size() < size) {
             const std::uint64_t at = position + bytes.size();
             if (at < cache.start || at - cache.start >= cache.bytes.size()) {
-                cache = {at, ask(stream, at, std::clamp(size - bytes.size(), kReadAhead, kMostAtOnce)).data};
+                cache = {at, ask(stream, at, std::clamp(size - bytes.size(), kReadAhead, kMostAtOnce)).bytes};
             }
             if (cache.bytes.empty()) {
                 break;
@@ -140,7 +140,7 @@ class LiveRun::Rank final : public compare::RankSource {
         return !m_batch.empty();
     }
 
-    [[nodiscard]] seek::Answer ask(std::size_t stream, std::uint64_t position, std::uint64_t size) const {
+    [[nodiscard]] seek::LogBytes ask(std::size_t stream, std::uint64_t position, std::uint64_t size) const {
         const auto result = std::make_shared<seek::Answer>(); // the answer can come after a cancel
         m_run.m_calls->call([&](const auto& done) {
             RankProcess* live = m_run.m_ranks.live(m_rank);
@@ -160,7 +160,7 @@ class LiveRun::Rank final : public compare::RankSource {
         if (!result->error.empty()) {
             throw CompareError("rank " + std::to_string(m_rank.value()) + ' ' + result->error);
         }
-        return std::move(*result);
+        return result->result.as<seek::LogBytes>().value_or(seek::LogBytes());
     }
 
     const LiveRun& m_run;

@@ -3,7 +3,6 @@
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/stored/saved_ranks.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/history_coverage.h"
 #include "replay/session/search/search_operation.h"
@@ -80,7 +79,7 @@ void NanScan::add(RankId rank, const seek::Answer& answer) {
     if (answer.nextSegment == 0) {
         m_unfinished.erase(rank);
     }
-    std::vector<std::string> doubts = doubtsOf(answer).shown;
+    std::vector<std::string> doubts = answer.doubts.texts();
     if (!answer.error.empty()) {
         doubts.push_back(answer.error);
     }

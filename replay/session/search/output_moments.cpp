@@ -118,10 +118,7 @@ Task<Destinations> OutputMoments::findStatement(std::size_t index) {
     const RankId rank = source.rank;
     const seek::Query query = source.query;
     const seek::Answer answer = co_await m_search.require(rank, query);
-    for (const std::string& doubt : answer.doubts) {
-        if (doubt == seek::kSeveralThreads) {
-            continue;
-        }
+    for (const std::string& doubt : answer.doubts.texts()) {
         m_notices.say(Severity::Warning,
                       tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
     }

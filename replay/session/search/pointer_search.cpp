@@ -1,7 +1,6 @@
 #include "replay/session/search/pointer_search.h"
 
 #include "gdbmi/agent/protocol/wire.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -19,14 +18,14 @@ Task<PointerTarget> findPointerTarget(const SearchOperation& search, VariableIns
     PointerTarget target{rank, expression, quint64(pointer[u"address"].toInteger())};
     const seek::Query query(seek::BlockRequest{target.address, quint64(pointer[u"slot"].toInteger())}, mark);
     const seek::Answer answer = co_await search.require(rank, query);
-    const auto facts = wire::decode<seek::BlockFacts>(answer.data);
+    const auto facts = answer.result.as<seek::BlockFacts>();
     if (!facts) {
         co_return failure(rankSentence(rank, "sent an answer that cannot be read"));
     }
     target.facts = *facts;
     target.event = answer.spot.event;
     target.allocation = answer.stack;
-    for (const std::string& doubt : doubtsOf(answer).shown) {
+    for (const std::string& doubt : answer.doubts.texts()) {
         target.notes << QObject::tr("this may not be exact: %1").arg(rankSentence(rank, doubt));
     }
     co_return target;

@@ -364,7 +364,7 @@ Task<> ReplayVerifier::describePresent(RankId rank, Mark& mark, std::vector<std:
 void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {
     RankState& state = (*m_ranks)[rank];
     const Question question = *std::exchange(state.open, {});
-    std::optional<Verdict> verdict = wire::decode<Verdict>(answer.data);
+    std::optional<Verdict> verdict = answer.result.as<Verdict>();
     if (answer.dropped == seek::Answer::Dropped::GaveWay) { // the agent needed its memory for a move
         m_idle.start(kVerifyAfterMs);
         return;

@@ -102,7 +102,7 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
     if (site != hit.sites.end()) {
         why = site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint;
     }
-    co_return Found{m_search.targetOf(answer.spot, why), doubtsOf(answer)};
+    co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
 }
 
 Task<std::vector<seek::Site>> ReverseCommands::sitesOf(RankProcess* process) const {
@@ -152,10 +152,10 @@ Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
             continue;
         }
         found[rank] = results[i].value().target;
-        if (results[i].value().doubts.hasThreads) {
+        if (results[i].value().doubts.hasThreads()) {
             threaded << rank;
         }
-        for (const std::string& doubt : results[i].value().doubts.shown) {
+        for (const std::string& doubt : results[i].value().doubts.texts()) {
             doubts[doubt] << rank;
         }
     }

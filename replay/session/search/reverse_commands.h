@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/queries/answer_doubts.h"
+#include "gdbmi/agent/protocol/doubts.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/search/search_operation.h"
 
@@ -24,7 +24,7 @@ class ReverseCommands {
   private:
     struct Found {
         Target target;
-        AnswerDoubts doubts;
+        seek::Doubts doubts;
     };
 
     Task<Destinations> searchAll(Verb verb);

@@ -98,15 +98,13 @@ Task<ValueLocator::Start> ValueLocator::atCrash(RankId rank) {
     const Mark mark = co_await m_search.currentMark(rank);
     const seek::Query query(seek::RegisterRequest{seek::RegisterRequest::Task::Crash}, mark);
     const seek::Answer answer = co_await m_search.require(rank, query);
-    const auto cause = wire::decode<seek::CrashCause>(answer.data);
+    const auto cause = answer.result.as<seek::CrashCause>();
     if (!cause) {
         co_return failure(rankSentence(rank, "sent an answer that cannot be read"));
     }
     const QString role = QString::fromStdString(cause->role);
     OriginChain doubts;
-    for (const std::string& doubt : answer.doubts) {
-        doubts.addDoubt(rank, doubt);
-    }
+    doubts.addDoubts(rank, answer.doubts);
     co_return Start{choiceOfHeld(rank, role, cause->pointer ? u"pointer"_s : u"signed"_s, cause->held,
                                  seek::OriginRequest::Kind::HeldCopies),
                     u"%1: %2"_s.arg(signal, role), doubts.notes};

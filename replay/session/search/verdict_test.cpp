@@ -13,7 +13,7 @@ Task<experiment::Trial> runTrial(const SearchOperation& search, RankId rank,
                                  const experiment::Request& request) {
     const seek::Query query = request;
     const seek::Answer answer = co_await search.ask(rank, query);
-    co_return wire::decode<experiment::Trial>(answer.data).value_or(experiment::Trial());
+    co_return answer.result.as<experiment::Trial>().value_or(experiment::Trial());
 }
 
 namespace {

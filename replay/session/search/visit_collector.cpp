@@ -4,7 +4,6 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/rank_table.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/session/search/scans.h"
 
 namespace stopline::replay {
@@ -14,7 +13,7 @@ namespace {
 void addVisitAnswer(RankVisits& rank, const seek::Answer& answer) {
     if (answer.partial) {
         for (seek::Visit& visit :
-             wire::decode<std::vector<seek::Visit>>(answer.data).value_or(std::vector<seek::Visit>())) {
+             answer.result.as<std::vector<seek::Visit>>().value_or(std::vector<seek::Visit>())) {
             if (!rank.visits.empty() && rank.visits.back().number == visit.number) {
                 rank.visits.back().value.text += visit.value.text;
             } else {
@@ -24,8 +23,8 @@ void addVisitAnswer(RankVisits& rank, const seek::Answer& answer) {
     } else if (!answer.error.empty()) {
         rank.error = rankSentence(rank.rank, answer.error);
     } else {
-        rank.summary = wire::decode<seek::VisitSummary>(answer.data);
-        rank.doubts = doubtsOf(answer).shown;
+        rank.summary = answer.result.as<seek::VisitSummary>();
+        rank.doubts = answer.doubts.texts();
     }
 }
 

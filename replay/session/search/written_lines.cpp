@@ -3,7 +3,6 @@
 #include "gdbmi/agent/protocol/experiment_protocol.h"
 #include "gdbmi/agent/protocol/written_line.h"
 #include "replay/history/describe/words.h"
-#include "replay/queries/answer_doubts.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/comparison_worker.h"
 
@@ -79,8 +78,7 @@ Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& ta
     seek::Answer chosen;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         const seek::Answer answer = co_await answers[std::size_t(i)];
-        const auto writes =
-            wire::decode<experiment::LineWrites>(answer.data).value_or(experiment::LineWrites());
+        const auto writes = answer.result.as<experiment::LineWrites>().value_or(experiment::LineWrites());
         if (writes.count != 0 && (writes.hasContext || !best.hasContext)) {
             writers.resize(writes.hasContext == best.hasContext ? writers.size() : 0, RankId(0));
             writers << ranks[i];
@@ -96,19 +94,19 @@ Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& ta
         co_return failure(u"%1 each write such a line; choose one with `rank`"_s.arg(rankListText(writers)));
     }
     if (!best.hasContext) {
-        chosen.doubts.emplace_back("writes other text around that line, so it may be that of another file");
+        chosen.doubts.insert("writes other text around that line, so it may be that of another file");
     }
     if (best.count > 1) {
-        chosen.doubts.push_back("writes such a line " + std::to_string(best.count) +
-                                " times, and this is the last time");
+        chosen.doubts.insert("writes such a line " + std::to_string(best.count) +
+                             " times, and this is the last time");
     }
-    co_return LineWriter{.rank = writers.first(), .spot = chosen.spot, .doubts = doubtsOf(chosen).shown};
+    co_return LineWriter{.rank = writers.first(), .spot = chosen.spot, .doubts = chosen.doubts};
 }
 
 Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
                                     QVector<RankId> ranks, LineOfFile line) {
     const LineWriter writer = co_await searchWriterOfLine(search, table, ranks, line);
-    for (const std::string& doubt : writer.doubts) {
+    for (const std::string& doubt : writer.doubts.texts()) {
         notices.say(Severity::Warning,
                     u"The place may not be exact: %1."_s.arg(rankSentence(writer.rank, doubt)));
     }

@@ -18,7 +18,7 @@ struct LineOfFile {
 struct LineWriter {
     RankId rank{0};
     seek::Spot spot = {};
-    std::vector<std::string> doubts = {}; ///< each completes "rank N ..."
+    seek::Doubts doubts = {};
 };
 
 Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& table, QVector<RankId> ranks,

@@ -21,12 +21,12 @@ Task<std::vector<std::uint32_t>> scanStartsOfLoop(SearchApi& searches, const Tim
     const auto events = std::make_shared<std::set<std::uint64_t>>();
     const PartHandler collect = [events](const seek::Answer& part) {
         for (const seek::Visit& visit :
-             wire::decode<std::vector<seek::Visit>>(part.data).value_or(std::vector<seek::Visit>())) {
+             part.result.as<std::vector<seek::Visit>>().value_or(std::vector<seek::Visit>())) {
             events->insert(visit.event);
         }
     };
     const seek::Answer answer = co_await askAfterOthers(searches, rank, query, collect);
-    const auto summary = wire::decode<seek::VisitSummary>(answer.data);
+    const auto summary = answer.result.as<seek::VisitSummary>();
     if (!summary || summary->truncated) {
         const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;
         co_return Error{gaveWay ? ErrorCode::Cancelled : ErrorCode::Unavailable,

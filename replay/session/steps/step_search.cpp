@@ -160,7 +160,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
         query = seek::PythonStacksRequest{unread, true};
     }
     const seek::Answer answer = co_await askAfterOthers(m_session.searches(), m_rank, query);
-    std::optional<Data> data = wire::decode<Data>(answer.data);
+    std::optional<Data> data = answer.result.as<Data>();
     if (!data) {
         const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;
         co_return Error{gaveWay ? ErrorCode::Cancelled : ErrorCode::Unavailable,

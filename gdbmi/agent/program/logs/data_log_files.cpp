@@ -227,15 +227,14 @@ seek::Answer DataLogFiles::answer(const seek::LogRequest& query) {
     const std::size_t stream = query.stream == 0 ? trace::kCallStream : trace::kContentStream;
     const std::uint64_t end = flush().bytes[stream];
     const std::uint64_t position = std::min(query.range.position, end);
-    seek::Answer result;
-    result.address = m_first.bytes[stream];
+    seek::Answer answer;
     if (query.range.bytes > 0 && !stillHas(stream, position)) {
-        result.error = "has discarded that part of its data log; pause the job, or raise --log-size";
-    } else {
-        result.data =
-            read(stream, {position, std::min({query.range.bytes, end - position, seek::kMostPayloadBytes})});
+        answer.error = "has discarded that part of its data log; pause the job, or raise --log-size";
+        return answer;
     }
-    return result;
+    const std::uint64_t bytes = std::min({query.range.bytes, end - position, seek::kMostPayloadBytes});
+    answer.result = wire::Box::of(seek::LogBytes{m_first.bytes[stream], read(stream, {position, bytes})});
+    return answer;
 }
 
 void DataLogFiles::extend(std::size_t stream, std::uint64_t bytes) {

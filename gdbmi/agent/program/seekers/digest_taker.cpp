@@ -39,7 +39,7 @@ void DigestTaker::update(Connection& window, pid_t rank) {
         m_seeker.abandon();
         const seek::Answer answer = wire::decode<seek::Answer>(body).value_or(seek::Answer());
         const std::string digest =
-            !answer.data.empty() ? answer.data : wire::encode(verify::Digest{.gap = answer.error});
+            wire::encode(answer.result.as<verify::Digest>().value_or(verify::Digest{.gap = answer.error}));
         if (m_file.empty()) {
             window.send(Channel::Data, encodeData({DataHeader::Kind::Answer, 0}, digest));
         } else {

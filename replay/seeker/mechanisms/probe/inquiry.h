@@ -40,14 +40,14 @@ struct UnknownIteration : SearchError {
     using SearchError::SearchError;
 };
 
-/// Two doubts about the iteration of a stop.
+/// Two texts of Doubt::Kind::UnknownIteration.
 inline constexpr const char* kEndlessWait =
     "stood in a loop or a wait that had not ended after 5 seconds of a replay, so the "
     "search may have begun in an earlier wait";
 inline constexpr const char* kAlikeIterations =
     "stood in a loop whose iterations look alike, so the search may have begun in another one";
 
-/// A doubt.
+/// Of Doubt::Kind::OtherValue.
 inline constexpr const char* kOtherValue =
     "has another value there in the replay: it is uninitialised, or comes from a "
     "receive that has not returned (step past it first)";
@@ -55,7 +55,7 @@ inline constexpr const char* kOtherValue =
 inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
                                               "use a watchpoint, --serial-threads or one thread";
 
-/// A doubt. The probes of the query then wait for no thread.
+/// Of Doubt::Kind::RestlessThread.
 inline constexpr const char* kRestlessThread =
     "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
     "ended in another iteration; with OpenMP, try --serial-threads";
@@ -67,7 +67,7 @@ struct Inquiry {
     /// Called often. It reports progress, and throws if the query has been cancelled.
     std::function<void()> tick = {};
     QueryContext context = {};
-    std::set<std::string> doubts = {};
+    Doubts doubts = {};
     std::string gdb = {};                            ///< the program
     FilterWriter writeFilter = {};                   ///< empty: probes stop at each hit
     LoopCopier copyLoop = {};                        ///< likewise

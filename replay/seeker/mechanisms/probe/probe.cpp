@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/host/fork_request.h"
 #include "gdbmi/agent/protocol/end_reason.h"
+#include "tracelib/format/control/fidelity.h"
 
 #include <algorithm>
 #include <chrono>
@@ -12,6 +13,18 @@
 #include <utility>
 
 namespace stopline::seek {
+
+namespace {
+
+/// A stored image brings its own library, so the text of this one cause is part of their protocol.
+Doubt::Kind kindOfLibraryDoubt(std::uint32_t doubt, std::string_view cause) {
+    if (cause == trace::kLacksAssignment) {
+        return Doubt::Kind::LacksAssignment;
+    }
+    return doubt == trace::kDifferent ? Doubt::Kind::OtherData : Doubt::Kind::Remark;
+}
+
+} // namespace
 
 using trace::CheckpointSlot;
 
@@ -74,9 +87,9 @@ void Probe::reportTrust() {
                          .lastEvent = event()});
     m_inquiry.operators.insert(std::begin(trust().operators), std::ranges::find(trust().operators, 0U));
     if (const std::uint32_t doubt = control.differs.load(); doubt != trace::kNoDoubt) {
-        m_inquiry.doubts.insert(text(control.difference.cause));
-        m_inquiry.trust.raise(
-            {trust::signOf(doubt), text(control.difference.cause), control.difference.event, trust().site});
+        const std::string cause = text(control.difference.cause);
+        m_inquiry.doubts.insert(kindOfLibraryDoubt(doubt, cause), cause);
+        m_inquiry.trust.raise({trust::signOf(doubt), cause, control.difference.event, trust().site});
     }
     if (control.ended.load() == trace::PastEnd::Failed) {
         m_inquiry.trust.raise({trust::Sign::Diverged, text(control.reason), event()});
@@ -87,7 +100,7 @@ Probe::~Probe() {
     reportTrust();
     if (m_tracee->hasThreads()) {
         m_inquiry.sawThreads = true;
-        m_inquiry.doubts.insert(kSeveralThreads);
+        m_inquiry.doubts.insert(Doubt::Kind::Threads);
     }
 }
 
@@ -119,7 +132,7 @@ bool Probe::hasDueSleeper(std::uint64_t segment) const {
 }
 
 void Probe::holdCallsForThreads(bool holds) {
-    rest().wanted = holds && !m_inquiry.doubts.contains(kRestlessThread) ? 1 : 0;
+    rest().wanted = holds && !m_inquiry.doubts.contains(Doubt::Kind::RestlessThread) ? 1 : 0;
 }
 
 bool Probe::serveRest(int thread) {
@@ -132,7 +145,7 @@ bool Probe::serveRest(int thread) {
     const bool wasDue = hasDueSleeper(replay().calls);
     const RestWatch::State state = m_restWatch->look(thread);
     if (state == RestWatch::State::Restless) {
-        m_inquiry.doubts.insert(kRestlessThread);
+        m_inquiry.doubts.insert(Doubt::Kind::RestlessThread, kRestlessThread);
         holdCallsForThreads(false);
     } else if (state == RestWatch::State::Working || wasDue || hasDueSleeper(replay().calls)) {
         return false;
@@ -143,12 +156,12 @@ bool Probe::serveRest(int thread) {
 }
 
 bool Probe::settleThreads() {
-    if (m_inquiry.doubts.contains(kRestlessThread)) {
+    if (m_inquiry.doubts.contains(Doubt::Kind::RestlessThread)) {
         return false;
     }
     if (std::exchange(m_beginsSegment, false) && callsBesideThreads() != 0 &&
         !watchRest().await(m_inquiry.tick, [this] { return hasDueSleeper(replay().calls - 1); })) {
-        m_inquiry.doubts.insert(kRestlessThread);
+        m_inquiry.doubts.insert(Doubt::Kind::RestlessThread, kRestlessThread);
         return false;
     }
     return true;

@@ -50,11 +50,11 @@ seek::Answer BuildRun::answer(const seek::Query& query) {
         m_replays.refresh();
         if (query.is<CompareRequest>()) {
             m_inquiry.activity = "comparing the two builds";
-            result.data = wire::encode(compare(int(m_inquiry.context.samples)));
+            result.result = wire::Box::of(compare(int(m_inquiry.context.samples)));
         } else {
             m_inquiry.activity = "in the debug build";
             advance(query.as<Request>().value_or(Request()).lastEvent, int(m_inquiry.context.samples));
-            result.data = wire::encode(m_run);
+            result.result = wire::Box::of(m_run);
         }
     } catch (const seek::SearchError& error) {
         result.error = error.what();
@@ -63,8 +63,8 @@ seek::Answer BuildRun::answer(const seek::Query& query) {
     }
     m_inquiry.tick = tick;
     m_inquiry.activity.clear();
-    m_inquiry.doubts.erase(seek::kSeveralThreads);
-    result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
+    m_inquiry.doubts.erase(seek::Doubt::Kind::Threads);
+    result.doubts = m_inquiry.doubts;
     return result;
 }
 

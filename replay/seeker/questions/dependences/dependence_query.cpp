@@ -187,16 +187,16 @@ bool multipliesByZero(seek::Probe& probe, const std::string& factor) {
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
 
     if (!request.factor.empty()) {
-        return multipliesByZero(*search.replays().reach(request.read.moment), request.factor) ? request.factor
-                                                                                              : std::string();
+        return wire::Box::of(multipliesByZero(*search.replays().reach(request.read.moment), request.factor));
     }
     if (const Place& place = request.read; place.size != 0) {
-        return search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size);
+        return wire::Box::of(
+            search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size));
     }
-    return wire::encode(DependenceQuery(inquiry, search, request.seeds).run());
+    return wire::Box::of(DependenceQuery(inquiry, search, request.seeds).run());
 }
 
 } // namespace stopline::dependences

@@ -6,7 +6,7 @@
 namespace stopline::dependences {
 
 /// For a Request of dependence_protocol.h.
-[[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        const Request& request);
+[[nodiscard]] wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                      const Request& request);
 
 } // namespace stopline::dependences

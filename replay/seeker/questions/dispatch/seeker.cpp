@@ -66,18 +66,18 @@ Answer Seeker::answer(const Query& query) {
         STOPLINE_LOG("the replays stay unchecked: ", error.what());
     }
     // The thread pool of NumPy's BLAS is no reason for doubt.
-    if (m_inquiry.doubts.contains(kSeveralThreads) &&
+    if (m_inquiry.doubts.hasThreads() &&
         PythonSearch::hasOneThread(m_inquiry.shown() != 0 ? m_inquiry.shown()
                                                           : m_replays.roots().back().slot->pid.load())) {
-        m_inquiry.doubts.erase(kSeveralThreads);
+        m_inquiry.doubts.erase(Doubt::Kind::Threads);
     }
-    result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
+    result.doubts = m_inquiry.doubts;
     STOPLINE_LOG("answer ", m_inquiry.context.number, " after ", m_inquiry.passes, " hits: ",
                  result.error.empty()
                      ? diagnostics::joinText(result.spot.moment.text(), ", line ", result.spot.line, ", ",
                                              result.links.size(), " links")
                      : result.error);
-    for (const std::string& doubt : result.doubts) {
+    for (const std::string& doubt : result.doubts.texts()) {
         STOPLINE_LOG("doubt: ", doubt);
     }
     if (m_inquiry.trust.state() == trust::State::Unchecked) { // the cache has no report
@@ -97,24 +97,23 @@ void Seeker::judge(const Query& query, std::chrono::nanoseconds searchTime) {
     for (const Site& site : hit.sites) {
         doubtCodeOfOperator(m_inquiry, m_image, site.address);
     }
-    if (m_inquiry.doubts.contains(kOtherValue)) {
+    if (m_inquiry.doubts.contains(Doubt::Kind::OtherValue)) {
         doubtAnyOperator(m_inquiry, m_image);
     }
     if (const auto race = searchedBuild == 0 && m_image.hasLines() ? m_races.within(report) : std::nullopt) {
         report.raise(*race);
-        m_inquiry.doubts.erase(kOtherValue);
+        m_inquiry.doubts.erase(Doubt::Kind::OtherValue);
     }
-    if (searchedBuild == 0 && !m_inquiry.doubts.contains(kOtherValue) &&
+    if (searchedBuild == 0 && !m_inquiry.doubts.contains(Doubt::Kind::OtherValue) &&
         m_unset.explain(report, searchTime + std::chrono::seconds(1))) {
-        m_inquiry.doubts.erase(std::exchange(report.doubt, {}).reason);
+        m_inquiry.doubts.withdraw(std::exchange(report.doubt, {}).reason);
         report.signs = 0;
     }
     const trust::Doubt& doubt = report.doubt;
     if (doubt.sign != trust::Sign::None && doubt.sign != trust::Sign::Diverged &&
         doubt.sign != trust::Sign::MissedStop) {
         const std::string line = lineOfSite(m_image, doubt.site);
-        m_inquiry.doubts.erase(doubt.reason);
-        m_inquiry.doubts.insert(line.empty() ? doubt.reason : doubt.reason + " (" + line + ")");
+        m_inquiry.doubts.reword(doubt.reason, line.empty() ? doubt.reason : doubt.reason + " (" + line + ")");
     }
 }
 
@@ -128,7 +127,7 @@ Address Seeker::translate(Address address, int from, int to) {
 void Seeker::takeCheckpoint(const Query& query, const CheckpointRequest& request) {
     const Mark moment = resolveStop(m_inquiry, m_search, query.mark);
     const bool inWorker = !query.mark.pending().empty() && query.mark.stops.back().thread.pointer != 0;
-    if (inWorker && m_inquiry.doubts.size() != m_inquiry.doubts.count(kSeveralThreads)) {
+    if (inWorker && !m_inquiry.doubts.texts().empty()) {
         throw SearchError("cannot tell its stop from other visits in a replay");
     }
     const auto probe = m_replays.reach(moment);
@@ -209,8 +208,8 @@ void Seeker::perform(const Query& query, Answer& result) {
         answerAboutRegisters(m_inquiry, m_search, stop(), *registers, result);
     } else if (const auto evaluation = query.as<EvaluateRequest>()) {
         result.spot.moment = stop();
-        result.data = askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment), "calls.evaluate",
-                                   evaluation->arguments);
+        result.result = wire::Box::of(askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment),
+                                                   "calls.evaluate", evaluation->arguments));
     } else if (const auto data = query.as<CallDataRequest>()) {
         result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), data->sent.event)
                            .payload(data->sent.edge);

@@ -34,7 +34,7 @@ void readMemory(const Setup& setup, seek::Answer& answer) {
         at.sent.event != 0 ? seek::Mark::endOf(log.callOfEvent(at.sent.event) - 1) : at.moment;
     const auto probe = setup.search.replays().reach(answer.spot.moment);
     const ProgramState state(setup.search.image(), *probe, seek::kMostPayloadBytes);
-    answer.data = wire::encode(state.cells);
+    answer.result = wire::Box::of(state.cells);
 }
 
 } // namespace
@@ -47,7 +47,7 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::ToStore:
     case Request::Kind::ToNextCall:
     case Request::Kind::ToEnd:
-        answer.data = wire::encode(runTrial(setup));
+        answer.result = wire::Box::of(runTrial(setup));
         break;
     case Request::Kind::Spot:
         answer.spot = spotOfWitness(setup);
@@ -63,7 +63,7 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
         answer.links = {findFirstBadStore(setup)};
         break;
     case Request::Kind::Loop:
-        answer.data = wire::encode(examineLoop(setup));
+        answer.result = wire::Box::of(examineLoop(setup));
         break;
     case Request::Kind::Printed:
         answer.computation.operands = {findPrintedValue(setup)};

@@ -52,7 +52,7 @@ class NumberScan {
 void findInBinaryData(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer) {
     NumberScan scan(read);
     forEachKernelWrite(setup, read.until, std::bind_front(&NumberScan::add, &scan));
-    answer.data = wire::encode(scan.writes());
+    answer.result = wire::Box::of(scan.writes());
     if (scan.writes().count != 0) {
         const Request place{.kind = Request::Kind::Spot, .witness = {scan.number().moment}};
         answerQuery(setup.inquiry, setup.search, place, answer);

@@ -113,7 +113,7 @@ void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Ma
     }
     LineScan scan(line);
     forEachKernelWrite(setup, until, std::bind_front(&LineScan::add, &scan));
-    answer.data = wire::encode(scan.writes());
+    answer.result = wire::Box::of(scan.writes());
     if (scan.writes().count != 0) {
         answer.spot = statementOfLine(setup, scan);
     }

@@ -158,7 +158,7 @@ void findWrittenElement(const Setup& setup, seek::Answer& answer) {
                            operand.moment = hit.position.at;
                            answer.computation.operands = {operand};
                            answer.spot = seek::authorsSpot(search.image(), search.describe(hit, probe));
-                           answer.data = wire::encode(scan.fit());
+                           answer.result = wire::Box::of(scan.fit());
                        }
                        return call != onlyCall;
                    });

@@ -25,23 +25,24 @@ std::vector<std::uint64_t> callsOf(const std::vector<std::uint64_t>& events, con
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
 
     if (request.kind == Request::Kind::Arrays) {
-        return wire::encode(arraysAround(search, request.moment, request.cells));
+        return wire::Box::of(arraysAround(search, request.moment, request.cells));
     }
     const seek::CallLog log(inquiry, search.replays());
     if (request.kind == Request::Kind::Element) {
         const Array& array = request.arrays.at(0);
-        return wire::encode(array.bytes != 0 ? elementOf(search, array, request.sample)
-                                             : receivedElement(search.replays(), log, array, request.sample));
+        return wire::Box::of(array.bytes != 0
+                                 ? elementOf(search, array, request.sample)
+                                 : receivedElement(search.replays(), log, array, request.sample));
     }
     const seek::Root& oldest = search.replays().roots().front();
     Survey survey{.calls = callsOf(request.events, log, oldest, inquiry.context.end.calls)};
     survey.series = request.kind == Request::Kind::Messages
                         ? surveyMessages(log, oldest, request.events)
                         : surveyArrays(search.replays(), request.arrays, survey.calls);
-    return wire::encode(std::move(survey));
+    return wire::Box::of(std::move(survey));
 }
 
 } // namespace stopline::growth

@@ -327,7 +327,7 @@ WriteList findWrites(const LineInquiry& asked, const WriteRequest& request) {
     WriteSearch search(asked, request, resolveStop(asked.inquiry, asked.search, asked.stop), kMostWrites);
     WriteList list = search.run();
     if (search.name().pointer != 0) {
-        const std::set<std::string> doubts = asked.inquiry.doubts; // those about the pointer do not matter
+        const Doubts doubts = asked.inquiry.doubts; // those about the pointer do not matter
         const bool hasMoved = hasPointedElsewhere(asked, request, search);
         asked.inquiry.doubts = doubts;
         if (hasMoved) {

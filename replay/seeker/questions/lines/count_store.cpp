@@ -27,7 +27,7 @@ std::map<Address, Address> ownCodeOf(ProgramImage& image) {
 } // namespace
 
 void ReplayNotes::addTo(Inquiry& inquiry) const {
-    inquiry.doubts.insert(doubts.begin(), doubts.end());
+    inquiry.doubts.merge(doubts);
     inquiry.trust.add(trust);
     inquiry.operators.insert(operators.begin(), operators.end());
 }

@@ -9,7 +9,7 @@ namespace stopline::seek {
 
 /// What replays have found out about themselves. A result that is kept must bring it back.
 struct ReplayNotes {
-    std::set<std::string> doubts = {};
+    Doubts doubts = {};
     trust::Report trust = {};
     std::set<Address> operators = {};
 

@@ -20,34 +20,34 @@ RangeCounts LineInquiry::countFor(Address code, const ScanRange& range) const {
     return store.count(inquiry, search, range, sinceLastLoad(inquiry, search, code, window(range)));
 }
 
-std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
+wire::Box LineQuestions::resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
     const LineInquiry asked{inquiry, search, query.mark, m_counts};
     if (const auto request = query.as<VisitRequest>()) {
-        return wire::encode(findVisits(inquiry, search, *request, query.mark));
+        return wire::Box::of(findVisits(inquiry, search, *request, query.mark));
     }
     if (const auto request = query.as<CountRequest>()) {
-        return wire::encode(countLines(asked, *request));
+        return wire::Box::of(countLines(asked, *request));
     }
     if (const auto request = query.as<WhyRequest>()) {
-        return wire::encode(findReasons(asked, *request));
+        return wire::Box::of(findReasons(asked, *request));
     }
     if (const auto request = query.as<WriteRequest>()) {
-        return wire::encode(findWrites(asked, *request));
+        return wire::Box::of(findWrites(asked, *request));
     }
     if (const auto request = query.as<WalkRequest>()) {
-        return wire::encode(walkCall(asked, *request));
+        return wire::Box::of(walkCall(asked, *request));
     }
     if (const auto request = query.as<ReadingRequest>()) {
         if (!request->keptSources.empty()) {
             source::setKeptSources(request->keptSources);
         }
-        return wire::encode(readCall(asked, *request));
+        return wire::Box::of(readCall(asked, *request));
     }
     if (const auto request = query.as<PythonStacksRequest>()) {
-        return wire::encode(PythonSearch(search).present()
-                                ? PythonCalls(inquiry, search)
-                                      .stacks(asked.window(request->range), request->marksFurtherCalls)
-                                : CallList());
+        return wire::Box::of(PythonSearch(search).present()
+                                 ? PythonCalls(inquiry, search)
+                                       .stacks(asked.window(request->range), request->marksFurtherCalls)
+                                 : CallList());
     }
     throw SearchError("got a request that it cannot read");
 }
@@ -60,11 +60,11 @@ void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const 
     for (const Root& root : search.replays().roots()) {
         history.insert(history.end(), {root.firstSegment, root.lineage});
     }
-    Kept result{wire::encode(history) + wire::encode(query)};
-    if (const auto known = std::ranges::find(m_kept, result.key, &Kept::key); known != m_kept.end()) {
+    Kept kept{wire::encode(history) + wire::encode(query)};
+    if (const auto known = std::ranges::find(m_kept, kept.key, &Kept::key); known != m_kept.end()) {
         std::ranges::for_each(known->parts, inquiry.publish);
         known->notes.addTo(inquiry);
-        answer.data = known->data;
+        answer.result = known->result;
         return;
     }
 
@@ -72,22 +72,22 @@ void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const 
     const auto publish = inquiry.publish;
     inquiry.publish = [&](const Answer& part) {
         publish(part);
-        bytes += part.data.size();
+        bytes += part.result.size();
         if (bytes <= kMostBytes) {
-            result.parts.push_back(part);
+            kept.parts.push_back(part);
         }
     };
     try {
-        answer.data = dataOf(inquiry, search, query);
+        answer.result = resultOf(inquiry, search, query);
     } catch (...) {
         inquiry.publish = publish;
         throw;
     }
     inquiry.publish = publish;
-    if (bytes + answer.data.size() <= kMostBytes) {
-        result.data = answer.data;
-        result.notes = ReplayNotes::of(inquiry);
-        m_kept.push_front(std::move(result));
+    if (bytes + answer.result.size() <= kMostBytes) {
+        kept.result = answer.result;
+        kept.notes = ReplayNotes::of(inquiry);
+        m_kept.push_front(std::move(kept));
         m_kept.resize(std::min(m_kept.size(), kMostKept));
     }
 }

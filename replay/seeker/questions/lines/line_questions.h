@@ -38,11 +38,11 @@ class LineQuestions {
     struct Kept {
         std::string key;
         std::vector<Answer> parts = {};
-        std::string data = {};
+        wire::Box result = {};
         ReplayNotes notes = {};
     };
 
-    std::string dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query);
+    wire::Box resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query);
 
     CountStore m_counts;
     std::list<Kept> m_kept;

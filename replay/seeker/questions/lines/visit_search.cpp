@@ -57,7 +57,7 @@ class VisitPublisher {
     void send() {
         Answer partial;
         partial.partial = true;
-        partial.data = wire::encode(std::exchange(m_batch, {}));
+        partial.result = wire::Box::of(std::exchange(m_batch, {}));
         m_bytes = 0;
         m_inquiry.publish(partial);
     }

@@ -101,7 +101,7 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
         hasDamage = hasDamage || problem.damagesHeap();
         seek::Answer part;
         part.partial = true;
-        part.data = wire::encode(std::move(problem));
+        part.result = wire::Box::of(std::move(problem));
         inquiry.publish(part);
     };
     Summary summary;
@@ -165,7 +165,7 @@ seek::Answer answerMemoryQuery(seek::Inquiry& inquiry, const seek::HistorySearch
             result.spot = findPlace(inquiry, search, layout, place->sighting);
         } else {
             const Request request = query.as<Request>().value_or(Request());
-            result.data = wire::encode(searchHistory(inquiry, layout, roots, request));
+            result.result = wire::Box::of(searchHistory(inquiry, layout, roots, request));
         }
     } catch (const SearchError& error) {
         result.error = error.what();

@@ -53,7 +53,7 @@ seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery
             return answer;
         }
         if (const std::string why = whyNoDetector(); !why.empty()) {
-            if (std::ranges::count(answer.doubts, seek::kSeveralThreads) != 0) {
+            if (answer.doubts.hasThreads()) {
                 m_inquiry.trust.markUnsearched("has threads, and was not searched for data races, because " +
                                                why);
             }
@@ -81,13 +81,13 @@ std::string RaceAudit::whyNoDetector() const {
 }
 
 void RaceAudit::amendVerdict(seek::Answer& answer, const trust::Doubt& race) {
-    std::optional<verify::Verdict> verdict = wire::decode<verify::Verdict>(answer.data);
+    std::optional<verify::Verdict> verdict = answer.result.as<verify::Verdict>();
     if (verdict && verdict->state == verify::Verdict::State::Verified) {
         const std::string line = seek::lineOfSite(m_search.image(), race.site);
         verdict->state = verify::Verdict::State::Impossible;
         verdict->reason = line.empty() ? race.reason : race.reason + " (" + line + ")";
         m_inquiry.trust.firstSegment = verdict->firstSegment;
-        answer.data = wire::encode(*verdict);
+        answer.result = wire::Box::of(*verdict);
     }
 }
 

@@ -123,18 +123,18 @@ class NumberQuery {
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
 
     NumberQuery query(inquiry, search, request);
     switch (request.kind) {
     case Request::Kind::Summary:
-        return wire::encode(query.summary());
+        return wire::Box::of(query.summary());
     case Request::Kind::Root:
-        return wire::encode(query.root());
+        return wire::Box::of(query.root());
     case Request::Kind::Counterpart:
-        return wire::encode(query.counterparts());
+        return wire::Box::of(query.counterparts());
     case Request::Kind::Stores:
-        return wire::encode(query.stores());
+        return wire::Box::of(query.stores());
     }
     throw seek::SearchError("got a request that it cannot read");
 }

@@ -6,7 +6,7 @@
 namespace stopline::numbers {
 
 /// Returns the encoded structure that the request's kind names.
-[[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        const Request& request);
+[[nodiscard]] wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                      const Request& request);
 
 } // namespace stopline::numbers

@@ -90,16 +90,16 @@ void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment
         return one.kind == ProcessMemory::Region::Kind::Stack && one.begin <= pointer && pointer < one.end;
     });
     if (onStack || (frame != nullptr && probe->tracee().followsWorker() && frame->cfa != UINT64_MAX)) {
-        answer.data = wire::encode(
+        answer.result = wire::Box::of(
             BlockFacts{BlockFacts::Kind::Frame, 0, 0, frame != nullptr ? frame->function->name() : ""});
     } else if (image.isFixed(shown, pointer)) {
-        answer.data = wire::encode(BlockFacts{BlockFacts::Kind::Static});
+        answer.result = wire::Box::of(BlockFacts{BlockFacts::Kind::Static});
     } else {
         const Address slot = request.slot;
         const Address address = pointerInProbe(inquiry, image, *probe, pointer, slot);
         const std::uint64_t usableBytes = usableSizeOf(probe->memory(), address);
         probe.reset();
-        answer.data = wire::encode(describeHeap(inquiry, search, moment, address, usableBytes, answer));
+        answer.result = wire::Box::of(describeHeap(inquiry, search, moment, address, usableBytes, answer));
     }
 }
 

@@ -145,7 +145,10 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Ori
             const Operand target = calledAddress(operands, *probe, moment, *instruction);
             Address address = 0;
             target.cell.bytes.copy(reinterpret_cast<char*>(&address), sizeof address);
-            link.by = search.image().files().fileAt(address).empty() ? kBadAddress : link.by;
+            if (search.image().files().fileAt(address).empty()) {
+                link.by = "a bad address";
+                link.use = Link::Use::BadCall;
+            }
             answer.computation.operands = {target};
         }
         std::ranges::copy(
@@ -166,7 +169,8 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Ori
         answer.computation = operands.ofAddress(moment, *instruction).computation;
         const bool stores =
             std::ranges::any_of(flows, [](const flow::Flow& one) { return !flow::isRegister(one.to.at); });
-        link.by = stores ? kStores : kLoads;
+        link.by = stores ? "a store" : "a load";
+        link.use = stores ? Link::Use::Store : Link::Use::Other;
     }
     std::vector<Spot>& statements = answer.computation.statements;
     statements.insert(statements.begin(), spot);

@@ -55,7 +55,7 @@ void OriginSearch::startAt(const Mark& moment, const Cell& cell) {
     cell.bytes.copy(reinterpret_cast<char*>(&pointer), sizeof pointer);
     if (m_value != cell.bytes &&
         addressInProbe(m_inquiry, m_search.image(), *probe, pointer, 0) != probe->memory().word(m_address)) {
-        m_inquiry.doubts.insert(kOtherValue);
+        m_inquiry.doubts.insert(Doubt::Kind::OtherValue, kOtherValue);
         m_inquiry.trust.raise({trust::Sign::OtherData, kOtherValue, probe->event()});
     }
 }

@@ -51,7 +51,7 @@ class PathSearch {
     void answer(seek::Answer& answer) {
         switch (m_request.kind) {
         case PathRequest::Kind::Files:
-            answer.data = wire::encode(m_places.files(m_search.replays().roots().back().slot->pid.load()));
+            answer.result = wire::Box::of(m_places.files(m_search.replays().roots().back().slot->pid.load()));
             break;
         case PathRequest::Kind::Owners: {
             seek::SourceStack owners;
@@ -59,25 +59,25 @@ class PathSearch {
                 m_inquiry.tick();
                 owners.push_back({lines.file, lines.first, m_places.ownerOf(lines)});
             }
-            answer.data = wire::encode(owners);
+            answer.result = wire::Box::of(owners);
             break;
         }
         case PathRequest::Kind::Calls:
-            answer.data = wire::encode(calls());
+            answer.result = wire::Box::of(calls());
             break;
         case PathRequest::Kind::Place:
-            answer.data = wire::encode(placeAt(
+            answer.result = wire::Box::of(placeAt(
                 m_request.call != 0 ? seek::callInstructionOf(m_search, m_log, m_request.call)
                                     : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark)));
             break;
         case PathRequest::Kind::Stop:
-            answer.data =
-                wire::encode(m_query.mark.pending().empty()
-                                 ? placeOfLastCall(seek::resolveStop(m_inquiry, m_search, m_query.mark))
-                                 : placeOfPause());
+            answer.result =
+                wire::Box::of(m_query.mark.pending().empty()
+                                  ? placeOfLastCall(seek::resolveStop(m_inquiry, m_search, m_query.mark))
+                                  : placeOfPause());
             break;
         case PathRequest::Kind::Throw:
-            answer.data = wire::encode(placeOfLastCall(lastThrow()));
+            answer.result = wire::Box::of(placeOfLastCall(lastThrow()));
             break;
         case PathRequest::Kind::Path:
         case PathRequest::Kind::Branch:
@@ -253,7 +253,7 @@ class PathSearch {
         seek::Path path;
         path.levelsWithCode = context.levelsWithCode();
         if (path.levelsWithCode < m_request.lines.size()) {
-            answer.data = wire::encode(path);
+            answer.result = wire::Box::of(path);
             return;
         }
         const PathRecord record = replay(context.sites(), path);
@@ -264,7 +264,7 @@ class PathSearch {
             path.sequence = compressed(record.decisions());
             path.length = record.decisions().size();
             path.records = record.size();
-            answer.data = wire::encode(path);
+            answer.result = wire::Box::of(path);
         } else if (const auto moment = m_request.kind == PathRequest::Kind::Branch
                                            ? record.decisionAt(m_request.index)
                                            : record.targetAt(m_request.index, m_request.ordinal)) {

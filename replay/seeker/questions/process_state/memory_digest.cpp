@@ -272,7 +272,7 @@ seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query
         digest.gap = std::string("could not be hashed: ") + error.what();
     }
     seek::Answer answer;
-    answer.data = wire::encode(std::move(digest));
+    answer.result = wire::Box::of(std::move(digest));
     return answer;
 }
 

@@ -138,7 +138,7 @@ seek::Answer Verifier::answer() {
     try {
         Verdict verdict = run();
         addRacingAccess(verdict);
-        result.data = wire::encode(verdict);
+        result.result = wire::Box::of(verdict);
     } catch (const std::exception& error) {
         result.error = std::string("could not be compared: ") + error.what();
     }
@@ -450,8 +450,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     verdict.moreVariables = verdict.variables.size() > VariableNames::kMostVariables;
     verdict.variables.resize(std::min(verdict.variables.size(), VariableNames::kMostVariables));
 
-    const bool isUnsure =
-        m_inquiry.doubts.contains(seek::kEndlessWait) || m_inquiry.doubts.contains(seek::kAlikeIterations);
+    const bool isUnsure = m_inquiry.doubts.contains(seek::Doubt::Kind::UnknownIteration);
     if (!verdict.variables.empty() && isUnsure) {
         verdict.variables.clear();
         throw seek::UnknownIteration(

@@ -251,9 +251,10 @@ void followHeldValue(Inquiry& inquiry, const HistorySearch& search, const Origin
 
 void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Mark& stop,
                           const RegisterRequest& request, Answer& answer) {
-    answer.data = request.task == RegisterRequest::Task::Crash
-                      ? wire::encode(findCrashCause(search, ThreadSearch(inquiry, search).inOwnThread(stop)))
-                      : wire::encode(findLastValues(inquiry, search, stop, request));
+    answer.result =
+        request.task == RegisterRequest::Task::Crash
+            ? wire::Box::of(findCrashCause(search, ThreadSearch(inquiry, search).inOwnThread(stop)))
+            : wire::Box::of(findLastValues(inquiry, search, stop, request));
 }
 
 } // namespace stopline::seek

@@ -61,7 +61,7 @@ std::optional<Hit> nextBefore(std::chrono::steady_clock::time_point deadline, co
         inquiry.tick();
         return walk.next();
     } catch (const Blocked&) {
-        inquiry.doubts.insert(doubt);
+        inquiry.doubts.insert(Doubt::Kind::UnknownIteration, doubt);
         return std::nullopt;
     }
 }
@@ -93,7 +93,7 @@ class StopResolver {
             if (clue.assignedStop != 0 &&
                 m_search.replays().addAssignment(moment, *probe, clue.assignedStop)) {
                 probe.reset();
-                m_inquiry.doubts.erase(trace::kLacksAssignment);
+                m_inquiry.doubts.erase(Doubt::Kind::LacksAssignment);
             }
         }
         return moment;
@@ -189,7 +189,7 @@ class StopResolver {
                 "does not pass its present place in a replay; step to a line of the program first");
         }
         if (!closest->certain) {
-            m_inquiry.doubts.insert(kAlikeIterations);
+            m_inquiry.doubts.insert(Doubt::Kind::UnknownIteration, kAlikeIterations);
         }
         return closest->moment;
     }

@@ -15,7 +15,7 @@ constexpr std::size_t kComparedVisits = 2000;
 
 void keepVisits(const Answer& part, std::vector<Visit>& kept) {
     if (kept.size() < kComparedVisits) {
-        auto batch = wire::decode<std::vector<Visit>>(part.data).value_or(std::vector<Visit>());
+        auto batch = part.result.as<std::vector<Visit>>().value_or(std::vector<Visit>());
         batch.resize(std::min(batch.size(), kComparedVisits - kept.size()));
         std::ranges::move(batch, std::back_inserter(kept));
     }

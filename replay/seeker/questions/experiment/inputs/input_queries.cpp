@@ -11,19 +11,19 @@ namespace {
 /// A replay of a paused rank can be in an endless loop.
 constexpr std::chrono::seconds kLongestSearch(30);
 
-std::string answerAboutFiles(const experiment::Setup& setup, const Request& request) {
+wire::Box answerAboutFiles(const experiment::Setup& setup, const Request& request) {
     const FileHooks hooks = fileHooksOf(setup.search.image());
     RankInputs inputs(setup, hooks);
     experiment::runWithin(setup.inquiry, kLongestSearch,
                           [&] { inputs.addFiles(setup.inquiry.context.end.calls); });
     if (request.kind == Request::Kind::Locate) {
-        return wire::encode(inputs.locate(request.text));
+        return wire::Box::of(inputs.locate(request.text));
     }
     for (const Passage& one : inputs.passages()) {
         std::error_code ignored;
         if (std::filesystem::weakly_canonical(std::filesystem::absolute(one.source.file, ignored), ignored) ==
             request.text) {
-            return wire::encode(inputs.contentsOf(one.source.file));
+            return wire::Box::of(inputs.contentsOf(one.source.file));
         }
     }
     throw seek::SearchError("has not read that file");
@@ -31,26 +31,26 @@ std::string answerAboutFiles(const experiment::Setup& setup, const Request& requ
 
 } // namespace
 
-std::string answerRequest(const experiment::Setup& setup, const Request& request) {
+wire::Box answerRequest(const experiment::Setup& setup, const Request& request) {
 
     switch (request.kind) {
     case Request::Kind::Stored:
     case Request::Kind::Held: {
         Source found;
         experiment::runWithin(setup.inquiry, kLongestSearch, [&] { found = findSource(setup, request); });
-        return wire::encode(found);
+        return wire::Box::of(found);
     }
     case Request::Kind::Locate:
     case Request::Kind::Contents:
         return answerAboutFiles(setup, request);
     case Request::Kind::LastRead:
-        return wire::encode(findLastRead(setup));
+        return wire::Box::of(findLastRead(setup));
     case Request::Kind::Allocation:
-        return wire::encode(findFailedAllocation(setup));
+        return wire::Box::of(findFailedAllocation(setup));
     case Request::Kind::Footprints:
-        return wire::encode(measureFootprints(setup));
+        return wire::Box::of(measureFootprints(setup));
     case Request::Kind::KeptBlocks:
-        return wire::encode(findKeptBlocks(setup));
+        return wire::Box::of(findKeptBlocks(setup));
     }
     return {};
 }

@@ -6,7 +6,7 @@
 namespace stopline::inputs {
 
 /// Answers the requests of input_protocol.h.
-[[nodiscard]] std::string answerRequest(const experiment::Setup& setup, const Request& request);
+[[nodiscard]] wire::Box answerRequest(const experiment::Setup& setup, const Request& request);
 
 [[nodiscard]] Source findSource(const experiment::Setup& setup, const Request& request);
 [[nodiscard]] LastRead findLastRead(const experiment::Setup& setup);

@@ -92,7 +92,7 @@ class SeekerSearch : public testing::Test {
         for (const Link& link : answer.links) {
             links.emplace_back(link.kind, link.by + markerOf(link.spot.line));
         }
-        EXPECT_EQ(m_inquiry.doubts, std::set<std::string>());
+        EXPECT_EQ(m_inquiry.doubts.all().size(), 0U);
         return links;
     }
 
