@@ -41,7 +41,7 @@ Task<bool> isMultipliedByZero(Inquest& inquest, const OriginChoice& value, const
     }
     const seek::Query query = dependences::Request{.read = {user.moment}, .factor = value.scalar.cell.bytes};
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(value.rank, query));
-    co_return answer && !answer.value().data.empty();
+    co_return answer&& answer.value().result.as<bool>().value_or(false);
 }
 
 QString dependenceRoleText(const dependences::Statement& statement) {
@@ -101,7 +101,7 @@ void DependenceGraph::openOperands(const End& end) {
 Task<OriginChoice> DependenceGraph::choiceAt(RankId rank, dependences::Place place) {
     const seek::Query query = dependences::Request{.read = place};
     const seek::Answer answer = co_await m_inquest.ask(rank, query);
-    const seek::Cell cell{place.address, answer.data};
+    const seek::Cell cell{place.address, answer.result.as<std::string>().value_or(std::string())};
     co_return OriginChoice{rank,
                            {u"*"_s, place.real ? u"real"_s : u"signed"_s, cell},
                            {seek::OriginRequest::Kind::Operand, place.moment, cell}};

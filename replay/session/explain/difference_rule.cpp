@@ -108,7 +108,7 @@ Task<> followComparison(Inquest& inquest, Status begun) {
         Task<> step = inquest.await(origin.follow({}));
         co_await step;
     }
-    inquest.sawThreads |= std::ranges::count(origin.chain().answer.doubts, seek::kSeveralThreads) != 0;
+    inquest.sawThreads |= origin.chain().answer.doubts.hasThreads();
     for (const QString& note : origin.chain().notes.mid(0, 2)) {
         inquest.note(note);
     }

@@ -52,12 +52,11 @@ void Inquest::leaveUndecided(const QString& reason) {
     }
 }
 
-void Inquest::noteDoubts(RankId rank, const std::vector<std::string>& doubts) {
+void Inquest::noteDoubts(RankId rank, const seek::Doubts& doubts) {
     const QString prefix = u"The steps may not be exact: "_s;
-    for (const std::string& doubt : doubts) {
-        if (doubt == seek::kSeveralThreads) {
-            sawThreads = true;
-        } else if (result.notes.filter(prefix).isEmpty()) {
+    sawThreads = sawThreads || doubts.hasThreads();
+    for (const std::string& doubt : doubts.texts()) {
+        if (result.notes.filter(prefix).isEmpty()) {
             note(prefix + rankSentence(rank, doubt));
         }
     }

@@ -83,7 +83,7 @@ class Inquest : public ExplainAccess {
     explain::Verdict& addObservation(const QString& text) {
         return verdicts.emplace_back(explain::Verdict{.claim = text, .reachesSymptom = false});
     }
-    void noteDoubts(RankId rank, const std::vector<std::string>& doubts);
+    void noteDoubts(RankId rank, const seek::Doubts& doubts);
     void setActivity(const QString& text);
     /// The frames of the failed rank, innermost first. Empty if there are none.
     [[nodiscard]] QVector<SourceLocation> failedStack() const;
@@ -104,7 +104,7 @@ class Inquest : public ExplainAccess {
     template <typename T>
     Task<T> get(RankId rank, seek::Query query) {
         const seek::Answer answer = co_await ask(rank, query);
-        std::optional<T> data = wire::decode<T>(answer.data);
+        std::optional<T> data = answer.result.as<T>();
         co_return data ? Result<T>(*std::move(data))
                        : failure(rankSentence(rank, "sent an answer that cannot be read"));
     }

@@ -125,7 +125,7 @@ Task<T> NumberComparison::ask(Run run, RankId rank, numbers::Request request) {
     Task<seek::Answer> asked =
         (m_inquest.*(run == Run::Good ? &Inquest::askGoodRun : &Inquest::ask))(rank, request);
     const seek::Answer answer = co_await asked;
-    std::optional<T> data = wire::decode<T>(answer.data);
+    std::optional<T> data = answer.result.as<T>();
     if (!data) {
         co_return failure(rankSentence(rank, "sent an answer that cannot be read"));
     }

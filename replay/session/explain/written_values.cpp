@@ -35,7 +35,7 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
     const std::array runs{first, parting::otherThan(first)};
     for (const parting::Run run : runs) {
         experiment::Request request = requestForWrite(numbers[run], lastCallEvent(inquest, rank));
-        if (const auto fit = wire::decode<experiment::WriteFit>(answer.data)) {
+        if (const auto fit = answer.result.as<experiment::WriteFit>()) {
             request.until = answer.address;
             request.witness.cell.address = fit->offset;
         }
@@ -125,7 +125,7 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
         const RankId rank(number);
         const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank));
         const seek::Answer answer = co_await inquest.ask(rank, query);
-        const auto fit = wire::decode<experiment::WriteFit>(answer.data).value_or(experiment::WriteFit());
+        const auto fit = answer.result.as<experiment::WriteFit>().value_or(experiment::WriteFit());
         if (!answer.computation.operands.empty() && (!best || fit < bestFit)) {
             best = PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
                                     written.number);

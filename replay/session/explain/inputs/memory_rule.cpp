@@ -23,7 +23,7 @@ Task<T> askAboutMemory(Inquest& inquest, RankId rank, inputs::Request::Kind kind
     co_await attempt(inquest.beginQueries());
     const seek::Query query = inputs::Request{kind};
     const seek::Answer answer = co_await inquest.searches.operation().require(rank, query);
-    co_return wire::decode<T>(answer.data).value_or(T());
+    co_return answer.result.as<T>().value_or(T());
 }
 
 /// Adds a fact if the memory has grown, and returns the increase.

@@ -35,7 +35,7 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
             const seek::Query query =
                 inputs::Request{.kind = inputs::Request::Kind::Contents, .text = toNative(one.path)};
             const Result<seek::Answer> answer = co_await attempt(inquest.askGoodRun(RankId(0), query));
-            one.bytes = answer ? wire::decode<std::string>(answer.value().data).value_or("") : "";
+            one.bytes = answer ? answer.value().result.as<std::string>().value_or("") : "";
             one.isKnown = one.bytes.size() == one.size;
         }
     }
