@@ -57,14 +57,15 @@ void logFrame(const char* direction, Channel channel, std::string_view body) {
     const char* name = loggedNameOf(channel);
     if (diagnostics::logIsOn && name != nullptr) {
         std::string text;
+        std::string arguments;
         for (const auto& [field, value] : decodeFields(body)) {
             if (field == Command::kArguments) {
-                text += textOfArguments(value);
+                arguments = textOfArguments(value);
             } else if (field != "history") { // it has a secret key
                 text += diagnostics::joinText(" ", field, "=", value);
             }
         }
-        STOPLINE_LOG(direction, " ", name, text);
+        STOPLINE_LOG(direction, " ", name, text, arguments);
     }
 }
 
