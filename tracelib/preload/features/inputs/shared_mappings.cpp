@@ -227,9 +227,6 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
                     examinePage(entry, first + i, moment);
                 }
             }
-            if (isLarge) {
-                forgetAccesses(pageMap, address, pages);
-            }
             continue;
         }
         for (std::uint64_t i = 0; i < pages; ++i) {
@@ -239,6 +236,11 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
             }
         }
         forgetAccesses(pageMap, address, pages);
+    }
+    // Only now, because the kernel takes a huge page out of the table as a whole.
+    for (std::uint64_t first = entry.firstPage; isLarge && first < end; first += PageEntries::kMostPages) {
+        forgetAccesses(pageMap, entry.mapping.range.begin + first * kPageBytes,
+                       std::min(end - first, PageEntries::kMostPages));
     }
 }
 
