@@ -29,9 +29,8 @@ Result<seek::Mark> correspondingMoment(parting::RunPair& runs, RankId rank, cons
     if (const auto other = runs.pairCalls(rank, {call, call})) {
         return failure(u"the runs make other MPI calls from event %1 on"_s.arg(other->bad));
     }
-    if (const auto head = isPythonSpot(own) ? std::nullopt : loopOutOfStep(runs, rank, call)) {
-        return failure(u"after as many MPI calls, it is in another iteration of the loop at "_s +
-                       parting::placeText(*head));
+    if (const QString why = whyOutOfStep(runs, rank, call, own); !why.isEmpty()) {
+        return failure(why);
     }
     if (own.pc == 0 || isPythonSpot(own)) { // the moment of a Python line counts the lines since the call
         return own.moment;
