@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
+#include "replay/history/coverage/coverage.h"
 
 namespace stopline::app {
 
@@ -78,6 +79,24 @@ Task<> killVerb(Context& c) {
     co_return Unit{};
 }
 
+Coverage coverageOfReplay(const ReplayComparison& now) {
+    Coverage coverage;
+    for (int number = 0; number < now.compared.size(); ++number) {
+        const RankId rank(number);
+        coverage.addRank(rank);
+        if (now.comparedData.isEmpty()) {
+            coverage.addGap(Coverage::Limit::MissingData,
+                            u"only the calls were compared; --check-data compares the sent data too"_s);
+        } else if (now.comparedData[number].value() + 1 < now.compared[number].value()) {
+            coverage.addGap(Coverage::Limit::Unfinished,
+                            u"the data that was sent after event %1 may not have been compared yet"_s.arg(
+                                now.comparedData[number].value()),
+                            {rank});
+        }
+    }
+    return coverage;
+}
+
 Task<> comparedVerb(Context& c) {
     const ReplayComparison now = c.session.executions().comparison();
     const auto difference = [&c](RankId rank) {
@@ -108,6 +127,14 @@ Task<> comparedVerb(Context& c) {
             list << QJsonObject{{u"rank"_s, toJson(rank)},
                                 {u"equalThrough"_s, toJson(now.compared[number])},
                                 {u"live"_s, live}};
+        }
+    }
+    if (now.again && now.equal) {
+        const Coverage coverage = coverageOfReplay(now);
+        c.reply.set(u"coverage", coverage.toJson());
+        // Scripts compare the plain output.
+        if (!coverage.gaps().empty() && (c.options().verbose || c.options().interactive)) {
+            c.print(u"note: "_s + coverage.gapText());
         }
     }
     co_return Unit{};

@@ -88,6 +88,9 @@ struct ReplayComparison {
     bool equal = true;            ///< as far as it has been compared
     QVector<EventIndex> compared; ///< last event found equal, by rank; empty before there are ranks
     QVector<RankId> live;         ///< have gone on behind the end of the recording
+    /// By rank, the last event up to which the sent data is known to be equal too. Empty without
+    /// --check-data.
+    QVector<EventIndex> comparedData;
 };
 
 /// A message of which one half has been made and not the other.

@@ -16,6 +16,7 @@
 #include "replay/session/record/replay_order.h"
 #include "replay/session/record/source_locator.h"
 #include "replay/timeline/timeline.h"
+#include "tracelib/format/logs/thread_log.h"
 #include "tracelib/format/logs/values.h"
 
 #include <QMap>
@@ -59,17 +60,28 @@ QString eventsText(const QVector<EventIndex>& events) {
                                      (ranksAt.size() > kMost ? QStringLiteral(", …") : QString());
 }
 
-/// The last event by which what a rank had sent was put down, before `event`.
-EventIndex lastMark(const QByteArray& values, EventIndex event) {
+/// The events at which a hash of a rank's sent data was noted, ascending.
+std::vector<EventIndex> marksOfSentData(const QByteArray& values) {
     trace::ValueReader reader(reinterpret_cast<const std::byte*>(values.constData()),
                               std::size_t(values.size()));
-    EventIndex mark{0};
-    for (; reader.kind() != trace::ValueKind::None && reader.event() < event.value(); reader.next()) {
+    std::vector<EventIndex> marks;
+    for (; reader.kind() != trace::ValueKind::None; reader.next()) {
         if (reader.kind() == trace::ValueKind::Sent) {
-            mark = EventIndex(reader.event());
+            marks.emplace_back(reader.event());
         }
     }
-    return mark;
+    return marks;
+}
+
+/// The last one before the event, or 0.
+EventIndex lastMark(const std::vector<EventIndex>& marks, EventIndex event) {
+    const auto later = std::lower_bound(marks.begin(), marks.end(), event);
+    return later != marks.begin() ? *std::prev(later) : EventIndex(0);
+}
+
+bool isOpenMpRuntime(const mi::Library& library) {
+    const QString name = library.path.section(u'/', -1);
+    return name.startsWith(u"libgomp") || name.startsWith(u"libomp.") || name.startsWith(u"libiomp");
 }
 
 } // namespace
@@ -87,6 +99,9 @@ DepartureMonitor::DepartureMonitor(Core& core, CurrentRecording& recording, cons
 
 void DepartureMonitor::giveValues(RankId rank, agent::RankConfig& config) {
     config.values = m_job->givenValues[rank.value()] = m_values.of(rank);
+    if (comparesData()) {
+        m_job->givenMarks[rank.value()] = marksOfSentData(config.values);
+    }
     const QString missing = missingReadingsText(
         rank, {config.values.constData(), std::size_t(m_job->again ? config.values.size() : 0)});
     if (!missing.isEmpty() && m_notices.firstTime(QStringLiteral("values"))) {
@@ -112,12 +127,38 @@ ReplayComparison DepartureMonitor::comparison() const {
         const EventIndex shown =
             process != nullptr && process->view().past ? process->view().place.event : kNoThreshold;
         result.compared << std::min(recording.comparedEqual(rank), shown);
+        if (comparesData()) {
+            const auto marks = m_job->givenMarks.find(i);
+            const EventIndex next(result.compared.last().value() + 1);
+            result.comparedData << (marks != m_job->givenMarks.end() ? lastMark(marks->second, next)
+                                                                     : EventIndex(0));
+        }
         if (result.equal && recording.recordedBefore(rank).value() > 0 &&
             recording.executed(rank) > recording.recordedBefore(rank)) {
             result.live << rank;
         }
     }
     return result;
+}
+
+bool DepartureMonitor::comparesData() const {
+    return (m_recording.execution().spec.alsoNoted & trace::kNoteSent) != 0;
+}
+
+/// Threads are the common reason for other numbers in the same calls.
+void DepartureMonitor::warnOfUncomparedData(const RankProcess* rank) {
+    const bool isSerial = (m_recording.execution().spec.alsoNoted & trace::kSerialThreads) != 0;
+    if (!m_job->again || comparesData() || isSerial || rank->link()->hello().threads == "1" ||
+        std::ranges::none_of(rank->libraries(), isOpenMpRuntime) ||
+        !m_notices.firstTime(QStringLiteral("uncompared data"))) {
+        return;
+    }
+    m_notices.say(Severity::Warning,
+                  QStringLiteral("The re-execution compares only the calls. Its data can differ from that of "
+                                 "the recorded run, because rank %1 uses OpenMP.")
+                      .arg(rankText(rank->rank())),
+                  QStringLiteral("--serial-threads makes the threads repeat, and --check-data compares the "
+                                 "sent data."));
 }
 
 bool DepartureMonitor::replaying() const {
@@ -183,6 +224,7 @@ void DepartureMonitor::checkValues(const RankProcess* rank) {
     if (!m_job->departure) {
         m_values.extend(rank->rank(), rank->link()->values());
     }
+    warnOfUncomparedData(rank);
     const std::vector<std::byte>& bytes = rank->link()->image().header;
     if (bytes.size() < sizeof(trace::MappingHeader)) {
         return;
@@ -318,7 +360,8 @@ void DepartureMonitor::sayCompared() {
     }
     m_notices.say(
         Severity::Info,
-        QStringLiteral("Identical to the recording through event %1.").arg(eventsText(now.compared)));
+        QStringLiteral("Identical to the recording through event %1.").arg(eventsText(now.compared)),
+        comparesData() ? QString() : QStringLiteral("Only the calls were compared, and not their data."));
 }
 
 void DepartureMonitor::compareSent(const RankProcess* rank, const trace::MappingHeader& header) {
@@ -350,7 +393,7 @@ void DepartureMonitor::compareSent(const RankProcess* rank, const trace::Mapping
         found.executed = found.recorded + QStringLiteral(" with other data, or one before it");
         found.where = m_sources.siteOf(found.rank, begin.site);
     }
-    const EventIndex mark = lastMark(m_values.of(found.rank), at);
+    const EventIndex mark = lastMark(marksOfSentData(m_values.of(found.rank)), at);
     const HeapEvidence heap = heapEvidence(m_job->givenValues[found.rank.value()], rank->link()->values(),
                                            EventIndex(at.value() + 1));
     found.memory = movedText(heap);

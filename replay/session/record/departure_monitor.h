@@ -74,6 +74,8 @@ class DepartureMonitor : public QObject {
         bool inCall = false;
         QElapsedTimer since;
     };
+    [[nodiscard]] bool comparesData() const;
+    void warnOfUncomparedData(const RankProcess* rank);
     void compareSent(const RankProcess* rank, const trace::MappingHeader& header);
     [[nodiscard]] std::vector<Doing> whatRanksDo() const;
     /// Who waits for what the departed rank sent in the recording.
@@ -95,6 +97,7 @@ class DepartureMonitor : public QObject {
         std::optional<Departure> departure;
         QVector<EventIndex> comparedAtDeparture;
         std::map<int, QByteArray> givenValues;                  ///< by rank
+        std::map<int, std::vector<EventIndex>> givenMarks;      ///< by rank; the hashes of sent data in those
         std::map<int, Still> still;                             ///< by rank
         std::set<std::pair<int, std::uint64_t>> standstillSaid; ///< rank and event
         bool liveSaid = false;
