@@ -41,6 +41,18 @@ QString negativeOfVisits(const Context& c, RankId rank, const QString& claim) {
     return negativeAnswer(claim, past.scans().coverage(own));
 }
 
+/// A search that has failed or is still under way has no summary for some ranks.
+Coverage coverageOfVisits(const Context& c, const PastValues& values) {
+    Coverage coverage = c.session.pastValues().scans().coverage(values.query.rangesOfRanks());
+    for (const RankVisits& rank : values.ranks) {
+        if (!rank.summary && c.session.searches().hasSeeker(rank.rank)) {
+            coverage.addGap(Coverage::Limit::Unfinished, u"the search has not reached the end"_s,
+                            {rank.rank});
+        }
+    }
+    return coverage;
+}
+
 void listVisits(Context& c) {
     const PastValues& values = c.session.pastValues().values();
     c.reply.set(u"expression", values.query.expression);
@@ -74,7 +86,7 @@ void listVisits(Context& c) {
         }
         ranks << json;
     }
-    c.reply.set(u"coverage", c.session.pastValues().scans().coverage(values.query.rangesOfRanks()).toJson());
+    c.reply.set(u"coverage", coverageOfVisits(c, values).toJson());
     c.reply.set(u"notes", QJsonArray::fromStringList(visitNotes(values)));
 }
 

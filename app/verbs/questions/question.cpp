@@ -113,7 +113,8 @@ Task<std::map<RankId, wire::Box>> Question::askForData() {
     }
     if (!m_hasAnswers) {
         // The error can be a negative answer, such as "has made 0 calls".
-        for (const QString& text : notesOnGaps(coverage())) {
+        const Coverage reached = m_context.session.pastValues().scans().coverage(m_ranges);
+        if (const QString text = noteOnCoverage(reached); !text.isEmpty()) {
             m_context.print(u"note: "_s + text);
         }
         co_return failure(jobs.empty() ? u"no rank is chosen"_s

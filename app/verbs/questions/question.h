@@ -35,6 +35,8 @@ class Question {
     /// The reply states how much of these ranges was examined.
     explicit Question(Context& c, RankRanges ranges = {}) : m_context(c), m_ranges(std::move(ranges)) {}
 
+    /// In place of those of the constructor.
+    void setRanges(RankRanges ranges) { m_ranges = std::move(ranges); }
     void add(RankId rank, seek::Query query, replay::ScanApi::End end = replay::ScanApi::End::Present);
     /// The answers to the added queries. The error of a rank becomes a note, unless no rank answers.
     template <typename Data>

@@ -46,6 +46,7 @@ class WritesReport {
         const RankId shown = m_context.session.ranks().shownRank();
         const QString own = rankText(shown);
         const RankRanges ranges = co_await rangesOf(m_context, m_line, own);
+        m_question.setRanges(ranges);
         if (ranges.size() == 1) {
             co_await requireReplayOf(m_context, ranges.begin()->first);
         }
