@@ -9,6 +9,7 @@
 #include "app/source/value_hover.h"
 #include "app/widgets/breakpoint_dialog.h"
 #include "app/widgets/look.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/value_actions.h"
 #include "replay/history/symbols/function_label.h"
 
@@ -275,8 +276,8 @@ void SourceView::connectEditor(SourceEditor* editor) {
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
         const int printLine = lineForPrint(editor->text().split(u'\n'), line, expression);
         const QString print = expression + QStringLiteral(" at ") + lineText({editor->debugPath(), printLine, {}, {}});
-        menu->addAction(tr("Add a print for the past…"), this,
-                        [this, print] { emit m_look->viewWanted(QStringLiteral("print"), print); });
+        enableSearchControl(menu->addAction(tr("Add a print for the past…"), this,
+                        [this, print] { emit m_look->viewWanted(QStringLiteral("print"), print); }));
         menu->addAction(tr("Open in editor"), this,
                         [this, editor, line] { openInEditor(editor->file(), line, this); });
         menu->addAction(tr("Use this loop for time steps"), this,
@@ -289,8 +290,8 @@ void SourceView::connectEditor(SourceEditor* editor) {
         } else {
             overlay.addIterationActions(*menu, line, expression);
         }
-        menu->addAction(expression.isEmpty() ? tr("Past values at this line…") : tr("Plot its past values at this line"), this,
-                        [this, print] { emit m_look->viewWanted(QStringLiteral("values"), print); });
+        enableSearchControl(menu->addAction(expression.isEmpty() ? tr("Past values at this line…") : tr("Plot its past values at this line"), this,
+                        [this, print] { emit m_look->viewWanted(QStringLiteral("values"), print); }));
     });
     connect(editor, &SourceEditor::breakpointToggled, this,
             [this, editor](int line) { toggleBreakpoint(editor, line); });
