@@ -23,7 +23,7 @@ stopline_component(stopline_job job GROUPED APART history launch recorder stored
 target_link_libraries(stopline_job PRIVATE ${CMAKE_DL_LIBS})
 stopline_component(stopline_queries queries QT core USES stopline_job)
 stopline_component(stopline_rewind rewind QT core USES stopline_queries)
-stopline_component(stopline_chains causes/chains QT core USES stopline_queries)
+stopline_component(stopline_chains causes/chains QT core USES stopline_coverage stopline_queries)
 stopline_component(stopline_compare causes/compare GROUPED APART sections QT core USES stopline_chains stopline_coverage stopline_debuginfo)
 stopline_component(stopline_differences causes/differences QT core USES stopline_compare)
 stopline_component(stopline_explanation causes/explanation QT core USES stopline_differences stopline_report PRIVATE ZLIB::ZLIB)

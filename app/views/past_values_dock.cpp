@@ -3,6 +3,7 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/questions/question_line.h"
 #include "app/views/csv_export.h"
+#include "app/widgets/search_control.h"
 #include "replay/session/api/scan_api.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
@@ -189,8 +190,10 @@ void PastValuesDock::reload() {
                             .arg(target));
     } else if (!values.ranks.empty() &&
                std::ranges::all_of(values.ranks, [](const auto& rank) { return bool(rank.summary); })) {
-        lines << (values.query.untilTrue ? tr("The condition held at no visit.")
-                                         : tr("The line was not visited."));
+        const QString answer = negativeAnswer(
+            values.query.untilTrue ? tr("the condition held at no visit") : tr("the line was not visited"),
+            m_session.pastValues().scans().coverage(values.query.rangesOfRanks()));
+        lines << answer.left(1).toUpper() + answer.mid(1) + u'.';
     }
     for (const QString& note : visitNotes(values).mid(0, kMostNotes)) {
         lines << tr("Note: %1.").arg(note);
@@ -222,7 +225,8 @@ void PastValuesDock::updateButtons() {
     }
     const QString verb = m_page->currentIndex() == Plot ? tr("Plot") : tr("List");
     m_start->setText(m_searching ? tr("Cancel") : verb);
-    m_when->setEnabled(!m_searching);
+    enableSearchControl(m_start);
+    enableSearchControl(m_when, !m_searching);
     if (const QString progress = m_session.pastValues().scans().progress();
         m_searching && !progress.isEmpty()) {
         m_status->setText(progress);

@@ -3,6 +3,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/messages/open_messages_model.h"
+#include "replay/history/coverage/trace_coverage.h"
 
 #include <QHeaderView>
 #include <QLabel>
@@ -65,11 +66,18 @@ OpenMessagesDock::OpenMessagesDock(Access session, Look* look, QWidget* parent)
     m_view->header()->setSortIndicatorClearable(true); // back to the model's own order
     m_view->sortByColumn(-1, Qt::AscendingOrder);
     const auto explainEmpty = [this, look] {
-        m_view->setNote(m_session.ranks().isExternal()
-                            ? tr("There is no message history, because Stopline did not start this job.")
-                            : tr("No open messages: every message has been received, and no receive is pending."));
+        const Coverage coverage = coverageOfTrace(m_session.recording().timeline());
+        if (m_session.ranks().isExternal()) {
+            m_view->setNote(tr("There is no message history, because Stopline did not start this job."));
+        } else if (coverage.extent() == Coverage::Extent::Whole) {
+            m_view->setNote(tr("No open messages: every message has been received, and no receive is pending."));
+        } else {
+            m_view->setNote(negativeAnswer(tr("No open messages"), coverage) + u'.');
+        }
     };
-    connect(m_session.events(), &replay::SessionEvents::ranksChanged, this, explainEmpty);
+    for (const auto signal : {&SessionEvents::ranksChanged, &SessionEvents::timelineChanged, &SessionEvents::timelineReplaced}) {
+        connect(m_session.events(), signal, this, explainEmpty);
+    }
     explainEmpty();
     for (const int column : {OpenMessagesModel::From, OpenMessagesModel::To, OpenMessagesModel::Tag}) {
         m_view->header()->setSectionResizeMode(column, QHeaderView::ResizeToContents);

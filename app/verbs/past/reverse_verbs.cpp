@@ -7,6 +7,7 @@
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/history/describe/words.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/session/inspect/message_data.h"
 
 #include <QScopeGuard>
@@ -130,7 +131,11 @@ Task<> firstNanVerb(Context& c) {
         }
     });
     const Status begun = number > 0 ? origin.visitNan(number - 1) : origin.findNan(request);
-    co_await awaitSearch(c, begun);
+    co_await begun;
+    co_await awaitEndOfSearch(c);
+    c.reply.set(u"coverage", origin.nans().coverage.toJson());
+    const Status found = c.session.searches().searchResult();
+    co_await found;
     printNans(c);
     printOriginChain(c, 0);
     c.showPanel(u"origin"_s);
@@ -139,7 +144,7 @@ Task<> firstNanVerb(Context& c) {
 
 QString whyNotSearch(const Context& c) {
     const bool canRevive = !c.session.ranks().anyoneLives() && c.session.recording().hasEvents();
-    return canRevive ? QString() : c.session.searches().whyNotSearch();
+    return canRevive ? whyNoSeeker() : c.session.searches().whyNotSearch();
 }
 
 QString whyNoChain(const Context& c) {
@@ -263,6 +268,7 @@ void addReverseVerbs(Registry& registry) {
                   .example = u"origin u[3] rank 1",
                   .arguments = {arg::anyWords(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
+                  .whyNot = [](const Context&) { return whyNoSeeker(); },
                   .handler = originVerb});
     registry.add({.usage = u"operand [N [link K]|auto]",
                   .help = u"follow operand N of that line or of link K, or the one marked *; `auto` repeats "

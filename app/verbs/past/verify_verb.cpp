@@ -4,6 +4,7 @@
 #include "app/verbs/verbs.h"
 #include "replay/job/verdicts.h"
 #include "replay/session/api/saved_rank_api.h"
+#include "replay/session/api/scan_api.h"
 #include "replay/session/api/trust.h"
 
 #include <QScopeGuard>
@@ -56,6 +57,34 @@ void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> inte
     }
 }
 
+/// Without `whole`, only the intervals that the past processes have replayed were asked about.
+Coverage coverageOfVerdicts(const Context& c, const VerdictsByRank& verdicts, bool whole) {
+    using Limit = Coverage::Limit;
+    std::map<RankId, seek::ScanRange> ranges;
+    for (const auto& one : verdicts) {
+        ranges.try_emplace(one.first);
+    }
+    Coverage coverage = c.session.pastValues().scans().coverage(ranges);
+    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    const auto isUndecided = [](const Verdict& one) {
+        return one.state == Verdict::State::Pending || one.state == Verdict::State::Impossible;
+    };
+    for (const auto& [rank, intervals] : verdicts) {
+        if (std::ranges::all_of(intervals, isUndecided)) {
+            coverage.dropRank(rank, Limit::Unfinished, u"no interval was compared"_s);
+        } else if (std::ranges::any_of(intervals, isUndecided)) {
+            coverage.addGap(Limit::Unfinished, u"some intervals were not compared"_s, {rank});
+        } else if (saved != nullptr && saved->savedEvents(rank)) {
+            coverage.addGap(Limit::MissingData, u"a restored rank is compared only between its images"_s,
+                            {rank});
+        }
+    }
+    if (!whole) {
+        coverage.addGap(Limit::Skipped, u"only `verify all` compares the whole history"_s);
+    }
+    return coverage;
+}
+
 Task<> verifyVerb(Context& c) {
     const bool whole = c.line.words.value(0) == u"all";
     const QString named = c.line.words.mid(whole ? 1 : 0).join(u' ');
@@ -75,6 +104,7 @@ Task<> verifyVerb(Context& c) {
     c.progress(u"verifying"_s);
     co_await c.until([&] { return complete.ready(); });
 
+    c.reply.set(u"coverage", coverageOfVerdicts(c, *verdicts, whole).toJson());
     QJsonArray& list = c.reply.list(u"ranks");
     QVector<RankId> differing;
     QVector<RankId> unknown;

@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/trace/analysis_scope.h"
+#include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/history/analysis/iteration_search.h"
 #include "replay/history/analysis/logical_clock.h"
@@ -267,9 +268,7 @@ Task<> matrixVerb(Context& c) {
                             {u"messages"_s, qint64(pair.messages)},
                             {u"bytes"_s, qint64(pair.bytes)}};
     }
-    if (list.isEmpty()) {
-        c.print(u"no messages"_s);
-    }
+    reportCoverageOfEvents(c, list.isEmpty(), u"no messages"_s);
     showAnalysisPanel(c, *scope);
     co_return Unit{};
 }
@@ -289,9 +288,7 @@ Task<> profileVerb(Context& c) {
                             {u"longestNs"_s, qint64(site.longest)},
                             {u"longestCall"_s, callJson(c.session, site.longestCall)}};
     }
-    if (list.isEmpty()) {
-        c.print(u"no calls"_s);
-    }
+    reportCoverageOfEvents(c, list.isEmpty(), u"no calls"_s);
     showAnalysisPanel(c, *scope);
     co_return Unit{};
 }

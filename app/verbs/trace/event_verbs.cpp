@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/trace/communicators.h"
+#include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/checks/findings/evidence/communicator_log.h"
 #include "replay/history/describe/call_words.h"
@@ -205,9 +206,7 @@ Task<> messagesVerb(Context& c) {
         object.insert(u"later", !open.made);
         list << object;
     }
-    if (list.isEmpty()) {
-        c.print(u"no open messages"_s);
-    }
+    reportCoverageOfEvents(c, list.isEmpty(), u"no open messages"_s);
     const QStringList deadlocks = c.session.messages().deadlocks();
     c.reply.text << deadlocks;
     c.reply.set(u"deadlocks", QJsonArray::fromStringList(deadlocks));

@@ -6,9 +6,12 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/trace/finding_update.h"
+#include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/session/api/memory_coverage.h"
 #include "replay/session/inspect/call_stack_reader.h"
 
 #include <QScopeGuard>
@@ -147,6 +150,7 @@ Task<> findingsVerb(Context& c) {
         co_return Unit{};
     }
     listFindings(c);
+    c.reply.set(u"coverage", coverageOfEvents(c).toJson());
     co_return Unit{};
 }
 
@@ -190,7 +194,7 @@ QJsonObject searchedRankJson(const RankMemory& rank) {
 }
 
 QString whyNotSearchHistory(const Context& c) {
-    return needsReplayForSearch(c) ? QString() : c.session.searches().whyNotSearch();
+    return needsReplayForSearch(c) ? whyNoSeeker() : c.session.searches().whyNotSearch();
 }
 
 Task<> searchHistoryFor(Context& c, memory::Subject subject) {
@@ -210,6 +214,7 @@ Task<> searchHistoryFor(Context& c, memory::Subject subject) {
         c.print(u"not checked: "_s + kinds);
     }
     std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);
+    c.reply.set(u"coverage", coverageOfCheck(ranks).toJson());
     listFindings(c);
     co_return Unit{};
 }

@@ -3,6 +3,7 @@
 #include "app/verbs/control/rank_waits.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/history/describe/chance_words.h"
 
@@ -54,9 +55,7 @@ Task<> racesVerb(Context& c) {
             list << raceJson(c.session, analysis, race);
         }
     }
-    if (c.reply.text.isEmpty()) {
-        c.print(u"no races"_s);
-    }
+    reportCoverageOfEvents(c, c.reply.text.isEmpty(), u"no races"_s);
     if (const QString chance = chanceText(timeline, rank); !chance.isEmpty()) {
         c.print(chance);
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/causes/chains/origin_chain.h"
+#include "replay/history/coverage/coverage.h"
 
 namespace stopline::replay {
 
@@ -22,6 +23,7 @@ struct NanList {
     QVector<NanOperation> operations; ///< in causal order
     std::optional<qsizetype> current;
     bool complete = false; ///< the history has been searched to its end
+    Coverage coverage;
     QStringList notes;
 
     [[nodiscard]] QStringList lines() const;

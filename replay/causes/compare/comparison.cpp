@@ -473,6 +473,9 @@ Report compareWithReference(RunSource& bad, const Options& options, const Progre
         }
     }
     report.warnings.removeDuplicates();
+    if (!report.warnings.isEmpty()) {
+        report.coverage.addGap(replay::Coverage::Limit::MissingData, u"a recording is damaged"_s);
+    }
     return report;
 }
 

@@ -14,6 +14,8 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+constexpr QLatin1StringView kPartlyExamined("not all of the run was examined: ");
+
 QVector<int> numbersOfRanks(const QVector<RankId>& ranks) {
     QVector<int> numbers;
     for (const RankId rank : ranks) {
@@ -139,11 +141,15 @@ QString negativeAnswer(const QString& claim, const Coverage& coverage) {
                                    : u"nothing was examined: "_s + coverage.gapText();
 }
 
+QString noteOnCoverage(const Coverage& coverage) {
+    return coverage.gaps().empty() ? QString() : kPartlyExamined + coverage.gapText();
+}
+
 QStringList notesOnGaps(const Coverage& coverage) {
     QStringList notes;
     for (const Coverage::Gap& gap : coverage.gaps()) {
         if (gap.limit == Coverage::Limit::BeforeInit || gap.limit == Coverage::Limit::LostEnd) {
-            notes << u"not all of the run was examined: "_s + textOfGap(gap);
+            notes << kPartlyExamined + textOfGap(gap);
         }
     }
     return notes;

@@ -66,8 +66,11 @@ class Coverage {
 /// "solver.c:80 did not run". It stands alone only if the coverage is whole.
 [[nodiscard]] QString negativeAnswer(const QString& claim, const Coverage& coverage);
 
-/// For a result that is not empty, such as a list of counts. The seeker itself names a lost start and a rank
-/// without an answer.
+/// For a result that is not empty. Empty if the coverage is whole.
+[[nodiscard]] QString noteOnCoverage(const Coverage& coverage);
+
+/// The same for the result of a scan, such as a list of counts. The seeker itself names a lost start and a
+/// rank without an answer.
 [[nodiscard]] QStringList notesOnGaps(const Coverage& coverage);
 
 } // namespace stopline::replay

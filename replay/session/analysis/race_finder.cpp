@@ -1,5 +1,6 @@
 #include "replay/session/analysis/race_finder.h"
 
+#include "replay/history/coverage/trace_coverage.h"
 #include "replay/history/describe/call_words.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_view.h"
@@ -60,6 +61,10 @@ QString RaceFinder::noRacesText() const {
     }
     if (m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() > kMostRacingRanks) {
         return tr("races are not searched in a job of more than %1 ranks").arg(kMostRacingRanks);
+    }
+    if (const Coverage coverage = coverageOfTrace(m_recording.timeline());
+        coverage.extent() != Coverage::Extent::Whole) {
+        return negativeAnswer(tr("nothing raced"), coverage);
     }
     if (analysis().windows() == 0) {
         return tr("nothing raced: the program has no wildcard receive or probe");

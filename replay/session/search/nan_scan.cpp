@@ -121,13 +121,17 @@ Result<qsizetype> NanScan::conclude(const std::map<RankId, std::string>& errors)
         m_list.notes << QObject::tr("the list may be incomplete for %1: %2")
                             .arg(rankListText(ranks), rankSentence(ranks.first(), doubt));
     }
-    const auto next = std::ranges::find(m_list.operations, false, &NanOperation::visited);
-    if (next != m_list.operations.end()) {
-        return next - m_list.operations.begin();
-    }
-    Coverage coverage = coverageOfHistory(m_ranks, m_recording);
+    Coverage& coverage = m_list.coverage = coverageOfHistory(m_ranks, m_recording);
     for (const auto& [rank, error] : errors) {
         coverage.dropRank(rank, Coverage::Limit::Unfinished, QObject::tr("the search has failed"));
+    }
+    const auto next = std::ranges::find(m_list.operations, false, &NanOperation::visited);
+    if (next != m_list.operations.end()) {
+        // An earlier operation can lie in the part that was left out.
+        if (const QString note = noteOnCoverage(coverage); m_list.notes.isEmpty() && !note.isEmpty()) {
+            m_list.notes << note;
+        }
+        return next - m_list.operations.begin();
     }
     if (coverage.extent() == Coverage::Extent::None && !errors.empty()) {
         return Error{ErrorCode::Unavailable, rankSentence(errors.begin()->first, errors.begin()->second)};

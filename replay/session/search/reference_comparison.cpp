@@ -58,13 +58,13 @@ QString ReferenceComparison::whyNot() const {
     if (QFileInfo(m_options.reference).isDir()) {
         return tr("the reference is a folder, which only `explain` can compare with");
     }
-    if (!m_record.recording.hasEvents()) {
-        return tr("the job has made no MPI call yet");
-    }
     if (m_record.opener.opened() != nullptr) {
         return {};
     }
-    return m_search.whyNot();
+    if (!m_record.recording.hasEvents()) {
+        return tr("the job has made no MPI call yet");
+    }
+    return m_search.whyNoLogs();
 }
 
 std::uint64_t ReferenceComparison::eventCount() const {

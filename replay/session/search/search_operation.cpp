@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
@@ -73,6 +74,11 @@ bool SearchOperation::replaysAlone() const {
 }
 
 QString SearchOperation::whyNot() const {
+    const QString why = whyNoSeeker();
+    return why.isEmpty() ? whyNoLogs() : why;
+}
+
+QString SearchOperation::whyNoLogs() const {
     if (m_rules.blocked(Verb::Go)) {
         return m_rules.whyNot(Verb::Go);
     }
@@ -84,9 +90,9 @@ QString SearchOperation::whyNot() const {
 }
 
 Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole) {
-    const bool revives = !m_ranks.anyoneLives() && !m_pasts.whyUnusable().isEmpty() &&
-                         m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
-                         m_pasts.settings().mode != RewindMode::Rerun;
+    const bool revives = whyNoSeeker().isEmpty() && !m_ranks.anyoneLives() &&
+                         !m_pasts.whyUnusable().isEmpty() && m_recording.hasEvents() &&
+                         !m_rules.blocked(Verb::Go) && m_pasts.settings().mode != RewindMode::Rerun;
     if (const QString why = whyNot(); !why.isEmpty() && !revives) {
         return Error{ErrorCode::Unavailable, why};
     }
@@ -99,10 +105,20 @@ Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<
     cancelQueries();
     const auto work = [this, waiting = std::make_shared<Task<Destinations>>(std::move(task))] {
         m_tasks.start(std::move(*waiting), [this](const Result<Destinations>& found) {
-            found && !found.value().empty() ? moveTo(found.value()) : end(found.error().text);
+            if (found && !found.value().empty()) {
+                moveTo(found.value());
+            } else {
+                end(found.error().text);
+            }
         });
     };
-    m_operation.survey([this, revives, work, whole] { revives ? revive(work, whole) : search(work); });
+    m_operation.survey([this, revives, work, whole] {
+        if (revives) {
+            revive(work, whole);
+        } else {
+            search(work);
+        }
+    });
     return Unit{};
 }
 
@@ -354,11 +370,19 @@ void SearchOperation::moveTo(const Destinations& targets) {
     }
     const std::vector<Target> to = presentWith(targets);
     if (const RankId first = targets.begin()->first; !targets.contains(m_focus.shown())) {
-        m_focus.get().contains(first) ? m_focus.setShown(first) : m_focus.set({first});
+        if (m_focus.get().contains(first)) {
+            m_focus.setShown(first);
+        } else {
+            m_focus.set({first});
+        }
     }
     m_stage = Stage::Moving;
     m_rewind.cancelSurvey();
-    m_inHistory ? m_travel.travelOn(m_verb, to) : m_travel.travelTo(m_verb, to);
+    if (m_inHistory) {
+        m_travel.travelOn(m_verb, to);
+    } else {
+        m_travel.travelTo(m_verb, to);
+    }
 }
 
 void SearchOperation::end(const QString& problem) {

@@ -41,6 +41,8 @@ class SearchOperation : public QObject {
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
+    /// The same for reading the data logs, which needs no seeker.
+    [[nodiscard]] QString whyNoLogs() const;
     /// The ranks replay the logs of a recording, without a job.
     [[nodiscard]] bool replaysAlone() const;
     /// Runs the search, and moves to its destinations. If the job has ended without checkpoints, it is

@@ -78,6 +78,8 @@ class SectionSide {
         return pools;
     }
 
+    [[nodiscard]] bool isComplete() const { return std::ranges::all_of(ranks, &VisitHistory::complete); }
+
     void addNotes(QStringList& notes) const {
         for (const auto& [doubt, numbers] : m_doubts) {
             notes << (numbers.size() == 1 ? u"rank %1 of the %2 run %3"_s
@@ -144,6 +146,9 @@ class SectionComparer {
         m_report.line = m_bad.line;
         m_report.ranks = m_badRun.rankCount();
         m_report.goodRanks = m_goodRun.rankCount();
+        for (int rank = 0; rank < m_report.ranks; ++rank) {
+            m_report.coverage.addRank(RankId(rank));
+        }
         dropVisitsBeforeRestart();
         m_report.grouping = query.grouping == VisitGrouping::Auto ? chooseGrouping(m_good.ranks, m_bad.ranks)
                                                                   : query.grouping;
@@ -263,7 +268,13 @@ class SectionComparer {
         }
     }
 
+    void leaveOut(replay::Coverage::Limit limit, const QString& text) {
+        m_report.notes << text;
+        m_report.coverage.addGap(limit, text);
+    }
+
     void addNotes() {
+        using Limit = replay::Coverage::Limit;
         QStringList& notes = m_report.notes;
         const bool inRounds = m_report.grouping == VisitGrouping::ByCollectives;
         const QString noun = inRounds ? u"round"_s : u"visit"_s;
@@ -279,12 +290,16 @@ class SectionComparer {
             notes << u"a round has all visits of all ranks and threads between two collectives"_s;
         }
         if (m_skipped > 0) {
-            notes << u"not compared: %1 at which the section has no value on some rank (%2)"_s.arg(
-                countText(m_skipped, noun), QString::fromStdString(m_whySkipped));
+            leaveOut(Limit::MissingData,
+                     u"not compared: %1 at which the section has no value on some rank (%2)"_s.arg(
+                         countText(m_skipped, noun), QString::fromStdString(m_whySkipped)));
         }
         if (m_good.groups.size() != m_bad.groups.size()) {
-            notes << u"the bad run has %1, and the good run %2"_s.arg(countText(m_bad.groups.size(), noun))
-                         .arg(m_good.groups.size());
+            leaveOut(Limit::LostEnd,
+                     u"the bad run has %1, and the good run %2"_s.arg(countText(m_bad.groups.size(), noun))
+                         .arg(m_good.groups.size()));
+        } else if (!m_report.difference && !(m_good.isComplete() && m_bad.isComplete())) {
+            leaveOut(Limit::LostEnd, u"the comparison ends before the end of the runs"_s);
         }
         if (m_good.line.function != m_bad.line.function) {
             notes << u"in the good run the line is in %1; if it has moved, add `good LINE`"_s.arg(
@@ -293,8 +308,11 @@ class SectionComparer {
         if (m_unsteady) {
             notes << u"the values vary between replays, as they do after a race between threads"_s;
         }
-        m_report.difference ? addNotesOnDifference()
-                            : void(notes << u"values that have only changed places go unnoticed"_s);
+        if (m_report.difference) {
+            addNotesOnDifference();
+        } else {
+            notes << u"values that have only changed places go unnoticed"_s;
+        }
         m_bad.addNotes(notes);
         m_good.addNotes(notes);
     }

@@ -138,6 +138,7 @@ QJsonObject SectionReport::toJson() const {
             {u"values"_s, qint64(values)},
             {u"restart"_s, restart.isEmpty() ? QJsonValue() : restart},
             {u"difference"_s, found},
+            {u"coverage"_s, coverage.toJson()},
             {u"warnings"_s, QJsonArray::fromStringList(notes)}};
 }
 

@@ -3,6 +3,7 @@
 
 #include "replay/causes/compare/sections/section_match.h"
 #include "replay/causes/compare/sections/visit_groups.h"
+#include "replay/history/coverage/coverage.h"
 
 #include <QJsonObject>
 
@@ -34,6 +35,7 @@ struct SectionReport {
     std::uint64_t values = 0; ///< in those
     std::optional<Difference> difference;
     QString restart; ///< as Restart::text(); empty if the bad run is none
+    replay::Coverage coverage;
     QStringList notes;
 
     /// Those of the bad run; empty without a difference.
