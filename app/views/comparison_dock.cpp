@@ -1,6 +1,7 @@
 #include "app/views/comparison_dock.h"
 
 #include "app/views/section_view.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/section_api.h"
@@ -219,7 +220,7 @@ void ComparisonDock::showSelected() {
     } else {
         m_go->setText(tr("Go to the first difference"));
     }
-    m_go->setEnabled(difference != nullptr || isPaused);
+    enableSearchControl(m_go, difference != nullptr || isPaused);
     m_ignore->setEnabled(difference != nullptr);
 }
 

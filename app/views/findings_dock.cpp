@@ -3,6 +3,7 @@
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/checks/findings/suppressions.h"
 #include "replay/history/symbols/function_label.h"
@@ -215,8 +216,10 @@ void FindingsDock::updateControls() {
     const bool checked = m_session.recording().hasChecks();
     m_go->setEnabled(finding != nullptr && canGoBefore(*finding) &&
                      m_session.control().operation().isEmpty());
-    m_memory->setEnabled(m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
-    m_threads->setEnabled(m_memory->isEnabled());
+    enableSearchControl(m_memory,
+                        m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
+    enableSearchControl(m_threads, m_memory->isEnabled());
+    enableSearchControl(m_firstNan);
     QStringList sentences = coverageSentences(m_session.memory());
     if (const QString kinds = uncheckedKinds(m_session.memory()); !kinds.isEmpty()) {
         sentences << tr("not checked: %1").arg(kinds);

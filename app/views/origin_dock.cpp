@@ -2,6 +2,7 @@
 
 #include "app/script/source_finder.h"
 #include "app/views/piece_offer_bar.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/short_places.h"
 #include "replay/history/describe/words.h"
@@ -42,6 +43,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     m_nans->setHeaderLabels({tr("Rank"), tr("First NaN of each line"), tr("Event")});
     auto* firstNan = new QPushButton(tr("First NaN"), this);
     firstNan->setToolTip(tr("Go to the operation that made the job's first NaN or infinity"));
+    enableSearchControl(firstNan);
     m_nextNan->setToolTip(tr("Skip this operation, and go to the next line that made a NaN or an infinity"));
     m_term->setPrefix(tr("Term "));
     m_term->setSpecialValueText(tr("Largest terms"));

@@ -2,6 +2,7 @@
 
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
+#include "app/widgets/search_control.h"
 
 namespace stopline::app {
 
@@ -19,10 +20,12 @@ void addValueActions(QMenu& menu,
                    [&look, expression] { emit look.viewWanted(u"across"_s, expression); });
     menu.addAction(QMenu::tr("View as array"), &look,
                    [&look, expression] { emit look.viewWanted(u"array"_s, expression); });
-    menu.addAction(QMenu::tr("Where did this value come from?"), &look,
-                   [&look, expression] { emit look.viewWanted(u"origin"_s, expression); });
-    menu.addAction(QMenu::tr("Show its block and allocation"), &look,
-                   [&look, expression] { emit look.viewWanted(u"block"_s, expression); });
+    enableSearchControl(
+        menu.addAction(QMenu::tr("Where did this value come from?"), &look,
+                       [&look, expression] { emit look.viewWanted(u"origin"_s, expression); }));
+    enableSearchControl(
+        menu.addAction(QMenu::tr("Show its block and allocation"), &look,
+                       [&look, expression] { emit look.viewWanted(u"block"_s, expression); }));
     menu.addAction(QMenu::tr("Stop when it changes on rank %1").arg(rankText(look.rank())), &look,
                    [session, &look, expression] {
                        BreakpointSpec spec;

@@ -2,6 +2,7 @@
 
 #include "app/panels/output/future_output.h"
 #include "app/script/text.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
 #include "replay/history/describe/words.h"
 
@@ -41,7 +42,7 @@ OutputDock::OutputDock(Access session, QWidget* parent)
         QMenu* menu = m_view->createStandardContextMenu();
         menu->setAttribute(Qt::WA_DeleteOnClose);
         const int number = m_view->cursorForPosition(point).block().userState();
-        menu->addAction(tr("Go to where this was printed"), this, [this, number] { goToLine(number); })->setEnabled(number >= 0);
+        enableSearchControl(menu->addAction(tr("Go to where this was printed"), this, [this, number] { goToLine(number); }), number >= 0);
         menu->addSeparator();
         menu->addActions({m_stdout, m_stderr});
         menu->popup(m_view->viewport()->mapToGlobal(point));

@@ -10,6 +10,7 @@
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/launch/launch_plan.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "tracelib/format/control/verbs_fork.h"
 #include "tracelib/format/each_job.h"
 #include "tracelib/format/logs/check_log.h"
@@ -73,6 +74,7 @@ class Doctor {
         }
         checkSharedMemory(launch.command ? std::max(launch.command.value().ranks(), 1) : 1);
         checkForking();
+        checkSeeker();
     }
 
   private:
@@ -445,6 +447,17 @@ class Doctor {
             say(Level::Warning, subject,
                 u"A shadow replay takes them: RDMA on this host lacks copy-on-fork."_s,
                 u"The shadow repeats each rank's computation. Linux 5.13 with rdma-core 35 avoids that, and so does --rewind rerun."_s);
+        }
+    }
+
+    void checkSeeker() {
+        const QString subject = u"searches"_s;
+        if (whyNoSeeker().isEmpty()) {
+            say(Level::Ok, subject, u"stopline-seeker is installed."_s);
+        } else {
+            say(Level::Warning, subject,
+                u"Stopline is installed without stopline-seeker, so it refuses to search the past."_s,
+                u"Stoplines, rollback and undo work. For searches, build with -DSTOPLINE_SEEKER=ON."_s);
         }
     }
 

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/queries/seek_client.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/search_operation.h"
@@ -50,6 +51,9 @@ ReplayVerifier::ReplayVerifier(Core& core, StopSystem& stops, const SearchOperat
 }
 
 QString ReplayVerifier::whyNot() const {
+    if (QString why = whyNoSeeker(); !why.isEmpty()) {
+        return why;
+    }
     if (const QString why = m_core.pasts.whyUnusable(); !why.isEmpty()) {
         return tr("verifying needs checkpoints, but %1").arg(why);
     }

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/session/control/control_system.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
@@ -46,7 +47,7 @@ ReverseCommands::ReverseCommands(Core& core, StopSystem& stops, ControlSystem& c
 
 QString ReverseCommands::whyNot(Verb verb) const {
     const QString why = m_rules.whyNot(verb);
-    return why.isEmpty() ? m_search.whyNot() : why;
+    return why.isEmpty() || !whyNoSeeker().isEmpty() ? m_search.whyNot() : why;
 }
 
 Status ReverseCommands::run(Verb verb) {
