@@ -2,6 +2,11 @@
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
 stopline_case_tests(claims claims openmpi ${MPIRUN_OPENMPI} .
-    "code_before_init|opened_run|re_execution|forgotten_wait|early_window_read|other_iteration|without_seeker")
+    "code_before_init|opened_run|re_execution|forgotten_wait|early_window_read|other_iteration")
 stopline_case_tests(claims leads openmpi ${MPIRUN_OPENMPI} . "")
 stopline_case_tests(claims removed_data openmpi ${MPIRUN_OPENMPI} . "")
+stopline_case_tests(claims no_seeker openmpi ${MPIRUN_OPENMPI} . "session")
+
+stopline_window_test(no_seeker_window_test no_seeker_window_test.cpp)
+add_test(NAME e2e.no_seeker.window COMMAND no_seeker_window_test)
+set_tests_properties(e2e.no_seeker.window PROPERTIES LABELS "e2e;claims" ENVIRONMENT QT_QPA_PLATFORM=offscreen)

@@ -21,6 +21,9 @@ class ClaimsCase(TrustCase):
     def build(self, source, *options):
         super().build(SOURCES / source, *options)
 
+    def to_last(self):
+        return f"break {self.at('LAST')}; run; wait"
+
     def ask(self, verbs, *arguments):
         """The last reply of each verb."""
         self.output = self.script(verbs, "--json", *arguments)

@@ -1,13 +1,10 @@
 """Negative answers, watchers that are full or out of time, re-executions, and comparisons."""
-import os
 import re
-import shutil
 import struct
 import unittest
 import zlib
-from unittest import mock
 
-from claims_case import BUILD, SOURCES, ClaimsCase, error, job, text, visits
+from claims_case import SOURCES, ClaimsCase, error, job, text, visits
 
 
 def with_version(recording, version):
@@ -29,9 +26,6 @@ def with_version(recording, version):
 
 
 class Tests(ClaimsCase):
-    def to_last(self):
-        return f"break {self.at('LAST')}; run; wait"
-
     def test_code_before_init(self):
         self.build("early_code.c")
         self.stopline("record", "--last", "60s", "-o", "run.stopline", *job("./app", ranks=1), code=None)
@@ -78,6 +72,30 @@ class Tests(ClaimsCase):
         self.assertIn("Rank 0 has sent other data than in the recorded run", again("2"))
         self.stopline("record", "-o", "run.stopline", *job("./app", ranks=1))
         self.assertIn("The data of rank 0 was not compared", again("1"))
+
+    def test_re_execution_with_threads(self):
+        """The threads can happen to keep their order, so the sums decide what has to be said."""
+        self.build("openmp_sum.c", "-fopenmp")
+        self.environment.update(OMP_NUM_THREADS="4", OMP_WAIT_POLICY="passive")
+        first = self.stopline("record", "--check-data", "-o", "run.stopline", *job("./app")).splitlines()[0]
+        again = self.stopline("replay", "run.stopline", "--data=all", "-o", "again.stopline")
+        self.assertEqual("has sent other data" in again, first not in again.splitlines(), again)
+
+    def test_re_execution_in_a_session(self):
+        def roll_back(*options):
+            got = self.ask(f"{self.to_last()}; rollback; compared", "--rewind", "rerun", *options, *job("./app"))
+            return [one["reason"] for one in got["compared"]["data"]["coverage"]["gaps"]]
+
+        self.build("openmp_sum.c", "-fopenmp")
+        warning = "The re-execution compares only the calls"
+        self.environment.update(OMP_NUM_THREADS="4", OMP_WAIT_POLICY="passive")
+        self.assertRegex(roll_back()[0], "^only the calls were compared")
+        self.assertEqual(self.output.count(warning), 1)
+        self.assertRegex(roll_back("--serial-threads", "--check-data")[0], "^the data that was sent after event 0")
+        self.assertNotIn(warning, self.output)
+        self.environment.update(OMP_NUM_THREADS="1")
+        roll_back()
+        self.assertNotIn(warning, self.output)
 
     def test_older_recording(self):
         self.stopline("record", "--data=all", "-o", "run.stopline",
@@ -135,27 +153,34 @@ class Tests(ClaimsCase):
         self.assertIn(f"it is in another iteration of the loop at {self.at('for (int step')}", error(got["good"]))
         self.assertEqual(visits(got["values"]), [3])
 
+    def test_other_iteration_without_source(self):
+        self.source = self.folder / "solver.c"
+        self.source.write_text((SOURCES / "solver_iterations.c").read_text())
+        self.build(self.source)
+        verbs = f"break {self.at('REPORT')} if step == 6; run; wait; -good print step"
+        self.source.unlink()
+        self.record_good(8, ranks=1)
+        got = self.ask(verbs, "--reference", "good.stopline", *job("./app", 24, ranks=1))
+        self.assertIn("another number of times, and the source is missing", error(got["good"]))
+        got = self.ask(verbs, "--reference", "good.stopline", *job("./app", 7, ranks=1))
+        self.assertIn("step = 6", text(got["good"]))
+
+    def test_other_iteration_in_python(self):
+        def good_step(residual):
+            return self.ask(f"break {self.at('REPORT')} if step == 6; run; wait; -good print step",
+                            "--reference", "good.stopline", *job(self.python(), self.source, residual, ranks=1))["good"]
+
+        self.source = SOURCES / "solver_iterations.py"
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job(self.python(), self.source, 8, ranks=1))
+        self.assertIn(f"it is in another iteration of the loop at {self.at('for step')}", error(good_step(24)))
+        self.assertIn("step = 6", text(good_step(7)))
+
     def test_same_iteration(self):
         self.build("solver_iterations.c")
         self.record_good(8, ranks=1)
         got = self.ask(f"break {self.at('REPORT')} if step == 6; run; wait; good print step",
                        "--reference", "good.stopline", *job("./app", 7, ranks=1))
         self.assertIn("step = 6", text(got["good"]))
-
-    def test_without_seeker(self):
-        self.build("sums.c")
-        programs = self.gates / "bin"
-        programs.mkdir()
-        for one in (BUILD / "bin").iterdir():
-            if one.name in ("stopline", "stopline-agent"):  # these look for their neighbours
-                shutil.copy(one, programs)
-            elif one.name != "stopline-seeker":
-                os.symlink(one, programs / one.name)
-        with mock.patch("checkpoint_case.STOPLINE", programs / "stopline"):
-            got = self.replies(f"break finish; run; wait; -values step at {self.at('MPI_Allreduce')}; -reverse-step; "
-                               "-first-nan; rollback; expect print step rank 0 = 5; undo", 1, ranks=1)
-        for verb in "values", "reverse-step", "first-nan":
-            self.assertRegex(error(got[verb]), "^rank 0 cannot be searched, because Stopline is installed without")
 
 
 if __name__ == "__main__":
