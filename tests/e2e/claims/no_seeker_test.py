@@ -63,7 +63,7 @@ class Tests(ClaimsCase):
         """It only leaves the seeker out, so the other programs are those of the tests above."""
         all_commands, all_rules = self.configure("ON")
         commands, rules = self.configure("OFF")
-        self.assertEqual(commands, {one for one in all_commands if "/replay/seeker/" not in one})
+        self.assertEqual(commands, {one for one in all_commands if "replay/seeker/" not in one})
         for name in "Zydis", "replay/seeker/", "bin/stopline-seeker":
             self.assertIn(name, all_rules)
             self.assertNotIn(name, rules)
