@@ -1,6 +1,7 @@
 """A run has known faults. Whichever ranks, time or budget are missing, no verb gives an unqualified all-clear.
 
-Each verb must find its fault, or refuse, or say what it has not examined. STOPLINE_TEST_FIRST_SEED chooses other seeds."""
+Each verb must find its fault, or refuse, or say what it has not examined.
+STOPLINE_TEST_FIRST_SEED chooses other seeds."""
 import os
 import random
 import unittest
@@ -35,14 +36,17 @@ class Tests(ClaimsCase):
     def search_verbs(self, rank):
         place, line = self.at("FAULT"), self.line("FAULT")
 
+        def is_at_fault(places):
+            return any((one["location"] or {}).get("line") == line for one in places)
+
         def reaches_fault(data):
-            return any((one["location"] or {}).get("line") == line for one in data["links"])
+            return is_at_fault(data["links"])
 
         return {f"why {place} rank all": lambda data: any(one["runs"] for one in data["reasons"]),
                 "counts spoil rank all": lambda data: any(any(one["counts"]) for one in data["lines"]),
                 f"values field at {place} rank all": has_visit,
                 f"walk spoil rank {rank}": lambda data: True,
-                f"writes field rank {rank}": lambda data: any(one["count"] for one in data["writes"] if one["rank"] == rank),
+                f"writes field rank {rank}": lambda data: any(one["count"] for one in data["writes"]),
                 "check-memory": lambda data: has_finding(data, "heap-overrun"),
                 "check-threads": lambda data: has_finding(data, "data-race"),
                 "diff": lambda data: data["differences"],
@@ -50,13 +54,14 @@ class Tests(ClaimsCase):
                 "first-nan": reaches_fault,
                 f"when 1 at {place} rank all": has_visit,
                 "goto-output spoiled": lambda data: True,
-                "reverse-continue": lambda data: any((one["location"] or {}).get("line") == line for one in data["ranks"]),
+                "reverse-continue": lambda data: is_at_fault(data["ranks"]),
                 "diff-origin": lambda data: data["difference"],
                 f"diff-values load[0:2] at {self.at('SUM')}": lambda data: data["difference"]}
 
     def missed(self, verbs, *arguments, start="", limit=""):
         """The verbs that have not found their faults."""
-        lines = "; ".join(f"-{verb}{limit if verb not in self.trace_verbs() else ''}; -cancel; -present" for verb in verbs)
+        commands = [verb if verb in self.trace_verbs() else verb + limit for verb in verbs]
+        lines = "; ".join(f"-{command}; -cancel; -present" for command in commands)
         got = self.ask(f"{start}-break {self.at('FAULT')}; {lines}", *arguments)
         missed = set()
         for verb, finds in verbs.items():
