@@ -1,5 +1,7 @@
 #include "gdbmi/agent/protocol/commands.h"
 
+#include "gdbmi/agent/protocol/agent_frames.h"
+
 namespace stopline::agent {
 
 Command Command::decode(std::string_view body) {

@@ -20,7 +20,7 @@ class PassCounter {
     /// Of the bad run's latest calls, up to that one.
     [[nodiscard]] seek::CallList stacks() const {
         const seek::Answer answer = m_runs.ask(parting::Run::Bad, m_rank, seek::PythonStacksRequest{m_range});
-        const seek::CallList ofPython = answer.result.as<seek::CallList>().value_or(seek::CallList());
+        seek::CallList ofPython = answer.result.as<seek::CallList>().value_or(seek::CallList());
         if (!ofPython.events.empty()) {
             return ofPython;
         }
