@@ -61,7 +61,7 @@ TEST(AgentCommand, ArrivesOnlyAsItsOwnType) {
     const auto read = agent::Command::decode(agent::Command(Regenerate{withLineBreak, 0}).encode());
     EXPECT_EQ(read.as<Regenerate>().value().from, withLineBreak);
     EXPECT_FALSE(read.as<MarkStop>());
-    EXPECT_TRUE(agent::Command::decode(agent::Command(Stop()).encode()).is<Stop>());
+    EXPECT_TRUE(agent::Command::decode(agent::Command(Kill()).encode()).is<Kill>());
     EXPECT_FALSE(agent::Command::decode("do threshold\n").as<SetThreshold>());
 }
 
