@@ -112,6 +112,19 @@ class LineMatcher {
     std::string m_line;
 };
 
+/// Starts at the last snapshot before the line has arrived, if an earlier search has left one.
+std::optional<Found> searchFromSnapshot(const HistorySearch& search, const Root& root, const Window& window,
+                                        const OutputRequest& query) {
+    const std::set<std::uint64_t> segments = search.replays().quickSegments(root);
+    for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
+        const Mark start{*segment};
+        if (*segment < window.to.calls && search.replays().reach(start)->event() < query.nearEvent) {
+            return LineMatcher(query).searchIn(search, Window{Position::on(start), window.to});
+        }
+    }
+    return std::nullopt;
+}
+
 } // namespace
 
 Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const OutputRequest& query) {
@@ -126,6 +139,9 @@ Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const OutputReque
         near = roots[i].info.event <= query.nearEvent ? i : near;
     }
     std::optional<Found> found;
+    if (query.occurrence == 0 && near < windows.size()) {
+        found = searchFromSnapshot(search, roots[near], windows[near], query);
+    }
     for (const std::size_t i : {near, near - 1, near + 1}) {
         if (!found && query.occurrence == 0 && i < windows.size()) {
             found = LineMatcher(query).searchIn(search, windows[i]);
