@@ -129,7 +129,8 @@ bool MemoryCheckRun::jobIsOver() {
     } else if (!m_deadlock) {
         m_deadlock.emplace(findings.deadlockIsCertain() ? 0s : kPatience);
     }
-    return m_ended || m_interrupted || m_answerDue || !ranks.jobExists() ||
+    return m_ended || m_interrupted || m_session.executions().departure() || m_answerDue ||
+           !ranks.jobExists() ||
            (m_deadlock ? m_deadlock->hasExpired() : m_recordedEnd && m_recordedEnd->isReached(ranks));
 }
 
@@ -189,6 +190,7 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     } else if (ranks.jobExists() || ranks.retired()) {
         isRestored = true;
     } else {
+        say(u"%1 has no saved ranks, so its job is re-executed."_s.arg(m_line.openFile));
         m_recordedEnd = RecordedEnd::of(ranks, m_session.recording().timeline());
         m_session.control().replay();
         waitUntil([this] { return m_session.control().operation().isEmpty() || m_interrupted; });
