@@ -2,7 +2,7 @@
 // args`.
 #pragma once
 
-#include "replay/session/api/explain_request.h"
+#include "replay/explain/explain_request.h"
 #include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
 #include "app/cli/serve_options.h"

@@ -1,12 +1,12 @@
 #include "app/cli/session_setup.h"
 
+#include "replay/explain/explainer.h"
 #include "replay/job/launch/run_consent.h"
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
 
-void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi, replay::ExplainApi> session,
+void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> session,
                          const CommandLine& line) {
     session.job().setStopAtStart(line.stopAtStart);
     session.job().setHistoryEvents(line.historyEvents);
@@ -17,7 +17,7 @@ void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi, rep
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
     session.comparison().setOptions(line.comparison);
-    session.explainer().allowSecondJobs(line.secondJobs);
+    session.client<replay::Explainer>().allowSecondJobs(line.secondJobs);
 }
 
 void setUsersAsker(replay::Uses<replay::NoticeApi> session, const replay::NoticeApi::Asker& asker) {

@@ -3,7 +3,7 @@
 #include "app/views/section_view.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/section_api.h"
 
 #include <QBoxLayout>
@@ -98,7 +98,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
         connect(m_session.events(), signal, this, [this] { isVisible() ? m_due.start() : void(); });
     }
     // `explain` compares with options of its own, and leaves no report.
-    connect(m_session.events(), &SessionEvents::explanationChanged, this,
+    connect(&m_session.client<Explainer>(), &Explainer::changed, this,
             [this] { isVisible() ? m_due.start() : void(); });
     connect(m_session.events(), &SessionEvents::comparisonChanged, this, &ComparisonDock::reload);
     connect(m_compare, &QPushButton::clicked, this,
@@ -174,7 +174,7 @@ void ComparisonDock::compare() {
 void ComparisonDock::compareIfDue() {
     ComparisonApi& comparison = m_session.comparison();
     const compare::Report* report = comparison.report();
-    if (!comparison.percent() && !m_session.explainer().explaining() &&
+    if (!comparison.percent() && !m_session.client<Explainer>().explaining() &&
         (report == nullptr || (comparison.outdated() && report->differences.empty()))) {
         std::ignore = comparison.start(); // the next stop tries again
     }

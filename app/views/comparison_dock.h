@@ -17,8 +17,8 @@ namespace stopline::app {
 /// screen and has found no difference yet.
 class ComparisonDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi,
-                                replay::ControlApi, replay::ExplainApi>;
+    using Access =
+        replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi, replay::ControlApi>;
 
     ComparisonDock(Access session, Look* look, QWidget* parent);
 

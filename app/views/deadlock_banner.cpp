@@ -2,7 +2,7 @@
 
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -44,7 +44,7 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
                 emit look->callSourceWanted({place.file, place.line, place.function, {}});
             }
         }
-        if (deadlock != nullptr && isHidden() && !m_session.explainer().explaining()) {
+        if (deadlock != nullptr && isHidden() && !m_session.client<Explainer>().explaining()) {
             emit look->viewWanted(u"findings"_s, u""_s);
         }
         setVisible(deadlock != nullptr);

@@ -10,7 +10,7 @@ class Look;
 /// Stands above the source while ranks are in a proven deadlock.
 class DeadlockBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::FindingApi, replay::ExplainApi>;
+    using Access = replay::Uses<replay::RankApi, replay::FindingApi>;
 
     DeadlockBanner(Access session, Look* look, QWidget* parent);
 

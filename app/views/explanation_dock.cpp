@@ -3,10 +3,10 @@
 #include "app/views/growth_picture.h"
 #include "app/widgets/look.h"
 #include "app/widgets/short_numbers.h"
-#include "replay/causes/explanation/presentation.h"
-#include "replay/causes/explanation/printed_numbers.h"
+#include "replay/explain/answer/presentation.h"
+#include "replay/explain/explainer.h"
+#include "replay/explain/results/printed_numbers.h"
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QBoxLayout>
@@ -106,20 +106,22 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
                                                    : QStringList{u"number"_s, number->text()});
     });
     connect(m_view, &QTextBrowser::highlighted, this, [this](const QUrl& link) {
-        const explain::Explanation* result = m_session.explainer().explanation();
+        const explain::Explanation* result = m_session.client<Explainer>().explanation();
         m_view->setToolTip(
             result != nullptr && link.hasFragment()
                 ? Qt::convertFromPlainText(result->steps().value(link.fragment().toInt() - 1).text)
                 : QString());
     });
     connect(m_view, &QTextBrowser::anchorClicked, this, &ExplanationDock::follow);
-    for (const auto signal : {&SessionEvents::explanationChanged, &SessionEvents::findingsChanged,
-                              &SessionEvents::comparisonChanged, &SessionEvents::originChanged,
-                              &SessionEvents::timelineReplaced, &SessionEvents::verbsChanged}) {
+    for (const auto signal :
+         {&SessionEvents::findingsChanged, &SessionEvents::comparisonChanged, &SessionEvents::originChanged,
+          &SessionEvents::timelineReplaced, &SessionEvents::verbsChanged}) {
         connect(session.events(), signal, this, &ExplanationDock::reload);
     }
-    connect(session.events(), &SessionEvents::explanationChanged, this, [this] {
-        if (m_session.explainer().explanation() != nullptr || m_session.explainer().explaining()) {
+    connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
+        reload();
+        if (m_session.client<Explainer>().explanation() != nullptr ||
+            m_session.client<Explainer>().explaining()) {
             emit m_look->viewWanted(objectName(), u""_s);
         }
     });
@@ -171,7 +173,7 @@ QString ExplanationDock::overview() const {
 }
 
 void ExplanationDock::reload() {
-    const ExplainApi& explainer = m_session.explainer();
+    const Explainer& explainer = m_session.client<Explainer>();
     const explain::Explanation* result = explainer.explanation();
     m_showsAllFacts = m_showsAllFacts && !explainer.explaining();
     QString html;
@@ -203,7 +205,7 @@ void ExplanationDock::reload() {
 }
 
 bool ExplanationDock::showsEdit() const {
-    const explain::Explanation* result = m_session.explainer().explanation();
+    const explain::Explanation* result = m_session.client<Explainer>().explanation();
     const QVector<explain::Step> steps = result != nullptr ? result->steps() : QVector<explain::Step>();
     return steps.size() > 1 && steps[1].role == explain::Step::Role::Input && !steps[1].isReachable() &&
            !m_session.comparison().options().reference.isEmpty();
@@ -240,7 +242,7 @@ void ExplanationDock::follow(const QUrl& link) {
     if (link.scheme() == u"page") {
         emit m_look->viewWanted(link.path(), {});
     } else if (link.scheme() == u"growth") {
-        emit growthWanted(*plotIn(m_session.explainer().explanation()));
+        emit growthWanted(*plotIn(m_session.client<Explainer>().explanation()));
     } else if (link.scheme() == u"facts") {
         m_showsAllFacts = true;
         reload();
@@ -251,7 +253,7 @@ void ExplanationDock::follow(const QUrl& link) {
         emit m_look->commandWanted(link.path());
     } else {
         const int number = link.fragment() == u"2" && showsEdit() ? 1 : link.fragment().toInt();
-        const explain::Step step = m_session.explainer().explanation()->steps().at(number - 1);
+        const explain::Step step = m_session.client<Explainer>().explanation()->steps().at(number - 1);
         if (step.location.known()) {
             emit m_look->callSourceWanted(step.location);
         }

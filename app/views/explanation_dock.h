@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/causes/explanation/growth_plot.h"
+#include "replay/explain/answer/growth_plot.h"
 
 #include <QDockWidget>
 #include <QEvent>
@@ -16,8 +16,8 @@ namespace stopline::app {
 class ExplanationDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::ControlApi, replay::ExplainApi, replay::FindingApi,
-                                replay::ComparisonApi, replay::OriginApi, replay::SavingApi, replay::RankApi>;
+    using Access = replay::Uses<replay::ControlApi, replay::FindingApi, replay::ComparisonApi,
+                                replay::OriginApi, replay::SavingApi, replay::RankApi>;
 
     ExplanationDock(Access session, Look* look, QWidget* parent);
 

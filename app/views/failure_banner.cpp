@@ -2,8 +2,8 @@
 
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
-#include "replay/causes/explanation/printed_numbers.h"
 #include "replay/checks/findings/memory/memory_findings.h"
+#include "replay/explain/results/printed_numbers.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/api/memory_api.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/causes/explanation/growth_plot.h"
+#include "replay/explain/answer/growth_plot.h"
 
 #include <QImage>
 #include <QWidget>

@@ -5,7 +5,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/window/main_window.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QApplication>
@@ -40,7 +40,7 @@ void AutomaticView::pauseAtDeadlock() {
     const UsesAll session = m_window->session();
     const Finding* deadlock = session.findings().deadlock();
     if (std::exchange(m_knowsDeadlock, deadlock != nullptr) || deadlock == nullptr ||
-        !session.control().operation().isEmpty() || session.explainer().explaining() ||
+        !session.control().operation().isEmpty() || session.client<Explainer>().explaining() ||
         !session.control().whyNot(Verb::Pause).isEmpty()) {
         return;
     }

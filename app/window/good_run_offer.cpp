@@ -2,8 +2,8 @@
 
 #include "app/script/good_run.h"
 #include "app/widgets/command_launcher.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/api/explain_api.h"
 
 #include <QAction>
 #include <QFileInfo>
@@ -30,8 +30,8 @@ GoodRunOffer::GoodRunOffer(Access session, Actions* actions, bool remembers, QWi
     connect(session.events(), &SessionEvents::verbsChanged, this, &GoodRunOffer::offerIfDue,
             Qt::QueuedConnection);
     connect(session.events(), &SessionEvents::timelineReplaced, this, &MessageBar::clear);
-    connect(session.events(), &SessionEvents::explanationChanged, this, [this] {
-        if (m_session.explainer().explaining()) {
+    connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
+        if (m_session.client<Explainer>().explaining()) {
             clear();
         }
     });

@@ -10,7 +10,7 @@ namespace stopline::app {
 /// Confirms that a run is kept as the good one, and offers to compare each later run with it.
 class GoodRunOffer : public MessageBar {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::JobApi, replay::ComparisonApi, replay::ExplainApi>;
+    using Access = replay::Uses<replay::RankApi, replay::JobApi, replay::ComparisonApi>;
 
     /// `remembers`: a run that an earlier window has kept counts too.
     GoodRunOffer(Access session, Actions* actions, bool remembers, QWidget* parent);

@@ -5,8 +5,8 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
+#include "replay/explain/explainer.h"
 #include "replay/history/describe/words.h"
-#include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QAction>
@@ -66,7 +66,8 @@ SharingActions::SharingActions(Access session, CommandLauncher* commands, QMenu*
     share->addAction(add(
         u"exportExplanation"_s, tr("Export ex&planation…"), tr("Write the explanation as a page or as text"),
         [this] {
-            return m_session.explainer().explanation() == nullptr ? tr("there is no explanation") : QString();
+            return m_session.client<Explainer>().explanation() == nullptr ? tr("there is no explanation")
+                                                                          : QString();
         },
         [this, text, page] {
             askForFile(tr("Export explanation"), {u"export"_s, u"explanation"_s}, {page, text},

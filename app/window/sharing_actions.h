@@ -14,8 +14,7 @@ class Reply;
 class SharingActions : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::SavingApi, replay::FindingApi, replay::OriginApi, replay::NoticeApi,
-                                replay::ExplainApi>;
+    using Access = replay::Uses<replay::SavingApi, replay::FindingApi, replay::OriginApi, replay::NoticeApi>;
 
     /// Inserts its entries into the menu, above `before`.
     SharingActions(Access session, CommandLauncher* commands, QMenu* menu, QMainWindow* window,

@@ -3,6 +3,7 @@
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "gdbmi/agent/protocol/seek_protocol.h"
 #include "replay/job/rank_process.h"
+#include "replay/queries/rank_sentence.h"
 #endif
 
 #include <QObject>
@@ -42,8 +43,5 @@ class SeekClient : public QObject {
     quint64 m_lastScan = 0;
     std::map<quint64, Handler> m_open;
 };
-
-/// Completes a text of the seeker: "rank 3 has no earlier line".
-[[nodiscard]] QString rankSentence(RankId rank, const std::string& rest);
 
 } // namespace stopline::replay

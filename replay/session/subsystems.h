@@ -2,7 +2,8 @@
 
 #include "replay/session/analysis/analysis_system.h"
 #include "replay/session/api/uses.h"
-#include "replay/session/explain/explainer.h"
+#include "replay/session/search/query_service.h"
+#include "replay/session/search/run_service.h"
 #include "replay/session/search/search_system.h"
 #include "replay/session/search/trust_monitor.h"
 
@@ -24,7 +25,7 @@ struct Subsystems {
 
     /// Ends all processes. This may still emit events.
     void shutDown() {
-        explainer.abandon();
+        emit queries.closing();
         control.savingApi.cancelSave();
         core.rewind.reset();
         jobs.shutDown();
@@ -38,10 +39,8 @@ struct Subsystems {
     SearchSystem search{core, record, stops, control, [this] { return createOther(); }};
     TrustMonitor trust{core, record, stops.breakpoints, control.operation, search.verifier()};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
-    Explainer explainer{
-        core,
-        {api, core.ranks, record.recording, stops.inspector, search, jobs.files(), record.opener},
-        [this] { return createOther(); }}; ///< uses `api` only in its commands
+    QueryService queries{core, record, stops, search, [this] { return createOther(); }};
+    RunService run{core.ranks, record, jobs.files()};
 
     Implementations api{.events = core.events,
                         .notices = core.notices,
@@ -66,7 +65,8 @@ struct Subsystems {
                         .comparison = search.comparisonApi(),
                         .pastValues = search.pastValuesApi(),
                         .memory = analysis.memoryApi(),
-                        .explainer = explainer,
+                        .queries = queries,
+                        .run = run,
                         .saving = control.savingApi};
 };
 

@@ -51,13 +51,14 @@ function(stopline_compile_apart target folder subfolders)
 endfunction()
 
 # stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...]
-#                    [GROUPED [APART <subfolder>...]])
+#                    [GROUPED [APART <subfolder>...] [EXCEPT <subfolder>...]])
 # Builds every source file of the folder and of its subfolder for this processor, or with GROUPED of all its subfolders.
 # USES names the components whose headers the folder may include.
 # ALONE names files that stay out of the unity build, because their file-local names clash with another file's.
 # APART names subfolders that are each compiled as a unit of their own. Nothing is inlined between units.
+# EXCEPT names subfolders that are components of their own.
 function(stopline_component target folder)
-    cmake_parse_arguments(PARSE_ARGV 2 arg "GROUPED" "QT" "USES;PRIVATE;ALONE;APART")
+    cmake_parse_arguments(PARSE_ARGV 2 arg "GROUPED" "QT" "USES;PRIVATE;ALONE;APART;EXCEPT")
     set(patterns ${folder}/*.cpp ${folder}/*.h)
     if(arg_GROUPED)
         list(APPEND patterns ${folder}/*/*.cpp ${folder}/*/*.h)
@@ -65,6 +66,9 @@ function(stopline_component target folder)
         list(APPEND patterns ${folder}/${STOPLINE_PROCESSOR}/*)
     endif()
     file(GLOB sources CONFIGURE_DEPENDS ${patterns})
+    foreach(subfolder IN LISTS arg_EXCEPT)
+        list(FILTER sources EXCLUDE REGEX "/${folder}/${subfolder}/[^/]+$")
+    endforeach()
     add_library(${target} STATIC ${sources})
     target_link_libraries(${target} PUBLIC ${arg_USES} PRIVATE ${arg_PRIVATE} stopline_warnings stopline_sanitizers)
     set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
@@ -77,8 +81,8 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(coverage|describe|output)|recording/export|files|queries|rewind|session))(/|$)"
-        AND NOT path STREQUAL replay/session/inspect)
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(coverage|describe|output)|recording/export|files|queries|rewind|session|explain))(/|$)"
+        AND NOT path MATCHES "^replay/(session/inspect|explain/results)$")
         string(APPEND arg_QT _light)
     elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(agent/(containment|host|protocol)|debuginfo)|replay/seeker/[a-z]+/(bounds|debug_build|description|dispatch|experiment|flow|origins|path|peek|probe|registers|search))")
         stopline_precompile(${target} standard_light) # their time goes to ptrace, libdw and Zydis

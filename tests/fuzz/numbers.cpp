@@ -1,4 +1,4 @@
-#include "replay/causes/explanation/number_scanner.h"
+#include "replay/explain/results/number_scanner.h"
 
 #include <cstdint>
 #include <cstdlib>

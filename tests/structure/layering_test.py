@@ -23,6 +23,12 @@ PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
 SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
+# The API's headers include these for their types. A client that used them would go around the session.
+PROCESS_HEADERS = ["replay/job/rank_table.h", "replay/job/rank_process.h", "replay/queries/seek_client.h"]
+
+
+def is_private_to_session(header):
+    return header.parts[:2] == ("replay", "session") and header.parts[2] not in SESSION_PUBLIC
 
 
 def reachable(folder):
@@ -67,7 +73,9 @@ def allowed(source, header):
     if header.is_relative_to("tracelib/machine"):
         # The headers of the interface lie beside the ports, and only machine.h may include a port's.
         return header.parent == Path("tracelib/machine") or source == Path("tracelib/machine/machine.h")
-    if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] not in SESSION_PUBLIC:
+    if source.is_relative_to("replay/explain") and (str(header) in PROCESS_HEADERS or is_private_to_session(header)):
+        return False
+    if source.parts[0] == "app" and is_private_to_session(header):
         return str(source) in SESSION_OWNERS and header.name == "session.h"
     # Outside replay/, a folder declares just its dependencies within its own top-level folder.
     declared = component(source) and source.parts[0] in ("replay", header.parts[0])
@@ -106,6 +114,17 @@ class Layering(unittest.TestCase):
         self.assertTrue(allowed("app/main.cpp", "replay/session/session.h"))
         for header in ("replay/session/session.h", "replay/session/stops/b.h"):
             self.assertFalse(allowed("app/panels/a.cpp", header), header)
+
+    def test_explain_sees_only_the_interfaces(self):
+        self.assertTrue(allowed("replay/explain/plans/a.cpp", "replay/session/api/b.h"))
+        for header in ("replay/session/session.h", "replay/session/search/b.h", *PROCESS_HEADERS):
+            self.assertFalse(allowed("replay/explain/plans/a.cpp", header), header)
+        used = {Path(folder).name for folder in reachable("replay/explain") if folder.startswith("replay/session")}
+        self.assertLessEqual(used, set(SESSION_PUBLIC))
+
+    def test_analyses_lie_above_the_core(self):
+        for user, above in ("replay/session", "replay/explain"), ("replay/rewind", "replay/causes"):
+            self.assertEqual([folder for folder in reachable(user) if folder.startswith(above)], [], user)
 
     def test_every_replay_folder_is_a_component(self):
         sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]

@@ -23,7 +23,7 @@ class DiagramPane : public QWidget {
     using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi,
                                 replay::HistoryApi, replay::RecordingApi, replay::StoplineApi,
                                 replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi,
-                                replay::RaceApi, replay::FindingApi, replay::ExplainApi, replay::SavingApi>;
+                                replay::RaceApi, replay::FindingApi, replay::SavingApi>;
 
     DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 

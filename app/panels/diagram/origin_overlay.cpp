@@ -3,7 +3,7 @@
 #include "app/script/diagram_marks.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/short_places.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/saving_api.h"
 #include "viewer/widget/diagram_widget.h"
 
@@ -25,7 +25,7 @@ class DiagramBadges : public QObject {
             draw();
             m_diagram->setCurrentLink(m_session.origin().current());
         });
-        connect(session.events(), &SessionEvents::explanationChanged, this, [this] {
+        connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
             m_showsSteps = true;
             draw();
         });
@@ -65,7 +65,7 @@ class DiagramBadges : public QObject {
     void draw() {
         m_links.clear();
         m_commands.clear();
-        if (const explain::Explanation* result = m_session.explainer().explanation();
+        if (const explain::Explanation* result = m_session.client<Explainer>().explanation();
             m_showsSteps && result != nullptr) {
             addSteps(result->verdicts.empty() ? QVector<explain::Step>() : result->verdicts.front().steps);
         } else {

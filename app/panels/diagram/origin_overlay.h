@@ -10,7 +10,7 @@ class DiagramWidget;
 
 namespace stopline::app {
 
-using BadgeAccess = replay::Uses<replay::OriginApi, replay::ExplainApi, replay::SavingApi>;
+using BadgeAccess = replay::Uses<replay::OriginApi, replay::SavingApi>;
 
 /// Keeps the bookmarks drawn on the diagram, with the steps of an explanation or the chain of a value,
 /// whichever is newer. The badges have the numbers of the panel, and a click on one goes there.

@@ -2,10 +2,10 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/causes/explanation/presentation.h"
+#include "replay/explain/answer/presentation.h"
+#include "replay/explain/explain_budget.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/api/explain_api.h"
-#include "replay/session/api/explain_budget.h"
 
 #include <QRegularExpression>
 
@@ -36,13 +36,13 @@ Result<ExplainRequest> readExplainRequest(const Context& c) {
 }
 
 Task<> explanationVerb(Context& c) {
-    ExplainApi& explainer = c.session.explainer();
+    Explainer& explainer = c.session.client<Explainer>();
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::explanationChanged);
+    c.waiter.wakeOn(&explainer, &Explainer::changed);
     explain::GradualText text;
     const QObject scope;
-    QObject::connect(c.session.events(), &SessionEvents::explanationChanged, &scope, [&] {
+    QObject::connect(&explainer, &Explainer::changed, &scope, [&] {
         for (const QString& line : text.facts(explainer.facts())) {
             c.print(c.tidy(line));
         }
@@ -66,14 +66,14 @@ Task<> explanationVerb(Context& c) {
 
 Task<> explainVerb(Context& c) {
     const ExplainRequest request = co_await readExplainRequest(c);
-    const Status begun = c.session.explainer().start(request);
+    const Status begun = c.session.client<Explainer>().start(request);
     co_await begun;
     c.tracker().dropResume();
     co_return co_await explanationVerb(c);
 }
 
 Task<> gotoStepVerb(Context& c) {
-    const Status begun = c.session.explainer().goTo(c.line.words.first().toInt() - 1);
+    const Status begun = c.session.client<Explainer>().goTo(c.line.words.first().toInt() - 1);
     co_await awaitSearch(c, begun);
     listRanks(c, {c.session.ranks().shownRank()});
     co_return Unit{};

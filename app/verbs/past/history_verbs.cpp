@@ -4,7 +4,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/past_values_api.h"
 #include "replay/session/api/scan_api.h"
 
@@ -46,10 +46,11 @@ Task<> cancelVerb(Context& c) {
         co_return nothingUnderWay();
     }
     const OperationWatch operation(c);
-    const bool explains = session.explainer().explaining(); // it has no operation between two searches
+    const bool explains =
+        session.client<Explainer>().explaining(); // it has no operation between two searches
     session.control().cancel();
     co_await c.until([&] {
-        return (explains ? !session.explainer().explaining() : operation.finished()) &&
+        return (explains ? !session.client<Explainer>().explaining() : operation.finished()) &&
                session.control().operation().isEmpty();
     });
     co_await c.until([&] { return !session.origin().reading(); }); // completes the last link

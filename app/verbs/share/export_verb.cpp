@@ -4,13 +4,13 @@
 #include "app/verbs/share/shared_text.h"
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
-#include "replay/causes/explanation/presentation.h"
 #include "replay/checks/report/html_parts.h"
+#include "replay/explain/answer/presentation.h"
+#include "replay/explain/explainer.h"
 #include "replay/files/own_output.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/output/output_file.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
 
@@ -47,14 +47,14 @@ QByteArray chainPage(UsesAll session) {
 }
 
 QByteArray exportedExplanation(UsesAll session, const QString& file) {
-    const explain::Explanation& result = *session.explainer().explanation();
+    const explain::Explanation& result = *session.client<Explainer>().explanation();
     return file.endsWith(u".html") ? explain::htmlPage(result, publicCommandOf(session.job().launch()))
                                    : explain::textLines(result).join(u'\n').toUtf8() + '\n';
 }
 
 QString whyNotExport(const Context& c) {
     if (c.line.words.value(0) == u"explanation") {
-        if (c.session.explainer().explanation() == nullptr) {
+        if (c.session.client<Explainer>().explanation() == nullptr) {
             return u"there is no explanation; `explain` makes one"_s;
         }
         if (c.line.words.value(1).endsWith(u".sarif")) {

@@ -41,7 +41,6 @@ class SessionEvents : public QObject {
     void originChanged();
     void comparisonChanged();
     void pastValuesChanged();
-    void explanationChanged();
     void findingsChanged();
     void findingsProgressed(); ///< FindingApi::busy() or percent() may differ
 };

@@ -27,9 +27,10 @@ namespace stopline::replay {
 
 // Few files need these, so those include the headers themselves.
 class ComparisonApi;
-class ExplainApi;
 class MemoryApi;
 class PastValuesApi;
+class QueryApi;
+class RunApi;
 class SavingApi;
 
 /// One implementation of each interface. A session has one, and so has a test that plays a session.
@@ -57,7 +58,8 @@ struct Implementations {
     ComparisonApi& comparison;
     PastValuesApi& pastValues;
     MemoryApi& memory;
-    ExplainApi& explainer;
+    QueryApi& queries;
+    RunApi& run;
     SavingApi& saving;
 };
 
@@ -97,8 +99,13 @@ class Uses {
     [[nodiscard]] ComparisonApi& comparison() const { return granted(m_all->comparison); }
     [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
     [[nodiscard]] MemoryApi& memory() const { return granted(m_all->memory); }
-    [[nodiscard]] ExplainApi& explainer() const { return granted(m_all->explainer); }
     [[nodiscard]] SavingApi& saving() const { return granted(m_all->saving); }
+    /// An analysis above the session, such as `explain`. It is made at its first use, and sees all
+    /// interfaces.
+    template <typename Client>
+    [[nodiscard]] Client& client() const {
+        return Client::of(*m_all);
+    }
 
   private:
     template <typename...>
@@ -114,9 +121,9 @@ class Uses {
 };
 
 /// For the classes that assemble a front end.
-using UsesAll = Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
-                     InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi,
-                     CheckpointApi, SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi,
-                     MemoryApi, ExplainApi, SavingApi>;
+using UsesAll =
+    Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
+         InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi, CheckpointApi,
+         SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi, MemoryApi, SavingApi>;
 
 } // namespace stopline::replay

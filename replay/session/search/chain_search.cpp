@@ -62,10 +62,6 @@ std::optional<qsizetype> ChainSearch::Outcome::destination() const {
     return std::nullopt;
 }
 
-OriginChoice ChainSearch::choiceOf(const Sender& sender, const Scalar& scalar) {
-    return {sender.rank, scalar, senderQuery(seek::OriginRequest::Kind::SentOrigin, sender, scalar)};
-}
-
 Task<ChainSearch::Outcome> ChainSearch::extend(const OriginChain& chain, const OriginChoice& choice) const {
     return follow({chain, chain.compares && chain.newest == 0}, choice);
 }
@@ -206,7 +202,7 @@ Task<bool> ChainSearch::followMessage(Draft& draft) const {
         co_await listContributions(draft, senders.value());
         co_return false;
     }
-    const OriginChoice sent = choiceOf(senders.value().front(), draft.scalar);
+    const OriginChoice sent = choiceOfSent(senders.value().front(), draft.scalar);
     co_await search(draft, sent);
     co_return true;
 }
@@ -266,7 +262,7 @@ Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& s
         if (stored[i].empty()) {
             answer = co_await replayed.at(i);
         }
-        OriginChoice choice = choiceOf(senders[i], draft.scalar);
+        OriginChoice choice = choiceOfSent(senders[i], draft.scalar);
         choice.scalar = {tr("contribution of rank %1").arg(rankText(choice.rank)), draft.scalar.kind, {}};
         if (!stored[i].empty()) {
             choice.scalar.cell.bytes = stored[i];

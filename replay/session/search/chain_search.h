@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/causes/chains/origin_chain.h"
+#include "replay/causes/chains/sent_choice.h"
 #include "replay/job/task.h"
 
 #include <QCoreApplication>
@@ -30,7 +30,6 @@ class ChainSearch {
     ChainSearch(const CurrentRecording& recording, const SearchOperation& search)
         : m_recording(recording), m_search(search) {}
 
-    [[nodiscard]] static OriginChoice choiceOf(const Sender& sender, const Scalar& scalar);
     Task<Outcome> extend(const OriginChain& chain, const OriginChoice& choice) const;
     /// Asks the last query again, for one term of its sum.
     Task<Outcome> repeat(OriginChain chain, LastQuery last, quint64 term) const;

@@ -145,7 +145,7 @@ Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scala
         Task<Destinations> listing = adopt(m_extension.offer(chain, scalar, senders, good));
         co_return co_await listing;
     }
-    OriginChoice sent = ChainSearch::choiceOf(first, scalar);
+    OriginChoice sent = choiceOfSent(first, scalar);
     sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
     Task<Destinations> search = extend(chain, sent);
     co_return co_await search;

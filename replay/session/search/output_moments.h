@@ -1,10 +1,8 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/search_requests.h"
+#include "replay/session/api/output_log.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/written_lines.h"
-
-#include <deque>
 
 namespace stopline::replay {
 
@@ -13,20 +11,8 @@ class Notices;
 
 /// Takes a rank to the statement that printed a line. Lines are numbered from 0 in the order in which
 /// SessionEvents::outputAdded() completes them.
-class OutputMoments : public QObject {
+class OutputMoments final : public QObject, public OutputLog {
   public:
-    struct Printed {
-        RankId rank;
-        int stream;
-        EventIndex seenAt; ///< roughly the rank's event when the line arrived
-        QByteArray text;
-    };
-
-    struct Source {
-        RankId rank;
-        seek::OutputRequest query;
-    };
-
     OutputMoments(Core& core, SearchOperation& search);
 
     /// The lines of these ranks that contain the text. Those of a flight recording can be any rank's.
@@ -36,18 +22,14 @@ class OutputMoments : public QObject {
     Status goToWritten(const QVector<RankId>& ranks, const LineOfFile& line) {
         return m_search.begin(Verb::GoToOutput, findWriterOfLine(m_search, m_notices, m_ranks, ranks, line));
     }
-    /// The lines that are still kept.
-    [[nodiscard]] const std::deque<Printed>& lines() const { return m_lines; }
-    [[nodiscard]] qint64 droppedLines() const { return m_dropped; }
-    [[nodiscard]] QByteArray unfinishedLine(RankId rank, int stream) const {
+    [[nodiscard]] const std::deque<Printed>& lines() const override { return m_lines; }
+    [[nodiscard]] qint64 droppedLines() const override { return m_dropped; }
+    [[nodiscard]] QByteArray unfinishedLine(RankId rank, int stream) const override {
         const auto found = m_unfinished.find({rank, stream});
         return found != m_unfinished.end() ? found->second : QByteArray();
     }
-    /// For the statement that printed one of lines().
-    [[nodiscard]] Result<seek::OutputRequest> queryFor(std::size_t index) const;
-    /// The same with the rank, as a step of a search. A flight recording has the output of all ranks as one
-    /// text, so replays must find the rank that prints the line.
-    Task<Source> sourceOf(std::size_t index) const;
+    [[nodiscard]] Result<seek::OutputRequest> queryFor(std::size_t index) const override;
+    Task<Source> sourceOf(std::size_t index) const override;
 
   private:
     void add(RankId rank, int stream, const QByteArray& bytes);

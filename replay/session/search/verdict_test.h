@@ -1,7 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/experiment_protocol.h"
-#include "replay/causes/compare/report.h"
+#include "replay/session/api/good_replays.h"
 #include "replay/session/search/good_chain.h"
 
 namespace stopline::replay {
@@ -33,13 +32,8 @@ class VerdictTest {
     /// Confirms or withdraws the chain's verdict, or leaves it a lead.
     Task<OriginChain> judge(OriginChain chain, const OriginChain& good);
 
-    struct Repair {
-        RankId rank{0};
-        experiment::Change change;
-        bool correctsStart = false; ///< the chain's first value has become the good one
-    };
     /// Of the latest verdict with an experiment.
-    [[nodiscard]] const Repair& repair() const { return m_repair; }
+    [[nodiscard]] const ChainRepair& repair() const { return m_repair; }
 
   private:
     /// The chain's part in one rank.
@@ -59,7 +53,7 @@ class VerdictTest {
     QString m_recording;
     std::optional<compare::Difference> m_difference;
     std::vector<Leg> m_legs;
-    Repair m_repair;
+    ChainRepair m_repair;
 };
 
 } // namespace stopline::replay

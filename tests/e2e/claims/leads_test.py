@@ -22,6 +22,7 @@ class Tests(ClaimsCase):
         self.assertEqual(reply["result"], "lead", reply)
         self.assertIn("That is a condition of the failure", str(reply["facts"]))
         self.assertIn("fread(&rate", str(sources(reply["verdicts"][0])), reply)
+        self.assertEqual(sources(reply["verdicts"][0], "cause"), [], reply)
 
     def test_deciding_branch(self):
         self.build("deciding_branch.f90")
@@ -30,6 +31,42 @@ class Tests(ClaimsCase):
         self.assertEqual(sources(verdict, "either"), ["if (age < 80) return"] * 2, verdict)
         self.assertEqual([step["text"] for step in verdict["steps"][:2]],
                          ["turns away, with age = 0", "goes on to its call, with age = 80"])
+
+    def test_branch_before_a_wrapper(self):
+        self.build("branch_before_wrapper.c")
+        verdict = self.explain(*job("./app"))["verdicts"][0]
+        self.assertEqual(sources(verdict, "either"), ["if (!wanted) return;"] * 2, verdict)
+        self.assertIn("skips that store, with age = 0", [step["text"] for step in verdict["steps"]], verdict)
+
+    def test_commands_show_the_facts(self):
+        self.build("branch_before_wrapper.c")
+        reply = self.explain(*job("./app"))
+        self.assertEqual([one["commands"] for one in reply["facts"][:2]], [["stacks"]] * 2, reply)
+        parting, store = reply["verdicts"][0]["commands"]
+        output = self.script(f"run; findings wait; pause; {parting}; {store}", *job("./app"))
+        self.assertRegex(output, r"(?s)\[1\] .*did not run.*led away 6 times, last with wanted = 0.*last with age = 0")
+
+    def test_abort_in_the_allocator(self):
+        self.build("free_behind_test.c")
+        reply = self.explain(*job("./app", ranks=1))
+        self.assertIn("current[i] = 0x12", sources(reply["verdicts"][0], "cause")[0], reply)
+        self.assertNotIn("last test", str(reply))
+
+    def test_harmless_nan(self):
+        self.build("nan_beside_harmless_one.c", "-lm")
+        verdict = self.explain(*job("./app", ranks=1))["verdicts"][0]
+        self.assertIn("missing = NAN", sources(verdict, "traced")[0], verdict)
+        self.assertEqual(verdict["commands"][0], 'goto-output "sum nan" rank 0')
+
+    def test_departed_re_execution(self):
+        self.build("calls_follow_a_file.c")
+        self.stopline("record", "-o", "run.stopline", *job("./app", self.gates / "flag"))
+        self.assertEqual(self.explain("run.stopline", code=0)["result"], "no symptom")
+        self.assertIn("its job is re-executed", self.output)
+        (self.gates / "flag").touch()
+        reply = self.explain("run.stopline", code=2)
+        self.assertEqual((reply["result"], reply["kind"]), ("could not decide", None), reply)
+        self.assertRegex(reply["incomplete"], "has departed from the recording: rank . calls MPI_Bcast")
 
     def test_zero_in_a_file(self):
         self.build("zero_in_table.c")

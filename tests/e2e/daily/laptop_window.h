@@ -20,7 +20,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/session/api/explain_api.h"
+#include "replay/explain/explainer.h"
 #include "replay/session/api/saving_api.h"
 #include "replay/session/session.h"
 #include "viewer/geometry/geometry.h"

@@ -392,7 +392,8 @@ class DailyWindowTest : public LaptopWindow {
         SOON(summary->isVisible() && idle() && api().ranks().rank(RankId(0)).phase == RankPhase::Stopped &&
              api().ranks().rank(RankId(1)).phase == RankPhase::Stopped);
         QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Compare with the good"_s));
-        SOON(api().explainer().explanation() != nullptr && idle() && currentLine().contains(u"3 * m_x"));
+        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle() &&
+             currentLine().contains(u"3 * m_x"));
         QVERIFY(summary->viewport()->rect().contains(placeOf(u"1. cause ["_s)));
         QVERIFY(!summary->toPlainText().contains(u"has stopped here"));
         QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Show the facts"_s));
@@ -412,7 +413,7 @@ class DailyWindowTest : public LaptopWindow {
         applyStyle(onHeap ? ColourStyle::Dark : ColourStyle::Light);
         run(u"overdamped.c"_s, onHeap ? u"mpicc -DON_HEAP"_s : u"mpicc"_s);
         click(u"Explain"_s);
-        SOON(api().explainer().explanation() != nullptr && idle());
+        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle());
         auto* summary = in<QTextBrowser>(u"explanation"_s);
         QVERIFY2(summary->toPlainText().contains(u"on rank 1 grows from step 20 on"),
                  qPrintable(summary->toPlainText()));
@@ -430,8 +431,9 @@ class DailyWindowTest : public LaptopWindow {
     void leadsHaveSixDigits() {
         run(u"zero_by_zero.c"_s);
         click(u"Explain"_s);
-        SOON(api().explainer().explanation() != nullptr);
-        QVERIFY(api().explainer().explanation()->verdicts.at(0).steps.at(0).text.contains(u"0.3333333333"));
+        SOON(api().client<replay::Explainer>().explanation() != nullptr);
+        QVERIFY(api().client<replay::Explainer>().explanation()->verdicts.at(0).steps.at(0).text.contains(
+            u"0.3333333333"));
         QVERIFY(in<QTextBrowser>(u"explanation"_s)
                     ->toPlainText()
                     .contains(QRegularExpression(uR"(mass = 0\.333333\b)"_s)));
@@ -471,8 +473,8 @@ class DailyWindowTest : public LaptopWindow {
         shoot(u"error"_s);
         QCOMPARE(button(u"Explain"_s)->focusPolicy(), Qt::TabFocus); // a click leaves the focus where it is
         click(u"Explain"_s);
-        SOON(api().explainer().explanation() != nullptr);
-        QVERIFY(api().explainer().explanation()->hasSymptom());
+        SOON(api().client<replay::Explainer>().explanation() != nullptr);
+        QVERIFY(api().client<replay::Explainer>().explanation()->hasSymptom());
     }
 
     void showsTheRunningBuild() {
@@ -543,7 +545,7 @@ class DailyWindowTest : public LaptopWindow {
         shoot(u"offer"_s);
         QVERIFY(m_window->actions()->commands()->guard()->asksBefore(u"keep-good"_s));
         click(u"Compare with the good run"_s);
-        SOON(api().explainer().explanation() != nullptr && idle());
+        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle());
         auto* summary = in<QTextBrowser>(u"explanation"_s);
         QVERIFY(summary->isVisible());
         QCOMPARE(summary->extraSelections().value(0).cursor.selectedText(), bad.section(u' ', 0, 0));

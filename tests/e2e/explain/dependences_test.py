@@ -201,7 +201,7 @@ class Tests(ExplainCase):
 
     def test_extra_call_of_a_wrapper(self):
         self.explain(*self.case("far_causes.c", ("/* EXTRA */", "share(&side); /* EXTRA */"), options="-O0"), "none")
-        self.assertIn("Rank 1 makes one call more than rank 0", self.expect_either("EXTRA")["claim"])
+        self.assertIn("different collective calls from these lines", self.expect_either("EXTRA")["claim"])
 
     def test_number_of_python(self):
         self.explain("--number", "mean =", *job(self.python(), SOURCES / "dependences/printed_mean.py"))

@@ -19,7 +19,7 @@ class Tests(ExplainCase):
     def test_too_few_messages(self):
         self.explain(*job(self.build(DEMOS / "rows.c"), ranks=3))
         verdict = self.expect_either("i < middle", "middle = rows / 2")
-        self.assertEqual(verdict["steps"][0]["text"], "with i = 4, middle = 4")
+        self.assertEqual(verdict["steps"][0]["text"], "turns away, with i = 4, middle = 4")
         self.assertIn("rank 0 makes the matching MPI_Send", verdict["evidence"])
 
     def test_too_few_messages_optimised(self):
@@ -95,9 +95,10 @@ class Tests(ExplainCase):
     def test_two_conditions_skip_a_collective(self):
         self.heat("empty")
         texts = [one["text"] for one in self.expect_either("EMPTY")["steps"]]
-        self.assertIn("goes on to its call, with cells = 0", texts)
+        self.assertEqual(texts[:2], ["turns away, with cells = 0, faces = 0",
+                                     "goes on to its call, with cells = 100, faces = 100"])
         self.heat("emptier")
-        self.assertEqual(self.expect_traced("EMPTY", "int cells")["steps"][0]["rank"], 1)
+        self.assertEqual(self.expect_either("EMPTY", "int cells")["steps"][0]["rank"], 1)
 
     def test_member_by_mistake(self):
         self.heat("member")
@@ -128,7 +129,7 @@ class Tests(ExplainCase):
 
     def test_return_before_an_exchange(self):
         self.heat("unchanged")
-        self.assertIn("UNCHANGED", self.lines("traced"), self.reply)
+        self.expect_either("UNCHANGED", "exchange(!has")
 
     def test_number_without_defect(self):
         self.heat("", "--number", "mean =")

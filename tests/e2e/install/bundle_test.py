@@ -105,7 +105,7 @@ class Tests(Case):
         self.unpack()
         printed = self.call(self.stopline, "explain", "mpirun.openmpi", "-n", 4, BUILD / "demo/rows", code=1)
         self.assertIn("At this branch, rank 0 turns away from the MPI_Send that rank 1 expects.\n"
-                      "  1. either [0] rows.c:34  with i = 4, middle = 4\n", printed)
+                      "  1. either [0] rows.c:34  turns away, with i = 4, middle = 4\n", printed)
 
     def test_editor(self):
         """The test of `stopline dap` that includes a picture of the diagram."""
@@ -192,7 +192,7 @@ class Tests(Case):
         self.assertIn("no findings", self.inside("stopline", "check", "-n", 2, "./ring"))
         self.assertIn("error: Deadlock", self.inside("stopline", "check", "-n", 4, "./rows", 8, 8, code=1))
         self.assertIn("No symptom found", self.inside("stopline", "explain", "-n", 2, "./ring"))
-        self.assertIn("  1. either [0] rows.c:34  with i = 4, middle = 4\n",
+        self.assertIn("  1. either [0] rows.c:34  turns away, with i = 4, middle = 4\n",
                       self.inside("stopline", "explain", "-n", 4, "./rows", code=1))
         log = self.inside("sh", "-c", "! stopline record --last 100ms mpirun -n 3 ./seasons")
         self.assertIn("Rank 2 was killed by SIGSEGV (Segmentation fault). Saving", log)

@@ -98,8 +98,8 @@ class Tests(QuestionCase):
         source = "unsent_flag.f90"
         self.build(source=source)
         lead = self.stopline("explain", *job("./app"), code=1).split("Lead:")[1]
-        self.assertIn(f"[1] {at('FLAG', source)}  skips it, with has_sites = .FALSE.", lead)
-        self.assertIn(f"[0] {at('FLAG', source)}  goes there, with has_sites = .TRUE.", lead)
+        self.assertIn(f"[1] {at('FLAG', source)}  turns away, with has_sites = .FALSE.", lead)
+        self.assertIn(f"[0] {at('FLAG', source)}  goes on to its call, with has_sites = .TRUE.", lead)
         self.assertIn("never written", lead)
         # Here the branch is right, and one count is wrong.
         text = (SOURCES / source).read_text().replace("    end if", "    else\n      call share(sites, 2)\n    end if")

@@ -15,7 +15,7 @@ set_property(SOURCE session/language/language_test.cpp PROPERTY COMPILE_DEFINITI
 
 stopline_unit_tests(compare_tests FOLDERS causes/compare LIBRARIES stopline_compare stopline_expression)
 
-stopline_unit_tests(parting_tests FOLDERS causes/differences causes/explanation LIBRARIES stopline_explanation)
+stopline_unit_tests(parting_tests FOLDERS causes/differences explain LIBRARIES stopline_explain stopline_timeline_testing)
 stopline_unit_tests(files_tests FOLDERS files LIBRARIES stopline_file_protection)
 add_executable(file_actor files/file_actor.c)
 add_dependencies(files_tests stopline_mpi_openmpi file_actor)

@@ -1,0 +1,25 @@
+// The jumps that have led to one instruction. Unlike `why`, this sees those inside a macro or an intrinsic.
+#pragma once
+
+#include "gdbmi/agent/protocol/path_protocol.h"
+#include "replay/explain/inquest/inquest.h"
+
+namespace stopline::replay {
+
+struct Guard {
+    RankId rank{0};
+    seek::Decision decision;
+    seek::PathRequest request; ///< for its moment
+
+    [[nodiscard]] bool leadsAway() const { return decision.way == 0; }
+};
+
+[[nodiscard]] seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark = {},
+                                    EventIndex call = EventIndex(0));
+/// The last ones between the rank's `event` and its next one, the latest first.
+/// `eachOnce` leaves out repetitions, so that a loop does not hide the branches around it.
+Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
+                                  std::uint64_t event, bool eachOnce = false);
+Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard);
+
+} // namespace stopline::replay
