@@ -87,7 +87,9 @@ class Rows:
         return result
 
     def nan(self, stopline: Path) -> Figures:
-        yield "explain of a NaN (5)", self.explain(stopline, *self.job(60, 57)).wall / self.plain
+        plain, explained = run(*self.job(60, 57)), self.explain(stopline, *self.job(60, 57))
+        yield "explain of a NaN (4)", explained.wall / self.plain
+        yield "the same in processor time", explained.cpu / plain.cpu
         yield "explain of a NaN, tiny", self.explain(stopline, *self.job(60, 57, cells=20)).wall / self.plain
 
     def reference(self, stopline: Path) -> Figures:

@@ -59,7 +59,7 @@ def main() -> None:
         spoilt = list(map(str, job(200, 60, 57)))
         plain = timed(*spoilt)[0]
         seconds, output = timed(*explain, *spoilt)
-        print(f"NaN: plain {plain:.1f} s, explain {seconds:.1f} s: {seconds / plain:.1f} times, target 3")
+        print(f"NaN: plain {plain:.1f} s, explain {seconds:.1f} s: {seconds / plain:.1f} times, target 4")
         print(*(one["claim"] for one in json.loads(output)["verdicts"]), sep="\n")
         for steps, options in (30, ()), (300, ()), (30, ("--checkpoint-memory", "800M")):
             seconds, peak = chain_cost(explain[0], steps, *options)
