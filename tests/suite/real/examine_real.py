@@ -9,6 +9,8 @@ import argparse
 import json
 import os
 import pickle
+import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -129,7 +131,7 @@ def examine(session, place):
     except Refusal as refusal:
         if refusal.error["code"] == "timeout":
             return WRONG, None, None
-        return OPTIMISED_OUT if "optimised out" in refusal.error["message"] else REFUSED, None, None
+        return OPTIMISED_OUT if re.search("optimi[sz]ed out", refusal.error["message"]) else REFUSED, None, None
     finally:
         session.stopline("do", "present")
 
@@ -171,6 +173,7 @@ def parse_options(arguments=None):
 
 def main():
     options, table = parse_options(), Counter()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # which ends the served run too
     os.environ.update(OMP_NUM_THREADS=str(options.threads), OMP_WAIT_POLICY="passive")
     with tempfile.TemporaryDirectory() as folder, open(options.log, "w") as log:
         places = draw_places(options, Path(folder))

@@ -112,9 +112,10 @@ class Cell(Line):
         self.counter = f"writes_{id(self)}"
         gdb.set_convenience_variable(self.counter, 0)
         watched = f"*({'int' if size == 4 else 'long'}*){self.address} * 0 + ${self.counter}"
-        self.hooks = [Hook(location, self.visit), Hook(watched, self.write, gdb.BP_WATCHPOINT, gdb.WP_WRITE)]
+        # A write just before the visit shares its stop, at which gdb calls the older hook first.
+        self.hooks = [Hook(watched, self.write, gdb.BP_WATCHPOINT, gdb.WP_WRITE), Hook(location, self.visit)]
         gdb.set_convenience_variable(self.counter, 1)
-        assert self.hooks[1].type == gdb.BP_HARDWARE_WATCHPOINT, "a software watchpoint would take hours"
+        assert self.hooks[0].type == gdb.BP_HARDWARE_WATCHPOINT, "a software watchpoint would take hours"
 
     def visit(self):
         self.seen += gdb.selected_thread().num == 1

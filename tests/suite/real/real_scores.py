@@ -62,7 +62,8 @@ def has_note(data, words):
 def score_counts(data, place):
     lines = [one for one in data["lines"] if (one["file"], one["line"]) == (place.task["file"], place.task["line"])]
     if not lines:
-        return OPTIMISED_OUT if place.is_optimised and data["lines"] else WRONG
+        has_file = any(one["file"] == place.task["file"] for one in data["lines"])
+        return OPTIMISED_OUT if place.is_optimised and has_file else WRONG
     if lines[0]["counts"][0] in place.counts:
         return RIGHT
     return WRONG if lines[0]["exact"] else MARKED
@@ -87,7 +88,7 @@ def score_why(data, place):
     strays = [one["location"]["line"] for one, counts in zip(reason["branches"], possible) if counts is None]
     if strays:
         return MARKED if all(has_note(data, f"no condition in line {line},") for line in strays) else WRONG
-    needs_branch = place.facts.calls not in place.counts and len(place.facts.branches) < 2
+    needs_branch = place.facts.own_calls not in place.counts and len(place.facts.branches) < 2
     if reason["runs"] in place.counts and (possible or not needs_branch) and all(
             one["count"] in counts for one, counts in zip(reason["branches"], possible)):
         return RIGHT

@@ -8,7 +8,7 @@ DESIGNATOR = r"(?<![\w.%>&:])[A-Za-z_]\w*(?:(?:\.|->|%)\w+|{})*(?![\w(\[:])"
 BRACKETS = DESIGNATOR.format(r"\[(?:[\w *,.()]|\[\w+\]|[+-](?![+-]))+\]")
 PARENTHESES = DESIGNATOR.format(r"\([\w ,+*%-]+\)")
 ASSIGNMENT = re.compile(r"(?!(?:for|do|if|elif|else|while|call|def|return|case|where|forall)\b)"
-                        r"((?:[^=(;]|\([^=]*\))*?)(?<![<>!])([-+*/]?)=([^=;]+);?$", re.I)
+                        r"([^=;]*?)(?<![<>!])([-+*/]?)=([^=;]+);?$", re.I)
 TEST = re.compile(r"(?:}? ?else ?|el)?if\b([^;]*)|return\b([^;]+);?$", re.I)
 # The operands after these need not have been set.
 SHORT_CIRCUIT = re.compile(r"\?|&&|\|\||\.and\.|\.or\.|\b(?:and|or|if|then)\b", re.I)
@@ -65,7 +65,7 @@ def _parsed(lines, text, is_fortran):
     designator = PARENTHESES if is_fortran else BRACKETS
     text = re.sub(r"^&| ?& ?& ?|& | &", " ", text) if is_fortran else text
     target, read = "", ""
-    if assignment := ASSIGNMENT.match(text):
+    if (assignment := ASSIGNMENT.match(text)) and not _is_open(assignment[1]):
         left = assignment[1].strip()
         target = next((one for one in re.findall(designator, left) if left.endswith(one)
                        and re.fullmatch(r"([\w:<>]+ )*", left[:-len(one)])), "")

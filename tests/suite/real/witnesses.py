@@ -21,7 +21,8 @@ class LineFacts(NamedTuple):
     count: int
     branches: List[int]
     function: str
-    calls: int
+    calls: int  # of all functions with that name
+    own_calls: int  # of the instances of this one
 
 
 class Witness:
@@ -32,7 +33,9 @@ class Witness:
 
     def launch(self, commands):
         words = [word for command in commands for word in (":", "-n", "1", "env", *command, *self.options.job[1:])]
+        # On a busy host, mpirun can see a rank end before it has seen its MPI_Finalize.
         job = subprocess.run(["mpirun", "--timeout", str(PATIENCE), *map(str, words[1:])], stdin=subprocess.DEVNULL,
+                             env={**os.environ, "OMPI_MCA_orte_allowed_exit_without_sync": "1"},
                              capture_output=True, text=True, errors="replace", timeout=2 * PATIENCE, check=False)
         if job.returncode != 0:
             raise RuntimeError(f"A run of the witness has failed:\n{job.stdout[-500:]}{job.stderr[-4000:]}")
@@ -78,6 +81,7 @@ class CompiledWitness(Witness):
 
     def read_counts(self, prefix):
         counts, branches, functions, calls = Counter(), defaultdict(Counter), {}, Counter()
+        heads, own_calls = {}, Counter()
         for data in prefix.rglob("*.gcda"):
             data.with_suffix(".gcno").symlink_to("/" / data.relative_to(prefix).with_suffix(".gcno"))
             report = json.loads(subprocess.check_output(["gcov", "-b", "--json-format", "--stdout", data],
@@ -87,14 +91,18 @@ class CompiledWitness(Witness):
                 if not path.startswith(self.options.sources):
                     continue
                 names = {one["name"]: plain_name(one["demangled_name"]) for one in file["functions"]}
+                starts = {one["name"]: (path, one["start_line"]) for one in file["functions"]}
                 for function in file["functions"]:
                     calls[names[function["name"]]] += function["execution_count"]
+                    own_calls[starts[function["name"]]] += function["execution_count"]
                 for line in file["lines"]:
                     place = path, line["line_number"]
                     counts[place] += line["count"]
                     branches[place].update(dict(enumerate(one["count"] for one in line["branches"])))
                     functions[place] = names.get(line.get("function_name"), "")
-        return {place: LineFacts(count, list(branches[place].values()), functions[place], calls[functions[place]])
+                    heads[place] = starts.get(line.get("function_name"))
+        return {place: LineFacts(count, list(branches[place].values()), functions[place], calls[functions[place]],
+                                 own_calls[heads[place]])
                 for place, count in counts.items()}
 
     def writes(self, tasks):
@@ -113,7 +121,8 @@ class PythonWitness(Witness):
         return [f"WITNESS_SOURCES={self.options.sources}", self.options.job[0], "-B", HERE / "observe_python.py"]
 
     def count(self):
-        return [{(one["file"], one["line"]): LineFacts(one["count"], one["branches"], one["function"], one["calls"])
+        return [{(one["file"], one["line"]): LineFacts(one["count"], one["branches"], one["function"], one["calls"],
+                                                       one["calls"])
                  for one in lines} for lines in self.exchange([[]] * self.options.ranks)]
 
     def writes(self, tasks):
