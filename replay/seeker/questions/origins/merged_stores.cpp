@@ -14,6 +14,7 @@ namespace {
 
 /// Without a condition before it. Empty unless the statement is a plain assignment.
 std::string assignedText(const source::Statement& statement) {
+    static const std::set<std::string> kAssigning{"=", "+=", "-=", "*=", "/="};
     int depth = 0;
     std::size_t first = 0;
     bool inCondition = false;
@@ -25,7 +26,7 @@ std::string assignedText(const source::Statement& statement) {
         if (opens || word == "else" || inCondition) {
             first = i + 1;
             inCondition = opens || depth > 0;
-        } else if (word == "=" && depth == 0 && i > first) {
+        } else if (kAssigning.contains(word) && depth == 0 && i > first) {
             return source::Statement{statement.tokens.subspan(first, i - first), statement.ignoresCase}.key();
         }
     }
@@ -95,6 +96,13 @@ class StoreSource {
         });
     }
 
+    /// The later line lies in a branch that begins after the earlier one.
+    [[nodiscard]] bool mayReplace(int earlier, int later) const {
+        return std::ranges::any_of(around(later), [earlier](const expression::Construct& one) {
+            return one.kind != expression::Construct::Kind::Loop && earlier < one.firstLine;
+        });
+    }
+
     /// The line assigns to an element, and so does another branch.
     [[nodiscard]] bool mayShareStore(int line) const {
         const source::Statement* own = assignmentAt(line);
@@ -143,6 +151,17 @@ std::vector<int> alternativeAssignments(const std::string& file, int line) {
     const source::Statement* own = source.assignmentAt(line);
     std::vector<int> lines = own != nullptr ? source.rivalsOf(*own) : std::vector<int>();
     std::erase_if(lines, [&](int other) { return !source.areAlternatives(line, other); });
+    return lines;
+}
+
+std::vector<int> successiveAssignments(const std::string& file, int line) {
+    const StoreSource source(file, source::readText(file));
+    const source::Statement* own = source.assignmentAt(line);
+    std::vector<int> lines = own != nullptr ? source.rivalsOf(*own) : std::vector<int>();
+    std::erase_if(lines, [&](int other) {
+        const auto [earlier, later] = std::minmax({own->firstLine(), other});
+        return source.areAlternatives(line, other) || !source.mayReplace(earlier, later);
+    });
     return lines;
 }
 

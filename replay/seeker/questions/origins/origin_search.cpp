@@ -407,6 +407,14 @@ void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
             std::iter_swap(lines.begin(), std::ranges::find(lines, lineAt(*maker)));
         }
     }
+    if (lines.empty() && !store.successive().empty()) {
+        lines = store.branches();
+        std::ranges::transform(m_answer.computation.statements, std::back_inserter(lines), &Spot::line);
+        std::ranges::sort(lines);
+        lines.erase(std::ranges::unique(lines).begin(), lines.end());
+        std::erase(lines, spot.line);
+        lines.insert(lines.begin(), spot.line);
+    }
     if (lines.empty() || (m_compares && lines.size() > 1)) {
         return;
     }

@@ -18,6 +18,28 @@ bool isPlainAssignment(const source::Statement& statement) {
     return !expression::assignedBy(statement).empty() && !expression::namesIn(statement).contains("if");
 }
 
+bool isOnStack(const flow::Argument& memory) {
+    return memory.index == 0 && memory.base == flow::generalRegister(processor::kSp);
+}
+
+bool isInFrame(const flow::Argument& memory) {
+    return isOnStack(memory) ||
+           (memory.index == 0 && memory.base == flow::generalRegister(processor::kFramePointer));
+}
+
+/// `storing` has the line of each store.
+std::size_t storesOfStatement(const std::vector<source::Statement>& all, int line,
+                              const std::multiset<int>& storing) {
+    const auto own = std::ranges::find_if(all, [line](const source::Statement& one) {
+        return one.firstLine() <= line && line <= one.lastLine() && !expression::assignedBy(one).empty();
+    });
+    if (own == all.end()) {
+        return storing.count(line);
+    }
+    return std::size_t(
+        std::distance(storing.lower_bound(own->firstLine()), storing.upper_bound(own->lastLine())));
+}
+
 /// The assignments that run together with the one at a line.
 std::span<const source::Statement> assignmentsAround(const std::vector<source::Statement>& all, int line) {
     constexpr std::ptrdiff_t kMostAtEachSide = 16;
@@ -127,49 +149,81 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     if (!scope) {
         return;
     }
-    std::set<int> storing;
+    const bool isFrameSlot = isInFrame(*code.at(memory, store)->access());
+    std::multiset<int> storing;
     for (const flow::Instruction* one : code.instructionsOf(memory, *function)) {
-        if (one->access() != nullptr && one->access()->writes) {
+        const flow::Argument* access = one->access();
+        if (access != nullptr && access->writes && (isFrameSlot || !isOnStack(*access))) {
             storing.insert(image.files().innermostLineAt(one->address).line);
         }
     }
     const std::string text = source::readText(line->file);
     const source::SourceFile file(text, source::formOf(line->file, text, scope->fortran));
     const std::vector<source::Statement> statements = file.statements();
-    const flow::Argument& memoryOperand = *code.at(memory, store)->access();
-    const bool isFrameSlot =
-        memoryOperand.index == 0 && (memoryOperand.base == flow::generalRegister(processor::kSp) ||
-                                     memoryOperand.base == flow::generalRegister(processor::kFramePointer));
+    const auto hasStore = [&](int at) { return storesOfStatement(statements, at, storing) != 0; };
     m_isMisplaced = !isFrameSlot && image.files().innermostLineAt(store).line == line->line &&
                     storesNoData(statements, line->line, *scope);
     m_branches = m_isMisplaced
                      ? dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()))
                      : alternativeAssignments(line->file, line->line);
-    std::erase_if(m_branches, [&storing](int other) { return storing.contains(other); });
+    std::erase_if(m_branches, hasStore);
+    m_successive = m_isMisplaced ? std::vector<int>() : successiveAssignments(line->file, line->line);
+    std::erase_if(m_successive,
+                  [&](int other) { return other < names::lineOf(scope->blocks.back()) || hasStore(other); });
+    std::ranges::copy(m_successive, std::back_inserter(m_branches));
     if (!m_branches.empty() && (!m_isMisplaced || m_branches.size() == 1)) { // one candidate is no proof
         m_branches.insert(m_isMisplaced ? m_branches.end() : m_branches.begin(), line->line);
     }
-    if (m_bytes <= cellBytes) {
-        return;
-    }
+    m_isWide = m_bytes > cellBytes;
+    m_hasFurtherStores = storesOfStatement(statements, line->line, storing) > 1;
     m_withoutStore = dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()));
-    std::erase_if(m_withoutStore, [&storing](int other) { return storing.contains(other); });
+    std::erase_if(m_withoutStore, hasStore);
     for (const source::Statement& one : assignmentsAround(statements, line->line)) {
         const expression::AssignedName target = expression::assignedBy(one).front();
-        const auto stored = storing.lower_bound(one.firstLine());
         m_targets.push_back({.line = one.firstLine(),
                              .isOwn = one.firstLine() <= line->line && line->line <= one.lastLine(),
-                             .hasStore = stored != storing.end() && *stored <= one.lastLine(),
+                             .hasStore = hasStore(one.firstLine()),
                              .isScalar = isScalarVariable(target, *scope),
                              .variable = target.text != target.variable ? target.variable : std::string(),
                              .address = addressOfTarget(target.text, *scope)});
     }
 }
 
+std::vector<int> SharedStore::linesOfSameVariable(const Target& own) const {
+    std::vector<int> lines;
+    for (const Target& one : m_targets) {
+        if (!one.hasStore && !one.variable.empty() && one.variable == own.variable) {
+            lines.push_back(one.line);
+        }
+    }
+    if (!lines.empty()) {
+        lines.insert(lines.begin(), own.line);
+    }
+    return lines;
+}
+
+std::vector<int> SharedStore::linesForOneCell(const Target& own, Address cell,
+                                              const expression::ThreadView& thread) const {
+    const auto ownAddress = valueOfAddress(own.address, thread);
+    if (!m_hasFurtherStores || ownAddress == cell) {
+        return {};
+    }
+    const auto assignsCell = [&](const Target& one) {
+        return !one.hasStore && valueOfAddress(one.address, thread) == cell;
+    };
+    if (ownAddress && std::ranges::count_if(m_targets, assignsCell) == 1) {
+        return {std::ranges::find_if(m_targets, assignsCell)->line};
+    }
+    return linesOfSameVariable(own);
+}
+
 std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadView& thread) const {
     const auto own = std::ranges::find_if(m_targets, &Target::isOwn);
     if (own == m_targets.end()) {
         return {};
+    }
+    if (!m_isWide) {
+        return linesForOneCell(*own, cell, thread);
     }
     std::vector<int> lines;
     const auto ownAddress = valueOfAddress(own->address, thread);
@@ -200,15 +254,7 @@ std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadVie
         }
         return lines;
     }
-    for (const Target& one : m_targets) {
-        if (!one.hasStore && !one.variable.empty() && one.variable == own->variable) {
-            lines.push_back(one.line);
-        }
-    }
-    if (!lines.empty()) {
-        lines.insert(lines.begin(), own->line);
-    }
-    return lines;
+    return linesOfSameVariable(*own);
 }
 
 } // namespace stopline::seek

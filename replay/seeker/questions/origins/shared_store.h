@@ -19,7 +19,9 @@ class SharedStore {
     /// The lines of the branches that may share the store, with its own unless that is misplaced. Empty if
     /// there are none.
     [[nodiscard]] const std::vector<int>& branches() const { return m_branches; }
-    /// For a wide store, just after which the thread stands. Empty if nothing speaks against the store's own
+    /// The lines of the successiveAssignments() that share the store. They are among the branches().
+    [[nodiscard]] const std::vector<int>& successive() const { return m_successive; }
+    /// The thread stands just after the store. Empty if nothing speaks against the store's own
     /// line. Several lines are candidates, and the likeliest comes first.
     [[nodiscard]] std::vector<int> linesFor(Address cell, const expression::ThreadView& thread) const;
 
@@ -33,8 +35,17 @@ class SharedStore {
         expression::Term address = expression::Term::optimisedOut();
     };
 
+    /// The store's own line and the assignments to its variable that have no store, if there are any.
+    [[nodiscard]] std::vector<int> linesOfSameVariable(const Target& own) const;
+    /// A store of one cell can have the line of the statement that has computed a part of its value.
+    [[nodiscard]] std::vector<int> linesForOneCell(const Target& own, Address cell,
+                                                   const expression::ThreadView& thread) const;
+
     bool m_isMisplaced = false;
+    bool m_isWide = false;
+    bool m_hasFurtherStores = false; ///< in its own statement
     std::vector<int> m_branches;
+    std::vector<int> m_successive;
     std::vector<int> m_withoutStore; ///< the nearby assignments to elements and members that have none
     std::vector<Target> m_targets;   ///< in the order of the source
     std::uint64_t m_bytes = 0;       ///< of the store

@@ -36,6 +36,9 @@ def _compute(node: Any, take: Callable[[str, str], float]) -> float:
     name = node
     while not isinstance(name, ast.Name):
         name = name.func if isinstance(name, ast.Call) else name.value
+    if isinstance(node, ast.Call) and [type(getattr(one, "value", None)) for one in node.args] == [float] \
+            and name.id not in _FUNCTIONS and name.id.endswith(("_t", "double", "float", "real", "Real")):
+        return _compute(node.args[0], take)  # a cast, as in Real_t(0.)
     if isinstance(node, ast.Call) and name.id in _FUNCTIONS:
         return _FUNCTIONS[name.id](*(_compute(one, take) for one in node.args))
     return take(name.id, ast.dump(node))
@@ -87,7 +90,12 @@ def taken_branch(codes: Dict[int, str], target: Operand, operands: List[Operand]
     wanted = {word for one in operands for word in re.findall(r"[A-Za-z_]\w*", one.name)}
     named = {line: wanted & set(re.findall(r"\w+", formula)) for line, formula in formulas.items()}
     fitting = [line for line in formulas if named[line] == set().union(*named.values())]
-    if len(fitting) > 1 or likely:
+    # A branch can also choose a variable that is no operand, while the operands are those of its condition.
+    chosen = [line for line in possible if line not in fitting and not named[line]
+              and not re.search(r"[\[(] *[A-Za-z_]", formulas[line])]
+    if not likely and any(_gives(formulas[line], [], target.value, scalar) for line in chosen):
+        return 0
+    if len(fitting) > 1 or likely or chosen:
         fitting = [line for line in fitting if _gives(formulas[line], operands, target.value, scalar)]
     if len(fitting) == 1:
         return fitting[0]
