@@ -19,6 +19,7 @@ from stopline_gdb.values import arrays
 
 Cell = Dict[str, Any]
 
+_VARIABLE = re.compile(r"(?<![\w.$%>:])[A-Za-z_]\w*")
 _KINDS = {gdb.TYPE_CODE_FLT: "real", gdb.TYPE_CODE_COMPLEX: "complex", gdb.TYPE_CODE_PTR: "pointer",
           gdb.TYPE_CODE_INT: "signed", gdb.TYPE_CODE_CHAR: "signed", gdb.TYPE_CODE_BOOL: "signed",
           gdb.TYPE_CODE_ENUM: "signed"}
@@ -69,12 +70,24 @@ def try_read(text: str) -> Any:
         return None
 
 
+def _is_lost(name: str) -> bool:
+    value = try_read(name)
+    return value is not None and is_scalar(value) and bool(value.is_optimized_out)
+
+
 def locate(text: str) -> Cell:
     plain = PLAIN_MEMORY.fullmatch(text)
     if plain:
         kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"
         return _cell(text, int(plain[3], 16), C_SIZES[plain[2]], kind)
-    return cell_of(text, read(text))
+    try:
+        return cell_of(text, read(text))
+    except gdb.error as error:
+        lost = [name for name in dict.fromkeys(_VARIABLE.findall(text)) if name != text and _is_lost(name)]
+        if not lost or not re.search("optimized out|executing Python", str(error)):
+            raise
+        raise ValueError(f"{text} cannot be found, because {' and '.join(lost)} {'are' if lost[1:] else 'is'} "
+                         "optimised out here. Write a number for a subscript, or use a debug build.") from error
 
 
 def pointer(text: str) -> Dict[str, int]:
