@@ -4,6 +4,7 @@
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/line_copies.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/questions/lines/first_locations.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -17,22 +18,12 @@ bool isCallStep(const flow::Instruction& one) {
     return one.branch == flow::Instruction::Branch::Call;
 }
 
-/// By DWARF's numbers.
-std::set<unsigned> registersSetBy(const flow::Instruction& instruction) {
-    constexpr unsigned kTappedVectors = 16;
-    if (isCallStep(instruction)) {
-        return {0, processor::kFirstVector};
-    }
-    std::set<unsigned> numbers;
-    for (const flow::Part& part : flow::registersWrittenBy(instruction)) {
-        if (flow::isGeneral(part.at)) {
-            numbers.insert(unsigned((part.at - flow::kRegisters) / flow::kRegisterBytes));
-        } else if (flow::isVector(part.at) && part.at < flow::vectorRegister(kTappedVectors)) {
-            numbers.insert(processor::kFirstVector +
-                           unsigned((part.at - flow::vectorRegister(0)) / flow::kRegisterBytes));
-        }
-    }
-    return numbers;
+/// It chooses between values without a jump.
+bool selectsValue(const flow::Instruction& instruction) {
+    const std::string& name = instruction.name;
+    const auto has = [&name](const char* part) { return name.find(part) != std::string::npos; };
+    return name.starts_with("cmov") || name.starts_with("set") || name == "sbb" || has("blend") ||
+           has("max") || has("min") || has("cmps") || has("cmpp");
 }
 
 /// It can take part in computing a number of that kind.
@@ -42,12 +33,6 @@ bool computesNumber(const flow::Instruction& instruction, bool isReal) {
                return one.operation != flow::Operation::Copy &&
                       (isReal ? flow::isVector(one.to.at) : flow::isGeneral(one.to.at));
            });
-}
-
-bool readsItsTarget(const source::Statement& statement, const std::string& name) {
-    return std::ranges::count(statement.tokens, std::string_view("="), &source::Token::text) == 0 ||
-           std::ranges::count(expression::designatorsIn(statement), name,
-                              &expression::AssignedName::variable) > 1;
 }
 
 } // namespace
@@ -79,47 +64,12 @@ void RegisterAssignments::readMarks(const expression::Scope& scope) {
     }
 }
 
-std::vector<std::string> RegisterAssignments::localsAssignedBy(const Spot& statement) {
-    std::vector<std::string> names;
-    const auto text = m_statements.statementOf(statement);
-    if (!text) {
-        return names;
-    }
-    for (const expression::AssignedName& one : expression::assignedBy(*text)) {
-        if (!one.indirect && one.part == one.variable) {
-            names.push_back(one.variable);
-        }
-    }
-    // The code of a line does not tell several assignments to one variable apart.
-    const std::vector<std::string> all = names;
-    std::erase_if(names, [&all](const std::string& name) { return std::ranges::count(all, name) > 1; });
-    return names;
-}
-
-std::optional<RegisterAssignments::Target> RegisterAssignments::targetIn(const expression::Scope& scope,
-                                                                         const std::string& name) try {
-    const names::Meaning meaning = names::resolve(scope, name);
-    if (meaning.kind != names::Meaning::Kind::Local || meaning.address != 0) {
-        return std::nullopt;
-    }
-    const Dwarf_Die type = expression::typeOf(meaning.entry);
-    if (debuginfo::tagOf(type) == DW_TAG_reference_type) {
-        return std::nullopt;
-    }
-    return Target{.value = {.name = name, .term = {}, .style = SourceValue::styleOf(type, scope.fortran)},
-                  .type = expression::numberTypeOf(type),
-                  .entry = meaning.entry,
-                  .ranges = expression::rangesOf(meaning.entry, scope.point.bias)};
-} catch (const expression::Unsupported&) {
-    return std::nullopt;
-}
-
 bool RegisterAssignments::isAssignedByOther(const Spot& place, const Spot& own, const std::string& name) {
     return StatementCode::keyOf(m_statements.startOf(place)) != StatementCode::keyOf(own) &&
            std::ranges::count(m_statements.targetsOf(place), name) != 0;
 }
 
-std::optional<unsigned> RegisterAssignments::resultOf(std::size_t step, const Target& target) {
+std::optional<unsigned> RegisterAssignments::resultOf(std::size_t step, const LocalTarget& target) {
     const std::vector<StatementCode::Step>& steps = m_code.steps();
     const Spot& own = steps[step].place.statement;
     std::set<unsigned> written = registersSetBy(*steps[step].instruction);
@@ -163,13 +113,18 @@ RegisterAssignments::Outcome RegisterAssignments::outcomeOf(const std::vector<st
                                                             const std::string& name) {
     const Spot& place = m_code.steps()[steps.back()].place.statement;
     const auto scope = m_statements.scopeOf(place);
-    std::optional<Target> target = scope ? targetIn(*scope, name) : std::nullopt;
+    std::optional<LocalTarget> target = scope ? LocalTarget::in(*scope, name) : std::nullopt;
     if (!target) {
         return {};
     }
     const auto computes = [&](std::size_t step) {
         return computesNumber(*m_code.steps()[step].instruction, target->type.isReal());
     };
+    // `x = a; if (c) x = b;` becomes one selection, which can have the first line.
+    const auto selects = [this](std::size_t step) { return selectsValue(*m_code.steps()[step].instruction); };
+    if (std::ranges::any_of(steps, selects) && !m_code.correctionsOf(place, name).empty()) {
+        return {.last = m_code.steps()[steps.back()].instruction->address};
+    }
     const bool isOnlyTarget = m_statements.targetsOf(place).size() == 1;
     // A copy can also move the variable's old value.
     const bool acceptsCopy = !readsItsTarget(m_statements.statementOf(place).value(), name) ||
@@ -237,7 +192,7 @@ std::optional<AssignmentSite> RegisterAssignments::atMark(const StatementMark& m
     if (!scope || (debuginfo::tagOf(scope->blocks.back()) != DW_TAG_subprogram && !m_shown.isListed(place))) {
         return std::nullopt;
     }
-    std::optional<Target> target = targetIn(*scope, name);
+    std::optional<LocalTarget> target = LocalTarget::in(*scope, name);
     const expression::LocationRange::Point after(place.pc, mark.view + 1);
     const auto beginsHere = [&](const expression::LocationRange& range) {
         return range.begin == after && (range.computed || (range.isRegister && !hasCode));
@@ -259,9 +214,11 @@ std::optional<AssignmentSite> RegisterAssignments::atMark(const StatementMark& m
 
 std::vector<AssignmentSite> RegisterAssignments::find() {
     std::vector<AssignmentSite> sites;
-    std::set<std::pair<StatementCode::Key, std::string>> computed;
+    FirstLocations::Found computed;
+    FirstLocations::Found marked;
     for (const auto& [key, steps] : m_code.statements()) {
-        for (const std::string& name : localsAssignedBy(m_code.steps()[steps.front()].place.statement)) {
+        const auto text = m_statements.statementOf(m_code.steps()[steps.front()].place.statement);
+        for (const std::string& name : text ? localsAssignedBy(*text) : std::vector<std::string>()) {
             if (const auto found = afterCode(steps, name); !found.empty()) {
                 computed.emplace(key, name);
                 std::ranges::copy(found, std::back_inserter(sites));
@@ -272,16 +229,18 @@ std::vector<AssignmentSite> RegisterAssignments::find() {
         const StatementCode::Key key = StatementCode::keyOf(m_statements.startOf(mark.statement));
         const auto text = m_statements.statementOf(mark.statement);
         const bool isSingle = text && std::ranges::count_if(text->tokens, &source::Token::starts) == 1;
-        for (const std::string& name :
-             isSingle ? localsAssignedBy(mark.statement) : std::vector<std::string>()) {
+        for (const std::string& name : isSingle ? localsAssignedBy(*text) : std::vector<std::string>()) {
             if (computed.contains({key, name})) {
                 continue;
             }
             if (auto site = atMark(mark, name, m_code.statements().contains(key))) {
+                marked.emplace(key, name);
                 sites.push_back(*std::move(site));
             }
         }
     }
+    computed.merge(marked);
+    std::ranges::move(FirstLocations(m_code, m_statements).find(computed), std::back_inserter(sites));
     return sites;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/questions/lines/local_targets.h"
 #include "replay/seeker/questions/lines/statement_code.h"
 
 namespace stopline::seek {
@@ -16,13 +17,6 @@ class RegisterAssignments {
     [[nodiscard]] std::vector<AssignmentSite> find();
 
   private:
-    /// A local variable that a statement assigns.
-    struct Target {
-        SourceValue value;
-        expression::NumberType type = {};
-        Dwarf_Die entry = {};
-        std::vector<expression::LocationRange> ranges = {};
-    };
     struct StatementMark {
         Spot statement;
         std::uint64_t view = 0;
@@ -34,12 +28,9 @@ class RegisterAssignments {
     };
 
     void readMarks(const expression::Scope& scope);
-    [[nodiscard]] std::vector<std::string> localsAssignedBy(const Spot& statement);
-    [[nodiscard]] static std::optional<Target> targetIn(const expression::Scope& scope,
-                                                        const std::string& name);
     [[nodiscard]] bool isAssignedByOther(const Spot& place, const Spot& own, const std::string& name);
     /// The register, by DWARF's number, that a step writes and that then holds the variable.
-    [[nodiscard]] std::optional<unsigned> resultOf(std::size_t step, const Target& target);
+    [[nodiscard]] std::optional<unsigned> resultOf(std::size_t step, const LocalTarget& target);
     [[nodiscard]] Outcome outcomeOf(const std::vector<std::size_t>& steps, const std::string& name);
     /// `steps` are all those of a statement.
     [[nodiscard]] std::vector<AssignmentSite> afterCode(const std::vector<std::size_t>& steps,

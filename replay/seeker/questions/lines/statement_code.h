@@ -34,8 +34,13 @@ class StatementCode {
     /// False if the statement lies in a branch of the source, and the code at `statement.pc` does not. The
     /// compiler has then merged the branches, so the code also runs when the statement does not.
     [[nodiscard]] bool followsItsCondition(const Spot& statement) const;
+    /// The conditional assignments to the same target that follow the statement, as in `if (x < 0) x = 0`.
+    [[nodiscard]] std::vector<Spot> correctionsOf(const Spot& statement, const std::string& target) const;
 
   private:
+    /// The jump belongs to a construct that has the same statement in another line.
+    [[nodiscard]] bool leadsToTwin(Address jump, const Spot& statement) const;
+
     const FunctionEdges& m_edges;
     const ShownLines& m_shown;
     StatementValues& m_statements;

@@ -103,6 +103,15 @@ bool OptimisedStores::storesForOtherBranch(const Spot& statement, const std::vec
     return false;
 }
 
+bool OptimisedStores::storesForCorrection(const Spot& statement,
+                                          const std::vector<std::string>& targets) const {
+    return std::ranges::any_of(targets, [&](const std::string& target) {
+        return std::ranges::any_of(m_code.correctionsOf(statement, target), [this](const Spot& other) {
+            return !m_storingBlocks.contains(StatementCode::keyOf(other));
+        });
+    });
+}
+
 std::vector<SourceValue> OptimisedStores::lanesOf(const StatementCode::Step& store,
                                                   const expression::Scope& scope) {
     const Spot& place = store.place.statement;
@@ -158,7 +167,7 @@ std::vector<AssignmentSite> OptimisedStores::sitesOf(const StatementCode::Step& 
         store.place.isInlined ? std::vector<std::string>() : m_statements.targetsOf(place);
     const auto scope =
         !targets.empty() && m_code.followsItsCondition(place) ? m_statements.scopeOf(place) : std::nullopt;
-    if (!scope || storesForOtherBranch(place, targets)) {
+    if (!scope || storesForOtherBranch(place, targets) || storesForCorrection(place, targets)) {
         return {};
     }
     std::vector<AssignmentSite> sites{{place, true, targetsCoveredBy(*store.instruction, targets, *scope)}};

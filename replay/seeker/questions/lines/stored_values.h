@@ -27,6 +27,9 @@ class OptimisedStores {
     [[nodiscard]] std::vector<Spot> neighboursWithoutStore(const Spot& statement);
     /// Another branch assigns one of the targets and has no store, so this statement's stores serve both.
     [[nodiscard]] bool storesForOtherBranch(const Spot& statement, const std::vector<std::string>& targets);
+    /// The same for a conditional assignment that follows.
+    [[nodiscard]] bool storesForCorrection(const Spot& statement,
+                                           const std::vector<std::string>& targets) const;
     [[nodiscard]] std::vector<SourceValue> lanesOf(const StatementCode::Step& store,
                                                    const expression::Scope& scope);
 
