@@ -18,9 +18,10 @@ struct VisitRequest {
     SectionRequest section = {}; ///< unless its form is None, the expression is an array section
     std::string condition = {};  ///< for the visits that are wanted
     bool summarises = false;     ///< the scan goes on after `mostVisits`
+    bool entersLoop = false;     ///< the head of a loop has a visit at each entry, and not at each test
     auto fields() {
-        return std::tie(expressions, file, line, untilTrue, range, mostVisits, section, condition,
-                        summarises);
+        return std::tie(expressions, file, line, untilTrue, range, mostVisits, section, condition, summarises,
+                        entersLoop);
     }
 };
 

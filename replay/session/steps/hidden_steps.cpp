@@ -17,7 +17,8 @@ Task<std::vector<std::uint32_t>> scanStartsOfLoop(SearchApi& searches, const Tim
                                                  .file = loop.head.file,
                                                  .line = loop.opening.front().line,
                                                  .range = {.to = {last - 1, last}, .exited = true},
-                                                 .mostVisits = kMostVisits};
+                                                 .mostVisits = kMostVisits,
+                                                 .entersLoop = true};
     const auto events = std::make_shared<std::set<std::uint64_t>>();
     const PartHandler collect = [events](const seek::Answer& part) {
         for (const seek::Visit& visit :

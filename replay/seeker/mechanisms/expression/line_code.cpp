@@ -13,6 +13,7 @@
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <filesystem>
+#include <tuple>
 #include <utility>
 
 namespace stopline::expression {
@@ -112,10 +113,30 @@ FlowGraph flowGraphOf(const ProgramCode& program, const Scope& scope) {
     return {code, entry};
 }
 
+bool isLoopHead(const StatementOrder& order, const std::string& file, int line) {
+    return std::ranges::any_of(
+        constructsAround(order.statementsOf(file), line),
+        [line](const Construct& one) { return one.kind == Construct::Kind::Loop && line <= one.endOfHead; });
+}
+
+/// The first of the rows that control does not reach only through another.
+std::uint64_t firstAmong(const FlowGraph& graph, const std::vector<std::uint64_t>& rows) {
+    for (const std::uint64_t row : rows) {
+        const auto precedes = [&](std::uint64_t other) {
+            return other != row && graph.isReachable(other) && graph.commonDominator(other, row) == other;
+        };
+        if (graph.isReachable(row) && std::ranges::none_of(rows, precedes)) {
+            return row;
+        }
+    }
+    return rows.front();
+}
+
 /// The rows of a line in one copy of its function.
 struct FunctionCopy {
     std::map<std::uint64_t, Scope> scopes;
     std::map<int, std::vector<std::uint64_t>> byColumn;
+    std::map<std::pair<int, std::uint64_t>, std::uint64_t> views; ///< by column and address
     std::map<std::uint64_t, Scope> continuations;
     bool isMarked = false; ///< GCC has marked the beginning of each copy of the statement
 
@@ -193,33 +214,70 @@ struct FunctionCopy {
         return stops;
     }
 
-    /// The lowest one that control does not reach only through another.
-    [[nodiscard]] std::uint64_t firstRow(const FlowGraph& graph) const {
-        for (const auto& row : scopes) {
-            const auto precedes = [&](const auto& other) {
-                return other.first != row.first && graph.isReachable(other.first) &&
-                       graph.commonDominator(other.first, row.first) == other.first;
-            };
-            if (graph.isReachable(row.first) && std::ranges::none_of(scopes, precedes)) {
-                return row.first;
+    [[nodiscard]] std::vector<std::uint64_t> rowAddresses() const {
+        std::vector<std::uint64_t> addresses;
+        std::ranges::transform(scopes, std::back_inserter(addresses),
+                               [](const auto& one) { return one.first; });
+        return addresses;
+    }
+
+    /// For the head of a loop: its busiest places, which also give the line its count. Empty if the head has
+    /// no code in that loop, or if the usual entries lie there.
+    std::vector<std::uint64_t> testsOfLoop(const FlowGraph& graph, const std::string& file, int line) {
+        const bool isOptimised = scopes.begin()->second.optimised;
+        if (isOptimised && !isMarked) {
+            return {};
+        }
+        std::map<int, std::set<std::uint64_t>> byDepth;
+        for (const std::uint64_t row : rowAddresses()) {
+            if (graph.isReachable(row)) {
+                byDepth[graph.depthOf(row)].insert(row);
             }
         }
-        return scopes.begin()->first;
+        for (const FlowGraph::Loop& loop : graph.loops()) { // the test can lie in the middle of a row
+            if (!isOptimised && lineAt(loop.header) == line && addContinuation(loop.header, file, line)) {
+                byDepth[graph.depthOf(loop.header)].insert(loop.header);
+            }
+        }
+        if (byDepth.size() < 2) {
+            return {};
+        }
+        const std::set<std::uint64_t>& deepest = byDepth.rbegin()->second;
+        if (!isOptimised) {
+            return {firstAmong(graph, {deepest.begin(), deepest.end()})};
+        }
+        return marksOfCondition(deepest);
+    }
+
+    /// A loop's condition has more marks than its step, since one lies before the loop. That one can lie
+    /// outside of the counter's block, so all get the scope of a mark in the loop.
+    std::vector<std::uint64_t> marksOfCondition(const std::set<std::uint64_t>& inLoop) {
+        const auto weight = [&](const auto& column) {
+            const std::vector<std::uint64_t>& marks = column.second;
+            const bool isKeyword = column.first == byColumn.begin()->first; // g++ gives it to the step too
+            return std::tuple(std::ranges::find_first_of(marks, inLoop) != marks.end(), !isKeyword,
+                              marks.size());
+        };
+        const auto& [column, marks] = *std::ranges::max_element(byColumn, {}, weight);
+        const Scope inner = scopes.at(*std::ranges::find_first_of(marks, inLoop));
+        for (const std::uint64_t mark : marks) {
+            Scope& scope = scopes.at(mark) = inner;
+            scope.point.address = mark;
+            scope.point.view = views.at({column, mark});
+        }
+        return marks;
     }
 
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
         // Unoptimised code keeps the order of the source, except in a parallel region.
         if (!scope.optimised) {
-            return {names::isRegion(scope.point.function) ? firstRow(graph) : lowest};
+            return {names::isRegion(scope.point.function) ? firstAmong(graph, rowAddresses()) : lowest};
         }
         if (isMarked) {
             return byColumn.begin()->second;
         }
-        std::vector<std::uint64_t> addresses;
-        std::ranges::transform(scopes, std::back_inserter(addresses),
-                               [](const auto& one) { return one.first; });
-        addresses = graph.entriesAmong(addresses);
+        const std::vector<std::uint64_t> addresses = graph.entriesAmong(rowAddresses());
         return addresses.empty() ? std::vector{lowest} : addresses;
     }
 };
@@ -246,6 +304,7 @@ std::map<const void*, FunctionCopy> copiesOf(std::vector<StatementRow> rows) {
             FunctionCopy& copy = copies[scope->blocks.back().addr];
             (row.begins || hasMarks ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
             copy.byColumn[row.column].push_back(row.point.address);
+            copy.views.emplace(std::pair(row.column, row.point.address), row.point.view);
             if (hasMarks && row.begins) {
                 copy.isMarked = true;
                 marked.emplace(scope->point.function.addr, scope->point);
@@ -268,7 +327,7 @@ std::runtime_error missingSplitFile(Dwarf_Die unit) {
 }
 
 std::optional<LineCode> findLine(const ProgramCode& program, const std::string& file, int line,
-                                 const std::string& expression) {
+                                 const std::string& expression, HeadVisits heads) {
     std::vector<StatementRow> rows = rowsOf(program, std::filesystem::path(file).lexically_normal(), line);
     if (rows.empty() && file.starts_with('/')) { // the sources may have moved
         rows = rowsOf(program, std::filesystem::path(file).filename(), line);
@@ -294,6 +353,9 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
         }
         const StatementOrder order(copy.scopes.begin()->second, program.read);
         const LineCopies unrolled(order, copy.scopes.begin()->second);
+        if (entries.empty() && heads == HeadVisits::Tests && isLoopHead(order, result.file, result.line)) {
+            entries = copy.testsOfLoop(graph, result.file, result.line);
+        }
         entries = entries.empty() ? copy.stopsOf(unrolled, result.file) : entries;
         for (const std::uint64_t address :
              copy.afterCalls(order, entries.empty() ? copy.entries(graph) : entries, result.file)) {

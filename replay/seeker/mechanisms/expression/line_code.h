@@ -39,10 +39,13 @@ struct ProgramCode {
 /// The error for a unit that has no debuginfo::contentOf().
 [[nodiscard]] std::runtime_error missingSplitFile(Dwarf_Die unit);
 
+/// The moments at which the head of a loop is visited.
+enum class HeadVisits : std::uint8_t { Tests, Entries };
+
 /// Finds a line, or else the next one with code, and compiles the expression for it. `file` is the end of a
 /// path.
 [[nodiscard]] std::optional<LineCode> findLine(const ProgramCode& program, const std::string& file, int line,
-                                               const std::string& expression);
+                                               const std::string& expression, HeadVisits heads);
 
 /// Searches the units that have the `known` addresses of the line. Throws std::runtime_error if their debug
 /// information cannot be read.

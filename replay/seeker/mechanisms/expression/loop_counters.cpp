@@ -155,7 +155,7 @@ class LoopCounter {
 std::string doubtAboutCounters(const std::string& expression, const Scope& scope, const StatementOrder& order,
                                const LineCopies& line) try {
     const FlowGraph& graph = order.graph();
-    if (!graph.isReachable(scope.point.address)) {
+    if (!scope.optimised || !graph.isReachable(scope.point.address)) {
         return {};
     }
     const std::vector<source::Token> tokens = scope.fortran
@@ -163,8 +163,11 @@ std::string doubtAboutCounters(const std::string& expression, const Scope& scope
                                                   : source::scanC(expression);
     const std::vector<Construct>& loops = line.text().loops;
     // The head of a loop also has the code before it.
-    const bool isBefore =
-        line.text().beginsLoop && !line.isVectorisedIn(graph.loopAround(scope.point.address));
+    const FlowGraph::Loop* around = graph.loopAround(scope.point.address);
+    const bool isAtTest =
+        !scope.fortran && around != nullptr &&
+        std::ranges::any_of(around->exits, [&order](std::uint64_t exit) { return order.isOfLine(exit); });
+    const bool isBefore = line.text().beginsLoop && !isAtTest && !line.isVectorisedIn(around);
     for (const std::string& name : namesIn({tokens, scope.fortran})) {
         const auto loop = std::ranges::find_if(
             loops, [&name](const Construct& one) { return one.counters.contains(name); });

@@ -250,6 +250,10 @@ class VisitSearch {
             m_inquiry.doubts.insert(
                 "runs optimised code here, in which visits can be merged and stores can be moved");
         }
+        if (code.optimised && summary.visits == 0 && m_request.condition.empty() && !m_request.untilTrue) {
+            m_inquiry.doubts.insert(
+                "may have run the line without a visit, if the compiler has moved its work to other lines");
+        }
         return summary;
     }
 

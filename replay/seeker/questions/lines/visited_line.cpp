@@ -57,8 +57,10 @@ VisitedLine::VisitedLine(const HistorySearch& search, const VisitRequest& reques
         [&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, skipPrologue,
         search.image().files().files()};
     const bool ofSection = request.section.form != SectionRequest::Form::None; // which is compiled later
+    const auto heads = request.entersLoop ? expression::HeadVisits::Entries : expression::HeadVisits::Tests;
     for (const std::string& text : texts) {
-        if (auto code = expression::findLine(program, request.file, request.line, ofSection ? "0" : text)) {
+        if (auto code =
+                expression::findLine(program, request.file, request.line, ofSection ? "0" : text, heads)) {
             columns.push_back(*std::move(code));
         }
     }
