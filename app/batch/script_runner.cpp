@@ -4,6 +4,7 @@
 #include "app/batch/next_step.h"
 #include "app/batch/undo_guard.h"
 #include "app/dispatch/gdb_words.h"
+#include "app/script/build_sources.h"
 
 #include <QAbstractEventDispatcher>
 #include <QEventLoop>
@@ -45,7 +46,9 @@ ScriptRunner::ScriptRunner(replay::UsesAll session, const Registry& registry, Sc
           if (m_options.announceStops) {
               m_options.announceStops();
           }
-      }) {}
+      }) {
+    BuildSources::of(session);
+}
 
 Script ScriptRunner::parse(const QString& text) const {
     return parseScript(m_dispatcher.registry(), text, m_options.window != nullptr);

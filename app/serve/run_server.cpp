@@ -2,6 +2,7 @@
 
 #include "app/batch/json_lines.h"
 #include "app/prompt/pdb_words.h"
+#include "app/script/build_sources.h"
 #include "app/script/selected_frame.h"
 #include "app/serve/run_state.h"
 
@@ -21,6 +22,7 @@ RunServer::RunServer(UsesAll session, const Registry& registry, DispatchOptions 
       m_dispatcher(session, registry, completed(std::move(options))),
       m_watchers(m_dispatcher, [this] { m_performer.showDisplays(); }) {
     m_dispatcher.state<RecordingUse>();
+    BuildSources::of(session);
     connect(&m_listener, &QSocketNotifier::activated, this, &RunServer::accept);
     m_renewal.callOnTimeout(this, [this] {
         if (m_claim->renew()) {

@@ -1,6 +1,6 @@
 #include "app/source/source_view.h"
 
-#include "app/source/build_sources.h"
+#include "app/script/build_sources.h"
 #include "app/source/external_tools.h"
 #include "app/source/find_bar.h"
 #include "app/source/print_line.h"
@@ -47,7 +47,7 @@ QLabel* notePage(QWidget* parent) {
 SourceView::SourceView(Access session, Look* look, QWidget* parent)
     : QWidget(parent), m_look(look), m_session(session), m_stack(new QStackedWidget(this)),
       m_tabs(new QTabWidget(this)), m_notice(notePage(this)), m_find(new FindBar(this)),
-      m_watch(new SourceWatch(m_session, this)), m_build(new BuildSources(m_session, this)) {
+      m_watch(new SourceWatch(m_session, this)), m_build(&BuildSources::of(m_session)) {
     auto* layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
@@ -202,7 +202,6 @@ void SourceView::setSearchDirectories(const QStringList& directories) {
 
 void SourceView::setProgram(const QString& path) {
     m_watch->setProgram(path);
-    m_build->setProgram(path);
 }
 
 void SourceView::setNotice(const QString& html) {

@@ -26,7 +26,7 @@ class SourceWatch;
 class SourceView : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi, replay::InspectorApi>;
+    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi, replay::InspectorApi, replay::JobApi>;
 
     SourceView(Access session, Look* look, QWidget* parent = nullptr);
 

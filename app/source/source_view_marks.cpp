@@ -3,7 +3,7 @@
 #include "app/source/source_view.h"
 
 #include "app/script/text.h"
-#include "app/source/build_sources.h"
+#include "app/script/build_sources.h"
 #include "app/source/source_watch.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"

@@ -1,6 +1,7 @@
 #include "app/verbs/questions/question.h"
 
 #include "app/dispatch/rank_lists.h"
+#include "app/script/build_sources.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/source_library.h"
 #include "replay/queries/seek_client.h"
@@ -59,6 +60,7 @@ Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& d
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
+    BuildSources::refresh(c.session);
     RankRanges ranges;
     for (const RankId rank : ranks) {
         ranges[rank] = c.session.pastValues().scans().wholePast(rank, ranks);

@@ -28,10 +28,11 @@ struct ScanRange {
     ScanBorder from = {};
     ScanBorder to = {};
     TimeLoop loop = {};
-    bool exited = false; ///< the past ends with the rank's log, not at the query's mark
-    int ranksOnHost = 1; ///< that are scanned at the same time
+    bool exited = false;          ///< the past ends with the rank's log, not at the query's mark
+    int ranksOnHost = 1;          ///< that are scanned at the same time
+    std::string keptSources = {}; ///< see source::setKeptSources()
     friend bool operator==(const ScanRange&, const ScanRange&) = default;
-    auto fields() { return std::tie(from, to, loop, exited, ranksOnHost); }
+    auto fields() { return std::tie(from, to, loop, exited, ranksOnHost, keptSources); }
 };
 
 } // namespace stopline::seek

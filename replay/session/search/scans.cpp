@@ -1,5 +1,6 @@
 #include "replay/session/search/scans.h"
 
+#include "gdbmi/source/kept_sources.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/history_coverage.h"
 #include "replay/session/stops/stop_system.h"
@@ -10,6 +11,7 @@ namespace stopline::replay {
 
 seek::ScanRange rangeOnHost(seek::ScanRange range, const RankTable& table, RankId rank,
                             const QVector<RankId>& ranks) {
+    range.keptSources = source::keptSources();
     if (const RankProcess* live = table.live(rank)) {
         range.exited = live->ended();
         range.ranksOnHost = int(std::ranges::count_if(ranks, [&](RankId other) {

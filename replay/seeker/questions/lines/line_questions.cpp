@@ -8,6 +8,16 @@
 
 namespace stopline::seek {
 
+namespace {
+
+void useKeptSources(const std::string& folder) {
+    if (!folder.empty()) {
+        source::setKeptSources(folder);
+    }
+}
+
+} // namespace
+
 Window LineInquiry::window(const ScanRange& range) const {
     scan::doubtLateStart(inquiry, search.replays(), range);
     return scan::windowOf(inquiry, search, range, stop);
@@ -23,24 +33,27 @@ RangeCounts LineInquiry::countFor(Address code, const ScanRange& range) const {
 wire::Box LineQuestions::resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
     const LineInquiry asked{inquiry, search, query.mark, m_counts};
     if (const auto request = query.as<VisitRequest>()) {
+        useKeptSources(request->range.keptSources);
         return wire::Box::of(findVisits(inquiry, search, *request, query.mark));
     }
     if (const auto request = query.as<CountRequest>()) {
+        useKeptSources(request->range.keptSources);
         return wire::Box::of(countLines(asked, *request));
     }
     if (const auto request = query.as<WhyRequest>()) {
+        useKeptSources(request->range.keptSources);
         return wire::Box::of(findReasons(asked, *request));
     }
     if (const auto request = query.as<WriteRequest>()) {
+        useKeptSources(request->range.keptSources);
         return wire::Box::of(findWrites(asked, *request));
     }
     if (const auto request = query.as<WalkRequest>()) {
+        useKeptSources(request->range.keptSources);
         return wire::Box::of(walkCall(asked, *request));
     }
     if (const auto request = query.as<ReadingRequest>()) {
-        if (!request->keptSources.empty()) {
-            source::setKeptSources(request->keptSources);
-        }
+        useKeptSources(request->keptSources);
         return wire::Box::of(readCall(asked, *request));
     }
     if (const auto request = query.as<PythonStacksRequest>()) {

@@ -16,13 +16,17 @@ namespace stopline::app {
 /// Remembers the sources of the program that runs. After an edit, source::keptPathOf() leads to the text as
 /// it was built, until the next run begins.
 class BuildSources : public QObject {
-  public:
-    using Access = replay::Uses<replay::RankApi, replay::InspectorApi>;
+    Q_OBJECT
 
-    BuildSources(Access session, QObject* parent);
+  public:
+    using Access = replay::Uses<replay::RankApi, replay::InspectorApi, replay::JobApi>;
+
+    /// The session's one instance, which begins to remember at the first call.
+    static BuildSources& of(Access session);
+    /// Checks all files at once, if the session has an instance.
+    static void refresh(Access session);
     ~BuildSources() override;
 
-    void setProgram(const QString& path) { m_program = path; }
     /// Puts the copy in place if the file has changed.
     void check(const QString& file);
     /// The path of the user's file, also if `path` is a copy.
@@ -34,11 +38,11 @@ class BuildSources : public QObject {
         QDateTime modified;
     };
 
+    explicit BuildSources(Access session);
     void read(const QStringList& binaries);
     void checkAll();
     void forget();
 
-    QString m_program;
     QSet<QString> m_binaries;     ///< whose sources have been asked for in this run
     QHash<QString, Text> m_texts; ///< of the files that are unchanged so far
     std::optional<QTemporaryDir> m_folder;

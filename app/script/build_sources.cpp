@@ -1,5 +1,6 @@
-#include "app/source/build_sources.h"
+#include "app/script/build_sources.h"
 
+#include "app/script/program_path.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/source_files.h"
 #include "gdbmi/source/kept_sources.h"
@@ -14,16 +15,31 @@ namespace stopline::app {
 
 using namespace replay;
 
-BuildSources::BuildSources(Access session, QObject* parent) : QObject(parent) {
+BuildSources& BuildSources::of(Access session) {
+    auto* known = session.events()->findChild<BuildSources*>();
+    return known != nullptr ? *known : *new BuildSources(session);
+}
+
+void BuildSources::refresh(Access session) {
+    if (auto* known = session.events()->findChild<BuildSources*>()) {
+        for (const QString& file : known->m_texts.keys()) {
+            known->check(file);
+        }
+    }
+}
+
+BuildSources::BuildSources(Access session) : QObject(session.events()) {
     connect(session.events(), &SessionEvents::timelineReplaced, this, &BuildSources::forget);
     connect(session.events(), &SessionEvents::verbsChanged, this, [this, session] {
-        if (session.ranks().jobExists()) {
-            read({m_program});
+        if (session.ranks().jobExists() && m_binaries.isEmpty()) {
+            read({programPath(session.job().launch())});
         }
     });
     connect(session.events(), &SessionEvents::stopped, this, [this, session] {
-        read(session.inspector().ownLibraries(session.ranks().shownRank()));
-        checkAll();
+        if (!m_binaries.isEmpty()) {
+            read(session.inspector().ownLibraries(session.ranks().shownRank()));
+            checkAll();
+        }
     });
 }
 
@@ -43,7 +59,7 @@ void BuildSources::forget() {
 
 void BuildSources::read(const QStringList& binaries) {
     for (const QString& binary : binaries) {
-        if (m_program.isEmpty() || m_binaries.contains(binary)) {
+        if (binary.isEmpty() || m_binaries.contains(binary)) {
             continue;
         }
         m_binaries << binary;
@@ -79,6 +95,9 @@ void BuildSources::checkAll() {
 void BuildSources::check(const QString& file) {
     const QString path = QDir::cleanPath(file);
     if (!m_texts.contains(path) || QFileInfo(path).lastModified() == m_texts[path].modified) {
+        return;
+    }
+    if (!m_folder && !source::keptSources().empty()) { // a recording has brought its own
         return;
     }
     if (!m_folder) {
