@@ -2,3 +2,4 @@
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 stopline_case_tests(lines lines openmpi ${MPIRUN_OPENMPI} . "branches|writes")
 stopline_case_tests(lines judged openmpi ${MPIRUN_OPENMPI} . "optimised_cxx|false_answers")
+stopline_case_tests(lines real openmpi ${MPIRUN_OPENMPI} . "outcomes_of_walks")

@@ -2,10 +2,11 @@
 """Counts the assignments that `walk` shows in an optimised build, out of those that it shows in an unoptimised one.
 
 Both builds must compute the same numbers, so compile them without fused operations. Loop counters and pointers do not
-count. The exit code is 1 if the optimised build shows a value that the assignment never had.
+count. The exit code is 1 if the lists of an assignment contradict each other.
 """
 import argparse
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -15,7 +16,7 @@ from pathlib import Path
 from statements import statement_at
 from witnesses import PATIENCE
 
-EQUAL, PARTLY, MISSING, DIFFERENT = OUTCOMES = "equal", "in part", "missing", "different"
+EQUAL, PARTLY, UNCONFIRMED, MISSING, DIFFERENT = OUTCOMES = "equal", "in part", "unconfirmed", "missing", "different"
 
 
 def walks(options, program):
@@ -36,17 +37,23 @@ def walks(options, program):
 
 
 def is_counted(key, assignment):
-    is_counter = statement_at(*key[:2]).text.lower().startswith(("for ", "for(", "do "))
-    return not is_counter and not assignment["values"][0].startswith("0x")
+    """An argument of a call is shown only if it has changed, which can depend on its unset value."""
+    text = statement_at(*key[:2]).text.lower()
+    is_counter = text.startswith(("for ", "for(", "do "))
+    return not is_counter and re.search(r"=|\+\+|--", text) and not assignment["values"][0].startswith("0x")
 
 
 def outcome(true, shown):
-    """A list has its first three values and its last one. With another count, they can come from other passes."""
-    if shown is None:
-        return MISSING
+    """A list has its first three values and its last one, so a shorter list can have those of other passes."""
+    if shown is None or true is None:
+        return MISSING if shown is None else UNCONFIRMED
     if (shown["count"], shown["values"]) == (true["count"], true["values"]):
         return EQUAL
-    return PARTLY if shown["count"] < true["count"] and set(shown["values"]) <= set(true["values"]) else DIFFERENT
+    if shown["count"] >= true["count"]:
+        return DIFFERENT
+    if set(shown["values"]) <= set(true["values"]):
+        return PARTLY
+    return UNCONFIRMED if true["count"] > len(true["values"]) else DIFFERENT
 
 
 def main():
@@ -65,9 +72,9 @@ def main():
         for key in sorted(true.keys() | shown.keys()):
             if not is_counted(key, true.get(key) or shown[key]):
                 continue
-            result = outcome(true[key], shown.get(key)) if key in true else DIFFERENT
+            result = outcome(true.get(key), shown.get(key))
             table[result] += 1
-            if result == DIFFERENT or (options.verbose and result != EQUAL):
+            if result in (UNCONFIRMED, DIFFERENT) or (options.verbose and result != EQUAL):
                 lists = [(one[key]["count"], one[key]["values"]) for one in (true, shown) if key in one]
                 print(f"{result}: {key[2]} at {Path(key[0]).name}:{key[1]}", *lists)
         print(f"{call}:", ", ".join(f"{table[one]} {one}" for one in OUTCOMES))

@@ -22,7 +22,9 @@ import real_scores as scores  # noqa: E402
 from answer_scores import OPTIMISED_OUT, REFUSED, RIGHT, SCORES, WRONG  # noqa: E402
 from examine_generated import VERBS  # noqa: E402
 from places import Draw  # noqa: E402
-from witnesses import PATIENCE, CompiledWitness, PythonWitness  # noqa: E402
+from witnesses import PATIENCE, CompiledWitness, PythonWitness, preload_library  # noqa: E402
+
+IMMEDIATE = "catch", "focus", "next", "run"
 
 
 class Refusal(Exception):
@@ -31,20 +33,30 @@ class Refusal(Exception):
 
 
 class Session:
-    """A served run at the end of the job, or a served recording."""
+    """A served run at the end of the job, or a served flight recording of the job."""
 
     def __init__(self, options, folder):
-        self.options, self.log = options, []
+        self.options, self.folder, self.log = options, folder, []
         self.environment = {**os.environ, "STOPLINE_RUNS": str(folder / "runs")}
 
     def stopline(self, *arguments):
         return subprocess.run([self.options.stopline, *arguments], env=self.environment, stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=PATIENCE, check=False)
 
+    def record(self):
+        """Only a job that fails is saved, so it is made to abort at its end."""
+        library = preload_library(self.folder, "abort", "exit_at.c", "-DABORTS")
+        recording = self.folder / "flight.stopline"
+        job = self.stopline("record", "--last", "1h", "--save", "all", "-o", recording, "mpirun", "-n",
+                            str(self.options.ranks), "-x", f"LD_PRELOAD={library}", *self.options.job)
+        if not recording.exists():
+            sys.exit(job.stdout + job.stderr)
+        return recording
+
     def __enter__(self):
         options = self.options
         job = ["--rewind", "checkpoint", "mpirun", "-n", str(options.ranks), *options.job]
-        started = self.stopline("serve", *([options.recording] if options.recording else job))
+        started = self.stopline("serve", *([self.record()] if options.flight else job))
         if started.returncode != 0:
             sys.exit(started.stdout + started.stderr)
         return self
@@ -53,7 +65,7 @@ class Session:
         self.stopline("do", "quit")
 
     def start(self):
-        if self.options.recording:
+        if self.options.flight:
             self.ask("wait")
         else:
             for command in *(["catch MPI_Finalize"] if self.options.unoptimised else []), "run":
@@ -61,7 +73,8 @@ class Session:
             self.ask("wait" if self.options.unoptimised else "wait exited")
 
     def ask(self, command):
-        output = self.stopline("do", "--json", "--wait", "0", f"{command} within 120")
+        limit = "" if command.split()[0] in IMMEDIATE else " within 120"
+        output = self.stopline("do", "--json", "--wait", "0", command + limit)
         reply = json.loads(output.stdout.splitlines()[-1])
         self.log.append(reply)
         if not reply["ok"]:
@@ -130,6 +143,7 @@ def examine(session, place):
         return score(data, place), data, score
     except Refusal as refusal:
         if refusal.error["code"] == "timeout":
+            session.stopline("do", "cancel")
             return WRONG, None, None
         return OPTIMISED_OUT if re.search("optimi[sz]ed out", refusal.error["message"]) else REFUSED, None, None
     finally:
@@ -151,7 +165,7 @@ def parse_options(arguments=None):
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--unoptimised", help="the program built with -g -O0; omit it for Python")
     parser.add_argument("--coverage", help="the program built with -O0 --coverage")
-    parser.add_argument("--recording", help="ask this flight recording, which must cover the job up to MPI_Finalize")
+    parser.add_argument("--flight", action="store_true", help="ask a flight recording of the whole job")
     parser.add_argument("--sources", default=".", type=os.path.abspath, help="the folder of the program's sources")
     parser.add_argument("--files", default="", help="a pattern for the files to draw from")
     parser.add_argument("--verb", action="append", choices=VERBS, help="ask only these (default: all in turn)")

@@ -2,6 +2,7 @@
 
 The file WITNESS_TASKS has the tasks, and gets their results; see witnesses.py.
 """
+import itertools
 import json
 import os
 import sys
@@ -34,6 +35,14 @@ def function_block(address):
     while not block.superblock.is_static:
         block = block.superblock
     return block
+
+
+class Tick(gdb.Function):
+    """$tick() has another value at each call."""
+    numbers = itertools.count()
+
+    def invoke(self):
+        return next(self.numbers)
 
 
 class Hook(gdb.Breakpoint):
@@ -108,13 +117,10 @@ class Cell(Line):
         self.address, size, is_real = self.task["cell"]
         self.kind = gdb.lookup_type({(4, True): "float", (8, True): "double", (4, False): "int", (8, False): "long"}[
             size, is_real])
-        # The expression changes with each write, so gdb also reports one of the same value.
-        self.counter = f"writes_{id(self)}"
-        gdb.set_convenience_variable(self.counter, 0)
-        watched = f"*({'int' if size == 4 else 'long'}*){self.address} * 0 + ${self.counter}"
+        # The expression changes each time, so gdb also reports a write of the same value.
+        watched = f"*({'int' if size == 4 else 'long'}*){self.address} * 0 + $tick()"
         # A write just before the visit shares its stop, at which gdb calls the older hook first.
         self.hooks = [Hook(watched, self.write, gdb.BP_WATCHPOINT, gdb.WP_WRITE), Hook(location, self.visit)]
-        gdb.set_convenience_variable(self.counter, 1)
         assert self.hooks[0].type == gdb.BP_HARDWARE_WATCHPOINT, "a software watchpoint would take hours"
 
     def visit(self):
@@ -128,7 +134,6 @@ class Cell(Line):
         return self.is_done
 
     def write(self):
-        gdb.set_convenience_variable(self.counter, gdb.convenience_variable(self.counter) + 1)
         lines, libraries, frame = [], [], gdb.newest_frame()
         while frame is not None:
             place = gdb.find_pc_line(frame.pc() - 1)
@@ -164,6 +169,7 @@ def main():
                     "set print thread-events off", "break main", "run", "delete", "sharedlibrary libc.so",
                     "sharedlibrary witness_heap", "set language c"):
         gdb.execute(command)
+    Tick("tick")
     observers = [(Cell if "cell" in one else Line)(one) for one in tasks]
     gdb.execute("set language auto")
     while gdb.selected_inferior().pid:

@@ -4,9 +4,9 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
 void* __libc_malloc(size_t size); // NOLINT(bugprone-reserved-identifier)
 void* __libc_calloc(size_t count, size_t size); // NOLINT(bugprone-reserved-identifier)
@@ -16,10 +16,12 @@ void __libc_free(void* block); // NOLINT(bugprone-reserved-identifier)
 enum { ALIGNMENT = 16 };
 static const uintptr_t heap = (uintptr_t)1 << 44, heap_bytes = (uintptr_t)1 << 34;
 static uintptr_t used;
-static int is_mapped;
+static int is_mapped, filling;
 
 __attribute__((constructor)) static void map_heap(void) {
     const int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE;
+    const char* byte = getenv("WITNESS_FILLING");
+    filling = byte != NULL ? (int)strtol(byte, NULL, 10) : 0;
     is_mapped = mmap((void*)heap, heap_bytes, PROT_READ | PROT_WRITE, flags, -1, 0) != MAP_FAILED;
 }
 
@@ -40,9 +42,10 @@ static void* allocate(size_t size) {
     return block;
 }
 
-/* The filling differs between runs, so that they disagree about uninitialised values. */
+/* The filling differs between runs, so that they disagree about uninitialised values. As a real number it is
+ * nearly zero, on which some programs rely. */
 void* malloc(size_t size) {
-    return is_program(__builtin_return_address(0)) ? memset(allocate(size), getpid(), size) : __libc_malloc(size);
+    return is_program(__builtin_return_address(0)) ? memset(allocate(size), filling, size) : __libc_malloc(size);
 }
 
 void* calloc(size_t count, size_t size) {

@@ -6,10 +6,11 @@ import re
 from collections import Counter
 
 from real_scores import LISTED_VISITS, Place
-from statements import statement_at
+from statements import is_directive, statement_at
 
 WALKED_VISITS = 400
 ROUNDS = 5
+STACK = 0x7fff_ff00_0000  # the main one lies above this in gdb, which turns off random addresses
 STORED = re.compile(r"[\[(.%]|->")
 
 
@@ -39,10 +40,12 @@ class Draw:
 
     def suits(self, verb, file, line):
         statement = statement_at(file, line)
-        if not statement.acts or not re.search(self.options.files, file):
+        if not statement.acts or is_directive(file, line) or not re.search(self.options.files, file):
             return False
         if verb == "walk":
             return bool(statement.target)
+        if verb == "why" and self.is_python and len(statement.lines) > 1:  # its first line can be reported twice
+            return False
         return verb in ("counts", "why") or bool(self.operands(verb, statement))
 
     def candidate(self, verb, is_weighted):
@@ -79,6 +82,9 @@ class Draw:
             return place._replace(task=task) if is_known else None
         for text in task["operands"]:
             has_cell = place.verb in ("values", "print") or text in task.get("cells", {})
+            # The witness cannot tell the writes of a stack slot's earlier owners apart.
+            if has_cell and place.verb == "writes" and not self.is_python:
+                has_cell = task["cells"][text][0] < STACK
             if has_cell and all(one["numbers"][text] is not None
                                 and _agree(one["numbers"][text], other["numbers"][text])
                                 for one, other in pairs):

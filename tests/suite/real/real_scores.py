@@ -8,7 +8,7 @@ from collections import defaultdict
 from pathlib import Path
 from typing import NamedTuple
 
-from answer_scores import MARKED, OPTIMISED_OUT, RIGHT, WRONG, is_subsequence
+from answer_scores import MARKED, OPTIMISED_OUT, REFUSED, RIGHT, WRONG, is_subsequence
 from statements import BRANCHING, loops_ending_at, statement_at
 
 LISTED_VISITS = 100
@@ -46,8 +46,9 @@ class Place(NamedTuple):
 
 def equal(text, number):
     """A real of 4 bytes is shown with fewer digits. Threads add in any order, which changes the last ones."""
+    digits = str(text).rpartition(": ")[2]
     try:
-        shown = float(str(text).rpartition(": ")[2])
+        shown = int(digits) if digits.lstrip("-").isdigit() and isinstance(number, int) else float(digits)
     except ValueError:
         return False
     if isinstance(number, int) or number is None:
@@ -115,15 +116,31 @@ def has_true_visits(data, place):
         for rows in shown_by_thread(data).values())
 
 
+def _has_true_values_in_any_order(data, place):
+    """A dynamic schedule gives the iterations to other threads in each run."""
+    visits = data["visits"][0]
+    if len(place.task["visits"]) < 2 or len(visits["values"]) not in place.counts:
+        return False
+    rest = [row.get("value") for row in visits["values"]]
+    for number in (one for thread in place.task["visits"] for one in place.numbers(thread)):
+        index = next((at for at, one in enumerate(rest) if equal(one, number)), None)
+        if index is None:
+            return False
+        del rest[index]
+    return None not in rest
+
+
 def score_values(data, place):
     visits = data["visits"][0]
     if visits["location"]["line"] != place.task["line"]:
         return OPTIMISED_OUT if has_note(data, "has no code") and has_note(data, "optimised code") else WRONG
     shown = [one.get("value") for one in visits["values"]]
-    if has_true_visits(data, place) and None not in shown:
+    if (has_true_visits(data, place) and None not in shown) or _has_true_values_in_any_order(data, place):
         return RIGHT
     if shown and shown.count(None) == len(shown) or has_true_visits(data, place):
         return OPTIMISED_OUT if has_note(data, "optimised code") else WRONG
+    if not shown:
+        return MARKED if has_note(data, "without a visit") else WRONG
     if has_note(data, "may give wrong values"):
         return MARKED
     true = [number for thread in place.task["visits"] for number in place.numbers(thread)]
@@ -158,7 +175,7 @@ def score_writes(data, place):
 
     answer, true = data["writes"][0], place.task["writes"]
     rows = answer["rows"]
-    if answer["since"] in ("call", "limit"):  # the witness has the earlier owners of a stack slot too
+    if answer["since"] == "limit":
         true = true[-max(len(rows), 1):] if is_subsequence(rows, true[-len(rows):], matches) else true
     if rows and is_subsequence(rows, true, matches) and matches(rows[-1], true[-1]):
         if len(rows) == len(true):
@@ -171,6 +188,8 @@ def score_writes(data, place):
 
 def score_origin(data, place):
     links, last = data["links"], place.task["writes"][-1]
+    if len(links) == 2 and links[1]["what"].startswith("unknown: "):  # as before a recording's saved time
+        return REFUSED
     if len(links) < 2 or not all(equal(one["value"], last["number"]) for one in links[:2]):
         return MARKED if has_note(data, "may still be pending") else WRONG
     if _is_at(links[1]["location"], last):

@@ -97,6 +97,12 @@ def statement_at(path, line):
     return _statements(path).get(line, nothing) if Path(path).is_file() else nothing
 
 
+@functools.cache
+def is_directive(path, line):
+    """gcov counts the code that OpenMP generates."""
+    return Path(path).read_text(errors="replace").split("\n")[line - 1].lstrip().startswith(("#", "!$"))
+
+
 def loops_ending_at(path, line):
     """The lines of the Fortran DO statements around a line whose bodies it may end. An inner loop ends one too."""
     def is_closer(text):

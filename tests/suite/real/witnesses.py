@@ -25,17 +25,23 @@ class LineFacts(NamedTuple):
     own_calls: int  # of the instances of this one
 
 
+def preload_library(folder, name, *words):
+    library = folder / f"witness_{name}.so"
+    subprocess.run(["cc", "-shared", "-fPIC", *words, "-o", library], cwd=HERE, check=True, timeout=PATIENCE)
+    return library
+
+
 class Witness:
     """Its methods take and return a list for each rank."""
 
     def __init__(self, options, folder):
-        self.options, self.folder = options, folder
+        self.options, self.folder, self.runs = options, folder, 0
 
     def launch(self, commands):
         words = [word for command in commands for word in (":", "-n", "1", "env", *command, *self.options.job[1:])]
-        # On a busy host, mpirun can see a rank end before it has seen its MPI_Finalize.
+        self.runs += 1
         job = subprocess.run(["mpirun", "--timeout", str(PATIENCE), *map(str, words[1:])], stdin=subprocess.DEVNULL,
-                             env={**os.environ, "OMPI_MCA_orte_allowed_exit_without_sync": "1"},
+                             env={**os.environ, "WITNESS_FILLING": str(1 + self.runs % 2)},
                              capture_output=True, text=True, errors="replace", timeout=2 * PATIENCE, check=False)
         if job.returncode != 0:
             raise RuntimeError(f"A run of the witness has failed:\n{job.stdout[-500:]}{job.stderr[-4000:]}")
@@ -57,8 +63,7 @@ class CompiledWitness(Witness):
     def __init__(self, options, folder):
         super().__init__(options, folder)
         for library, *words in ("init", "exit_at.c", "-DAT_INIT"), ("finalize", "exit_at.c"), ("heap", "own_heap.c"):
-            subprocess.run(["cc", "-shared", "-fPIC", *words, "-o", folder / f"witness_{library}.so"], cwd=HERE,
-                           check=True, timeout=PATIENCE)
+            preload_library(folder, library, *words)
 
     def preloaded(self, library):
         return f"LD_PRELOAD={self.folder}/witness_{library}.so"

@@ -1,0 +1,97 @@
+"""The judges in tests/suite/real, on the model applications and on falsified answers."""
+import copy
+import os
+import sys
+import unittest
+from pathlib import Path
+from unittest import mock
+
+TESTS = Path(__file__).resolve().parents[2]
+sys.path += [str(TESTS / "e2e/questions"), str(TESTS / "suite/real")]
+from compare_walks import DIFFERENT, EQUAL, MISSING, PARTLY, UNCONFIRMED, outcome  # noqa: E402
+from examine_real import RIGHT, VERBS, WRONG, Session, draw_places, examine, parse_options  # noqa: E402
+from question_case import BUILD, QuestionCase  # noqa: E402
+
+MODELS = TESTS / "e2e/endings/models"
+GENERAL_NOTE = "rank 0 runs optimised code here, in which visits can be merged and stores can be moved"
+FALSE_NUMBER = "-98765"
+
+
+def moved(location):
+    location["line"] += 1000
+
+
+def falsifications(verb):
+    """Each spoils the data of a right reply."""
+    return {
+        "counts": [lambda data: [one.update(counts=[one["counts"][0] + 1]) for one in data["lines"]],
+                   lambda data: data["lines"].clear()],
+        "why": [lambda data: data["reasons"][0].update(runs=987654), lambda data: moved(data["reasons"][0]),
+                lambda data: data["reasons"][0]["branches"].append(
+                    {"location": {"file": __file__, "line": 2}, "towards": True, "count": 1})],
+        "values": [lambda data: data["visits"][0]["values"][0].update(value=FALSE_NUMBER),
+                   lambda data: moved(data["visits"][0]["location"]),
+                   lambda data: data["visits"][0]["values"].clear()],
+        "print": [lambda data: data["values"][0].update(value=FALSE_NUMBER)],
+        "writes": [lambda data: data["writes"][0]["rows"].clear(), lambda data: data["writes"][0]["rows"].pop(),
+                   lambda data: data["writes"][0]["rows"][-1].update(value=FALSE_NUMBER),
+                   lambda data: moved(data["writes"][0]["rows"][-1]["location"])],
+        "origin": [lambda data: data.update(links=data["links"][:1]),
+                   lambda data: data["links"][1].update(value=FALSE_NUMBER),
+                   lambda data: moved(data["links"][1]["location"])],
+        "walk": [lambda data: data["calls"][0]["lines"].clear(),
+                 lambda data: [one["values"].__setitem__(0, FALSE_NUMBER) for line in data["calls"][0]["lines"]
+                               for one in line["assigned"]]]}[verb]
+
+
+class Tests(QuestionCase):
+    def answers(self, sources, *arguments):
+        """For one place of each verb: the place, the score, the data, and the function that scores it."""
+        (self.folder / "model.in").write_text("8 3 0 1\n")
+        options = parse_options(["--stopline", str(BUILD / "bin/stopline"), "--sources", str(sources), "--places",
+                                 str(len(VERBS)), *map(str, arguments)])
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(self.folder)
+        with mock.patch.dict(os.environ, {**self.environment, "OMP_NUM_THREADS": "1"}):
+            places = draw_places(options, self.folder)
+            with Session(options, self.folder) as session:
+                session.start()
+                return [(place, *examine(session, place)) for place in places]
+
+    def expect_strict_scores(self, answers):
+        self.assertCountEqual([(place.verb, score) for place, score, *_ in answers], [(one, RIGHT) for one in VERBS])
+        for place, _, data, score in answers:
+            for number, falsify in enumerate(falsifications(place.verb)):
+                with self.subTest(verb=place.verb, falsification=number):
+                    false = copy.deepcopy(data)
+                    falsify(false)
+                    self.assertEqual(score(false, place), WRONG)
+                    false["notes"] = [GENERAL_NOTE]
+                    self.assertIn(score(false, place._replace(is_optimised=True)), (WRONG, "optimised out"))
+
+    def compiled_answers(self, *arguments):
+        for program, *flags in ("app",), ("counted", "--coverage"):
+            self.tool("mpicc", "-g", *flags, *MODELS.glob("c/*.c"), "-lm", "-o", program)
+        return self.answers(MODELS / "c", *arguments, "--unoptimised", "./app", "--coverage", "./counted", "./app")
+
+    def test_c(self):
+        self.expect_strict_scores(self.compiled_answers("--ranks", "1"))
+
+    def test_flight_recording(self):
+        self.expect_strict_scores(self.compiled_answers("--flight"))
+
+    def test_python(self):
+        sources = MODELS / "python"
+        self.expect_strict_scores(self.answers(sources, "--ranks", "1", self.python(), sources / "main.py"))
+
+    def test_outcomes_of_walks(self):
+        true = {"count": 5, "values": ["1", "2", "3", "5"]}
+        for expected, shown in ((EQUAL, true), (MISSING, None), (PARTLY, {"count": 2, "values": ["1", "3"]}),
+                                (DIFFERENT, {"count": 5, "values": ["1", "2", "3", "4"]}),
+                                (UNCONFIRMED, {"count": 2, "values": ["1", "7"]}),
+                                (DIFFERENT, {"count": 6, "values": true["values"]})):
+            self.assertEqual(outcome(true, shown), expected, shown)
+
+
+if __name__ == "__main__":
+    unittest.main()
