@@ -30,6 +30,11 @@ def written(reply):
     return [(row["value"], row["location"]["line"]) for row in reply["data"]["writes"][0]["rows"]]
 
 
+def candidates(reply):
+    return [int(line) for lines in re.findall(r"may be at line ([\d or]+) instead", str(reply["data"]["notes"]))
+            for line in lines.split(" or ")]
+
+
 def links(reply):
     return [(one["rank"], one["location"]["line"], one["value"]) for one in reply["data"]["links"]]
 
@@ -151,6 +156,59 @@ class Tests(QuestionCase):
         for level, values in shown.items():
             self.assertEqual({key: one for key, one in values.items() if not set(one) <= set(true[key])}, {}, level)
         self.assertGreaterEqual(len(true.keys() & shown["-O2"].keys()), 0.65 * len(true), shown["-O2"])
+
+    def test_head_of_a_loop(self):
+        for source, level, tests, last in (("clipped.cpp", "-O0", 12, 7), ("clipped.cpp", "-O2", 12, 7),
+                                           ("upwind.f90", "-O0", 10, 5)):
+            with self.subTest(source=source, level=level):
+                self.compile(source, level)
+                lines, values, late = self.replies(EXITED + f"counts {source}; values i at {self.at('HEAD')}; "
+                                                   f"values i at {self.at('HEAD')} if i == 4")
+                self.assertEqual((counts(lines)[self.line("HEAD")], len(rows(values))), (tests, tests))
+                first = 1 if source.endswith(".f90") else 0
+                self.assertEqual(list(rows(values).values())[:last], [str(first + one) for one in range(last)])
+                self.assertEqual(list(rows(late).values()), ["4", "4"])
+
+    def test_store_of_successive_assignments(self):
+        self.compile("clipped.cpp", "-O2")
+        writes, added, clipped = self.replies("catch MPI_Barrier; run; wait; writes energies[1]; origin energies[1]; "
+                                              "present; origin energies[2]")
+        self.assertIn(self.line("ADD"), [written(writes)[-1][1], *candidates(writes)], writes["text"])
+        for chain in added, clipped:
+            self.assertIn(self.line("ADD"), [links(chain)[1][1], *candidates(chain)], chain["text"])
+
+    def test_store_with_the_line_of_its_neighbour(self):
+        self.compile("clipped.cpp", "-O2")
+        writes, fourth, eighth = self.replies(
+            "catch MPI_Barrier; run; wait; writes nodes[15]; origin nodes[11]; present; origin nodes[15]")
+        self.assertEqual(written(writes), [("21", self.line("EIGHTH"))])
+        self.assertEqual([links(one)[1][1:] for one in (fourth, eighth)],
+                         [(self.line("FOURTH"), "5"), (self.line("EIGHTH"), "21")])
+
+    def test_values_without_instructions(self):
+        shown = {}
+        for level in "-O0", "-O2":
+            self.compile("upwind.f90", level, "-fno-inline")
+            shown[level] = assigned(*self.replies(EXITED + "walk advect"))
+        optimised = {key: values for key, values in shown["-O2"].items() if key[1] not in ("i", "k")}
+        self.assertIn((self.line("SHARE"), "share"), optimised)
+        self.assertEqual(optimised, {key: shown["-O0"][key] for key in optimised})
+
+    def test_lost_subscript(self):
+        self.compile("gas.f90", "-O2", "-fno-inline")
+        for refused in self.replies(f"break {self.at('SPEED')}; run; wait; continue; wait; -origin mass(i, k); "
+                                    "-writes mass(i, k)"):
+            self.assertRegex(refused["error"]["message"], r"because i( and k)? (is|are) optimised out here")
+
+    def test_walk_after_a_rebuild(self):
+        self.source = "weights.F90"
+        for name in self.source, "weights.inc":
+            (self.folder / name).write_text((SOURCES / name).read_text())
+        self.tool("mpifort", "-g", self.source, "-o", "app")
+        (self.folder / "rebuild").write_text(f"sed -i '1i !\\n!' {self.source} && mpifort -g {self.source} -o app\n")
+        before, after = self.replies(EXITED + "walk weigh 1; shell sh rebuild; walk weigh")
+        self.assertTrue((self.folder / self.source).read_text().startswith("!\n!\n"))
+        self.assertEqual(after["text"], before["text"])
 
     def test_lost_argument(self):
         self.compile("tally.c", "-O2")
