@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <dwarf.h>
+#include <functional>
 #include <span>
 
 namespace stopline::seek {
@@ -159,7 +160,8 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     }
     const std::string text = source::readText(line->file);
     const source::SourceFile file(text, source::formOf(line->file, text, scope->fortran));
-    const std::vector<source::Statement> statements = file.statements();
+    std::vector<source::Statement> statements = file.statements();
+    std::erase_if(statements, std::mem_fn(&source::Statement::isDirective));
     const auto hasStore = [&](int at) { return storesOfStatement(statements, at, storing) != 0; };
     m_isMisplaced = !isFrameSlot && image.files().innermostLineAt(store).line == line->line &&
                     storesNoData(statements, line->line, *scope);
@@ -242,19 +244,16 @@ std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadVie
         }
         return lines;
     }
-    if (ownAddress) {
-        // A target that lies far from the store has a stale subscript, as in a vector loop.
-        for (const Target& one : m_targets) {
-            if (isBesideOwn && valueOfAddress(one.address, thread) == cell) {
-                if (one.isOwn) {
-                    return {};
-                }
-                lines = {one.line};
+    // A target that lies far from the store can have a stale subscript, as in a vector loop.
+    for (const Target& one : m_targets) {
+        if (ownAddress && (isBesideOwn || !one.hasStore) && valueOfAddress(one.address, thread) == cell) {
+            if (one.isOwn) {
+                return {};
             }
+            lines.insert(lines.begin(), one.line);
         }
-        return lines;
     }
-    return linesOfSameVariable(*own);
+    return lines.empty() ? linesOfSameVariable(*own) : lines;
 }
 
 } // namespace stopline::seek
