@@ -7,6 +7,7 @@
 #include "replay/seeker/mechanisms/expression/types.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 
+#include <algorithm>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <filesystem>
@@ -49,6 +50,21 @@ bool onlyMovesData(const flow::Instruction& instruction) {
                         instruction.arguments.front().base == instruction.arguments.back().base;
     return instruction.branch == flow::Instruction::Branch::None &&
            (clears || instruction.name == "lea" || std::ranges::all_of(flow::flowsOf(instruction), isLoad));
+}
+
+/// The loop that repeats an `omp atomic` update of a real number begins in this code.
+bool retriesAtomicUpdate(const ProcessMemory& memory, Address begin, Address end) {
+    constexpr Address kMostBytes = 64;
+    CodeMap code;
+    bool exchanges = false;
+    for (const flow::Instruction* one = code.at(memory, begin);
+         one != nullptr && one->address < end + kMostBytes; one = code.at(memory, one->next)) {
+        exchanges = exchanges || one->name == "cmpxchg";
+        if (one->branch == flow::Instruction::Branch::Jump) {
+            return exchanges && begin < one->target() && one->target() < end;
+        }
+    }
+    return false;
 }
 
 } // namespace
@@ -219,7 +235,11 @@ std::optional<LineCount> SourceIndex::countLine(const std::string& file, int lin
         result.isBlurred = result.isBlurred || optimised;
         if (!optimised) {
             const Address end = m_misplaced.ownEnd(m_image, *function, code.begin, code.end);
-            own.busiest = std::max(own.busiest, counts.mostIn(code.begin, std::max(end, code.begin + 1)));
+            std::uint64_t count = counts.mostIn(code.begin, std::max(end, code.begin + 1));
+            if (count > counts.at(code.begin) && retriesAtomicUpdate(m_memory, code.begin, end)) {
+                count = counts.at(code.begin);
+            }
+            own.busiest = std::max(own.busiest, count);
             continue;
         }
         own.optimised.push_back(&code);
