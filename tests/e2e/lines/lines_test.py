@@ -185,6 +185,18 @@ class Tests(QuestionCase):
         self.assertEqual([links(one)[1][1:] for one in (fourth, eighth)],
                          [(self.line("FOURTH"), "5"), (self.line("EIGHTH"), "21")])
 
+    def test_wide_stores_of_one_line(self):
+        self.compile("state.F90", "-O2", "-fno-inline")
+        replies = self.replies(f"break {self.at('LAST')}; run; wait; " +
+                               "; ".join(f"writes u({part}, 2)" for part in range(1, 7)))
+        for part, reply in enumerate(replies, 1):
+            self.assertIn(self.line(f"PART{part}"), [written(reply)[-1][1], *candidates(reply)], reply["text"])
+
+    def test_line_without_code_stays_in_its_function(self):
+        self.compile("clipped.cpp", "-O2")
+        refused, = self.replies(EXITED + f"-values cell at {self.at('ACCESSOR')}")
+        self.assertIn(f"line {self.line('ACCESSOR')}, which is optimised out", refused["error"]["message"])
+
     def test_values_without_instructions(self):
         shown = {}
         for level in "-O0", "-O2":
@@ -193,6 +205,11 @@ class Tests(QuestionCase):
         optimised = {key: values for key, values in shown["-O2"].items() if key[1] not in ("i", "k")}
         self.assertIn((self.line("SHARE"), "share"), optimised)
         self.assertEqual(optimised, {key: shown["-O0"][key] for key in optimised})
+
+    def test_retries_of_an_atomic_update(self):
+        self.compile("atomic.cpp", "-fopenmp")
+        lines, = self.replies(EXITED + "counts atomic.cpp")
+        self.assertEqual(counts(lines)[self.line("UPDATE")], 2000)
 
     def test_lost_subscript(self):
         self.compile("gas.f90", "-O2", "-fno-inline")

@@ -85,6 +85,10 @@ class VisitSearch {
         if (m_line.columns.empty()) {
             throw noSuchLine(request.file, request.line);
         }
+        if (m_line.hasLeftFunction(search.image(), request.line)) {
+            throw SearchError("has no code for line " + std::to_string(request.line) +
+                              ", which is optimised out; choose a line of its caller, or use a debug build");
+        }
         const expression::LineCode& code = m_line.columns.front();
         STOPLINE_LOG("the line has ", code.evaluators.size(), " addresses; ",
                      code.whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code.whyGdb);

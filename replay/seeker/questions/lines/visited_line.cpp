@@ -6,6 +6,7 @@
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/translation/tap.h"
 #include "replay/seeker/questions/lines/misplaced_rows.h"
+#include "replay/seeker/questions/lines/source_values.h"
 
 namespace stopline::seek {
 
@@ -116,6 +117,17 @@ std::optional<VisitedLine> VisitedLine::withEntries(const ProgramImage& image) c
 } catch (const expression::Unsupported& error) {
     STOPLINE_LOG("no argument can be recovered, because ", error.what());
     return std::nullopt;
+}
+
+bool VisitedLine::hasLeftFunction(ProgramImage& image, int line) const {
+    const expression::LineCode& code = columns.at(0);
+    if (code.line == line || !code.optimised) {
+        return false;
+    }
+    const auto& [address, scope] = *code.scopes.begin();
+    StatementValues statements(image);
+    const auto own = statements.statementOf({.moment = {}, .pc = address, .file = code.file, .line = line});
+    return own && own->tokens.back().text != "{" && own->lastLine() < names::lineOf(scope.blocks.back());
 }
 
 bool VisitedLine::fitsTaps() const {

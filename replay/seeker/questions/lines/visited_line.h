@@ -26,6 +26,8 @@ struct VisitedLine {
     /// The same line with terms that read lost arguments from ThreadView::entry. Nothing if gdb is still
     /// needed.
     [[nodiscard]] std::optional<VisitedLine> withEntries(const ProgramImage& image) const;
+    /// The requested line has a statement without code, and the next line with code is in another function.
+    [[nodiscard]] bool hasLeftFunction(ProgramImage& image, int line) const;
     /// Translated code can compute all values.
     [[nodiscard]] bool fitsTaps() const;
 };

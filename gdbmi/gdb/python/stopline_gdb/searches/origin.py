@@ -87,7 +87,7 @@ def locate(text: str) -> Cell:
         if not lost or not re.search("optimized out|executing Python", str(error)):
             raise
         raise ValueError(f"{text} cannot be found, because {' and '.join(lost)} {'are' if lost[1:] else 'is'} "
-                         "optimised out here. Write a number for a subscript, or use a debug build.") from error
+                         "optimised out here. Name that memory in another way, or use a debug build.") from error
 
 
 def pointer(text: str) -> Dict[str, int]:
