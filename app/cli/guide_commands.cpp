@@ -105,7 +105,7 @@ CommandLine readHelp(const QCommandLineParser& parser) {
     if (parser.isSet(u"man"_s)) {
         return lineWithText(RunMode::Print, manPage());
     }
-    if (topic == u"verbs") {
+    if (topic == u"verbs" || topic == u"all") {
         return topics.size() > 1 ? helpOfVerb(topics.at(1)) : lineWithText(RunMode::ScriptHelp, {});
     }
     const Subcommand* command = topic.isEmpty() ? &debuggerCommand() : findSubcommand(topic);

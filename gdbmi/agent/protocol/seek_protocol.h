@@ -307,7 +307,7 @@ struct Answer {
     std::vector<PayloadPart> parts;
     std::vector<Address> stack; ///< return addresses, innermost first
     Computation computation;
-    std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
+    std::uint64_t nextSegment = 0; ///< where a search for NaNs or a write can go on; 0: nowhere
     wire::Box result;              ///< of the type that the request names
     bool partial = false;          ///< further answers to this query follow
     Dropped dropped = Dropped::No;
