@@ -5,7 +5,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "resources/docs"
-FOLDERS = ("app", "gdbmi", "replay", "tracelib", "viewer", "tests/gui", "tests/bench")
+FOLDERS = ("app", "gdbmi", "replay", "tracelib", "viewer", "tests/gui", "tests/bench", "tests/suite")
 FILES = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*")
          if path.suffix in (".h", ".cpp", ".py", ".def", ".S", ".inc", ".txt")]
 

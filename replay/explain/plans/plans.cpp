@@ -128,7 +128,8 @@ Task<> followPlans(Inquest& inquest) {
     // The plans rely on the process of the failed rank, wherever their chains lead.
     const RankId subject =
         inquest.ending.failed ? inquest.ending.failed->rank : inquest.session.ranks.shownRank();
-    const std::shared_ptr<const RankId> kept = SavedRankApi::of(inquest.session.events)->keep(subject);
+    SavedRankApi* saved = SavedRankApi::of(inquest.session.events);
+    const std::shared_ptr<const RankId> kept = saved != nullptr ? saved->keep(subject) : nullptr;
     // The user's own question goes before the ending, and any other symptom before an unfinished job.
     if (inquest.request.output.isEmpty() && inquest.session.comparison.options().reference.isEmpty() &&
         inquest.ending.kind != explain::Symptom::Unfinished) {

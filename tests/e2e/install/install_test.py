@@ -74,7 +74,7 @@ class Tests(Case):
         self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),
                          ["gdb", "ptrace", "function calls", "hardware breakpoints", "launcher", "slots", "program",
                           "MPI library", "MPI module", "preloading", "debug information", "shared memory",
-                          "checkpoints"])
+                          "checkpoints", "searches"])
         self.assertIn("warning  display: Neither DISPLAY", printed)
         self.assertIn("0 problems found.", self.call(self.stopline, "doctor"))
         self.call("strip", "-g", "-o", "stripped", RING)
