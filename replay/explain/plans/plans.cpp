@@ -96,7 +96,7 @@ std::vector<Plan> plansFor(const Inquest& inquest) {
             explainDeadlock,   explainNan,          explainMisuse,     explainLoop};
 }
 
-/// A re-execution that has left its recording waits there. Its state and output are those of no real run.
+/// The state and output of a re-execution that has left its recording are those of no real run.
 bool refuseDepartedReplay(Inquest& inquest) {
     const std::optional<Departure> departure = inquest.session.executions.departure();
     if (!departure) {
@@ -105,11 +105,6 @@ bool refuseDepartedReplay(Inquest& inquest) {
     const QString text =
         u"the re-execution has departed from the recording: rank %1 calls %2 instead of %3"_s.arg(
             rankText(departure->rank), departure->executed, departure->recorded);
-    const std::optional<RankView> view = inquest.session.run.liveRank(departure->rank);
-    if (view && view->place.event.value() > departure->event.value() + 1) { // the user has gone on from there
-        inquest.note(u"The answer is about the execution on show, since "_s + text);
-        return false;
-    }
     inquest.ending = {};
     inquest.findings.clear();
     inquest.leaveUndecided(text + u". Run the job itself under `explain`, or record it with --last"_s);
