@@ -24,6 +24,33 @@ namespace stopline::seek {
 
 namespace {
 
+/// As sourceOfMemoryCopy(), for a write by another thread than the main one.
+std::optional<Operand> sourceOfThreadsCopy(Inquiry& inquiry, const HistorySearch& search, const Found& write,
+                                           const Cell& cell) {
+    if (write.stack.size() < 2 || search.image().moduleAt(write.stack[0].pc) != Module::C) {
+        return std::nullopt;
+    }
+    const Mark stored = write.moment();
+    Site memmove;
+    memmove.address = search.replays().reach(stored)->replay().probe.copyFunctions[1];
+    const auto entry = ThreadSearch(inquiry, search).lastByOthers(stored.calls, stored, memmove);
+    if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
+        return std::nullopt;
+    }
+    const auto probe = search.replays().reach(entry->moment());
+    const Registers entered = probe->registers();
+    const Address offset = cell.address - entered.argument(0);
+    const Address source = entered.argument(1) + offset;
+    if (offset >= entered.argument(2) || probe->memory().read(source, cell.bytes.size()) != cell.bytes) {
+        return std::nullopt;
+    }
+    return Operand{Operand::Role::Value, {source, cell.bytes}, entry->moment(), false, true};
+}
+
+} // namespace
+
+namespace {
+
 constexpr const char* kNoInstruction =
     "has no instruction that wrote it; a system call such as read did, or it is uninitialised";
 
@@ -333,7 +360,11 @@ bool OriginSearch::followOnce() {
     if (write->moment().endsWith(Trigger::Kind::Store)) {
         const StackFrame& top = write->stack.front();
         const bool own = authorFrame(write->stack) == &top;
-        findOperands(*write);
+        if (const auto source = sourceOfThreadsCopy(m_inquiry, m_search, *write, {m_address, m_value})) {
+            m_answer.computation = Computation{{*source}};
+        } else {
+            findOperands(*write);
+        }
         add(own ? Link::Kind::Assigned : Link::Kind::Produced, authorsSpot(m_search.image(), *write),
             own ? "" : m_search.image().nameAt(top.pc));
         return own && settleStore(top, top.code);
