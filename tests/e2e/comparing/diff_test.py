@@ -12,6 +12,9 @@ from typing import Any
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 from checkpoint_case import BUILD, MPI, NO_RERUN, STOPLINE, Case, job  # noqa: E402
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "flight"))
+from chunks import DATA_CONTENTS, chunks_of  # noqa: E402
+
 SOURCES = Path(__file__).resolve().parent / "programs"
 PROGRAMS = BUILD / "tests/e2e/comparing" / MPI
 
@@ -126,7 +129,8 @@ class Tests(Case):
         self.record("good", "drift")
         self.record("two", "drift", ranks=2)
         whole = bytearray((self.folder / "good").read_bytes())
-        whole[len(whole) // 2] ^= 1
+        contents = next(chunk.data for chunk in chunks_of(bytes(whole)) if chunk.kind == DATA_CONTENTS)
+        whole[contents[len(contents) // 2]] ^= 1
         (self.folder / "damaged").write_bytes(whole)
         for arguments, text in ((("good", "plain"), "plain has no message contents. Record it with --data=all"),
                                 (("missing", "good"), "missing"), (("good", "damaged"), "damaged"),

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 STAGING = 5
 VALUES = 13
+DATA_CONTENTS = 18
 IMAGE_DATA = 22
 IMAGE_END = 23
 IMAGE_SPACE = 31

@@ -30,7 +30,7 @@ std::optional<Operand> sourceOfThreadsCopy(Inquiry& inquiry, const HistorySearch
     if (write.stack.size() < 2 || search.image().moduleAt(write.stack[0].pc) != Module::C) {
         return std::nullopt;
     }
-    const Mark stored = write.moment();
+    const Mark& stored = write.moment();
     Site memmove;
     memmove.address = search.replays().reach(stored)->replay().probe.copyFunctions[1];
     const auto entry = ThreadSearch(inquiry, search).lastByOthers(stored.calls, stored, memmove);
