@@ -153,7 +153,7 @@ class Tests(ExplainCase):
         self.explain("--budget", 400, *REFERENCE, *job(program, "bad.yaml", ranks=1))
         self.assertIn(["bad.yaml:3: viscosity: 0.25 (has other indentation or spacing than in the good run)"],
                       [one["lines"] for one in self.reply["facts"]])
-        self.expect("confirmed", "viscosity")
+        self.expect_traced("viscosity")
 
     def test_big_endian_rounding(self):
         program = self.case("big_endian_false_difference.f90", options="-fconvert=big-endian")
