@@ -11,6 +11,7 @@ gets a SIGTERM as soon as such a process exists, and must end with 143. With --l
 far since anybody looked at them; all that they have done must be there afterwards, and come again in a replay.
 """
 import argparse
+import math
 import os
 import re
 import signal
@@ -41,13 +42,12 @@ def until(seconds, condition):
     return holds
 
 
-def is_checkpoint(pid):
-    """Checkpoints, and shadow replays at low priority, have their rank's command line."""
+def start_time(pid):
     try:
-        with open(f"/proc/{pid}/comm", errors="surrogateescape") as name:
-            return name.read() == "stopline-ckpt\n" or os.sched_getscheduler(pid) != os.sched_getscheduler(0)
+        with open(f"/proc/{pid}/stat", errors="surrogateescape") as stat:
+            return int(stat.read().rpartition(")")[2].split()[19])
     except OSError:
-        return True
+        return math.inf
 
 
 def main():
@@ -114,11 +114,11 @@ def main():
         victim = process.pid
     else:
         found = sorted(pid for pid, command in running if re.match(PATTERNS[options.victim], command))
-        found = [pid for pid in found if not is_checkpoint(pid)]
         if not found:
             print("no such process among", *running, sep="\n")
             return 1
-        victim = found[-1]
+        # A checkpoint has its rank's command line, and at first its name too. The oldest process is a rank.
+        victim = min(found, key=start_time) if options.victim == "rank" else found[-1]
     if options.victim != "job":
         os.kill(victim, signal.SIGKILL if options.starting is None else signal.SIGTERM)
     killed = time.monotonic()
