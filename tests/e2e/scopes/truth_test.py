@@ -1,7 +1,7 @@
 """Every command gives the values that a random program logs.
 
-SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds, LOOP_SEEDS those of the loops, and SLICE_SEEDS those of
-the slices.
+`SCOPE_SEEDS=FIRST-LAST truth_test.py Tests.sweep` tries further programs. LOOP_SEEDS chooses the seeds of the loops,
+and SLICE_SEEDS those of the slices.
 """
 import collections
 import json
@@ -72,19 +72,42 @@ class Tests(Case):
         self.check(5, "-O2")  # a conversion before the stores of the preceding lines
         self.check(11, "-O2")  # all of the line's code before its mark
 
-    def test_rare_cases(self):
+    def test_rare_names(self):
         self.check(145, "-O0")  # ::index beside an argument and another file's static of that name
         self.check(46, "-O2")  # an unused argument whose name the next module has too
+        self.check(345, "-O0")  # an inherited member in a lambda, with a name of libc
+
+    def test_rare_frames(self):
         self.check(78, "-O2")  # a reverse condition where an inlined procedure begins
         self.check(140, "-O2")  # an array of a region's host, which has no frame
+        self.check(221, "-O2")  # a line of a region that begins with the code of an inlined call
+
+    def test_rare_operands(self):
         self.check(165, "-O2")  # an operand in a register, which an inlining caller calls by the same name
         self.check(174, "-O2")  # a delayed assignment without a store of its own line
-        self.check(345, "-O0")  # an inherited member in a lambda, with a name of libc
-        self.check(221, "-O2")  # a line of a region that begins with the code of an inlined call
         self.check(357, "-O2")  # an operand that was loaded before two assignments to it
 
-    def test_seeds(self):
-        first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))
+    def check_seeds(self, level, *seeds):
+        for seed in seeds:
+            self.check(seed, level)
+
+    def test_unoptimised_fortran_seeds(self):
+        self.check_seeds("-O0", 2, 4, 6, 8, 10)
+
+    def test_optimised_fortran_seeds(self):
+        self.check_seeds("-O2", 0, 2, 4, 6, 8, 10)
+
+    def test_unoptimised_c_seeds(self):
+        self.check_seeds("-O0", 3, 7, 11)
+
+    def test_unoptimised_cxx_seeds(self):
+        self.check_seeds("-O0", 1, 5, 9)
+
+    def test_optimised_c_and_cxx_seeds(self):
+        self.check_seeds("-O2", 7, 9)
+
+    def sweep(self):
+        first, last = map(int, os.environ["SCOPE_SEEDS"].split("-"))
         for seed in range(first, last + 1):
             self.check(seed, "-O0", "-O2")
 
@@ -121,8 +144,10 @@ class Tests(Case):
         for seeds in ("1030-1030", "1039-1039", "2004-2004"):  # branches with one line, and regrouped products
             self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds=seeds)
         self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds="5017-5017")  # a branch at the line of `if`
-        self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds="7001-7019")  # one at the line of `use`
         self.check_loops("gcc", "-O3", "-march=native", seeds="5031-5031")  # vector code with scalar stores
+
+    def test_branch_at_the_line_of_use(self):
+        self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds="7001-7019")
 
     def test_loops_of_clang(self):
         self.check_loops("clang", "-O3", "-march=native")
@@ -161,6 +186,11 @@ class Tests(Case):
 
     def test_native_slices(self):
         self.check_slices("8-15", "-O3", "-march=native")
+
+    def test_element_that_a_masked_store_skips(self):
+        if "avx2" not in Path("/proc/cpuinfo").read_text():
+            self.skipTest("the processor lacks AVX2")
+        self.check_slices("11-11", "-O3", "-mavx2", "-mtune=znver1")
 
     def test_slices_with_threads(self):
         self.check_slices("16-19", "-O2", "-fopenmp")

@@ -143,8 +143,12 @@ Want Sweep::include(Want want, bool isStatement) {
 void Sweep::passFlows(Sample sample) {
     m_taken.clear();
     for (const flow::Flow& one : m_entry->site.flowsIn(sample, m_threadPointer)) {
-        if (one.operation != flow::Operation::Copy || one.from.empty() || one.from[0].at != one.to.at ||
-            one.condition.size != 0) {
+        const bool keepsValue =
+            one.operation == flow::Operation::Copy && !one.from.empty() && one.from[0].at == one.to.at;
+        // A register that keeps its value has been chosen. A masked store skips the element, as a branch
+        // would.
+        const bool isChosen = one.condition.size != 0 && flow::isRegister(one.to.at);
+        if (!keepsValue || isChosen) {
             bytesAt(one.to.at).take(one.to.at, one.to.size,
                                     [&](flow::Location at, std::uint64_t size, Want want) {
                                         m_taken.push_back({&one, at - one.to.at, size, want});
