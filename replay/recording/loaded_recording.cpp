@@ -131,12 +131,16 @@ void finishRank(std::size_t index, LoadedRecording& loaded, bool leftOut, const 
     };
     if (!from.present) {
         problem(QStringLiteral("the file has nothing of it"));
+        loaded.recording->noteEnd(rank, true);
         return;
     }
+    const bool isCutOff = !loaded.file.finished && !from.ended;
     if (from.image.header.empty()) {
-        if (!from.ended && loaded.file.finished && from.waitStatus == -1) {
+        const bool isUnrecorded = !from.ended && loaded.file.finished && from.waitStatus == -1;
+        if (isUnrecorded) {
             problem(QStringLiteral("nothing was recorded of it"));
         }
+        loaded.recording->noteEnd(rank, isCutOff || isUnrecorded);
         return;
     }
     const std::uint64_t last = loaded.recording->timeline().lastEvent(rank).value();
@@ -148,7 +152,7 @@ void finishRank(std::size_t index, LoadedRecording& loaded, bool leftOut, const 
                             .arg(rankText(rank))
                             .arg(out.missing + 1);
     }
-    loaded.recording->noteEnd(rank, out.unreceived > 0 || !error.isEmpty() || out.recordingOff != 0);
+    loaded.recording->noteEnd(rank, isCutOff || out.unreceived > 0 || !error.isEmpty() || out.recordingOff != 0);
     if (const auto end = rankEndOf(from.values, from.waitStatus, EventIndex{out.events})) {
         loaded.recording->setEnd(rank, *end);
     }

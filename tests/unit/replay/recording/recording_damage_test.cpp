@@ -5,6 +5,7 @@
 
 #include <csignal>
 #include <random>
+#include <span>
 #include <sys/resource.h>
 #include <zlib.h>
 
@@ -27,6 +28,22 @@ TEST_F(RecordingFileTest, CutOffAtEveryChunkAllBeforeIsThere) {
             "the file does not have its last chunk: the recording was cut off, and what came behind chunk " +
                 std::to_string(i) + " is missing");
     }
+}
+
+TEST_F(RecordingFileTest, ARankIsBrokenOffIfTheCutPrecedesItsLastEvents) {
+    write();
+    std::int32_t wholeRanks = 0;
+    for (const Chunk& next : std::span(m_chunks).subspan(1, m_chunks.size() / 2)) {
+        wholeRanks += next.header.type == static_cast<std::uint32_t>(ChunkType::Exit) ? 1 : 0;
+        std::ofstream(m_path, std::ios::binary) << m_bytes.substr(0, next.at);
+        LoadedRecording loaded;
+        ASSERT_EQ(loadRecording(QString::fromStdString(m_path), loaded), QString());
+        for (std::int32_t rank = 0; rank < kRanks; ++rank) {
+            EXPECT_EQ(loaded.recording->timeline().brokenOff(RankId{rank}), rank >= wholeRanks)
+                << "rank " << rank << ", cut at byte " << next.at;
+        }
+    }
+    EXPECT_GT(wholeRanks, 0);
 }
 
 TEST_F(RecordingFileTest, CutOffAnywhereTheWholeChunksAreThere) {
