@@ -99,7 +99,6 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
             const quint64 now = job.eventsSeen();
-            // A batch job's launcher may wait long for its nodes.
             if (job.mayHideProgress() || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
                 still.restart();
             } else if (still.observe(now) > std::chrono::seconds(line.hangSeconds)) {

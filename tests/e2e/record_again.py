@@ -175,7 +175,10 @@ def until_fail_well(case):
     case.equal("exit code", code, 0)
     case.holds("what is said", err, r"2 runs, and none of them failed")
     case.equal("files", recordings(case), [])
-    code, _, err = case.record("--until-fail", "2", "--hang", "2", "mpirun", "-n", "2",
+    with open(case.path("mpirun"), "w") as launcher:  # a launcher that waits for its nodes is no hang
+        launcher.write('#!/bin/sh\ncase "$*" in *deadlock*) sleep 4 ;; esac\nexec mpirun "$@"\n')
+    os.chmod(launcher.name, 0o755)
+    code, _, err = case.record("--until-fail", "2", "--hang", "2", launcher.name, "-n", "2",
                                os.path.join(case.programs, "deadlock"))
     case.holds("what is said", err, r"Run 1 of 2 failed: no rank has begun or ended an MPI call for 2 s")
     case.equal("a run that hangs is a success", code == 0, False)

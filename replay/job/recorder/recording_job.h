@@ -67,7 +67,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] const agent::AgentLink* link(RankId rank) const;
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
-    /// eventsSeen() may stand still in a healthy job, because of an outage or an unrecorded rank. Call it regularly.
+    /// eventsSeen() may stand still in a healthy job, because of an outage, an unrecorded rank, or a launcher that
+    /// waits for its nodes. Call it regularly.
     [[nodiscard]] bool mayHideProgress();
     /// A rank has an MPI whose calls cannot be recorded.
     [[nodiscard]] bool hasUnknownMpi() const { return m_unknownMpi; }

@@ -40,7 +40,8 @@ quint64 RecordingJob::eventsSeen() const {
 }
 
 bool RecordingJob::mayHideProgress() {
-    return m_outages.mayStallJob() || (m_flight && m_flight->history() && m_flight->history()->pausesJob()) || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
+    const bool awaitsRanks = std::ranges::all_of(m_ranks, [](const auto& rank) { return rank == nullptr; });
+    return awaitsRanks || m_outages.mayStallJob() || (m_flight && m_flight->history() && m_flight->history()->pausesJob()) || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
 }
 
 QString RecordingJob::failure() const {
