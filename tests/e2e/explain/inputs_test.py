@@ -223,10 +223,11 @@ class Tests(ExplainCase):
         program = self.case("no_memory.cpp", "-O0")
         limits = resource.getrlimit(resource.RLIMIT_AS)
         self.addCleanup(resource.setrlimit, resource.RLIMIT_AS, limits)
-        resource.setrlimit(resource.RLIMIT_AS, (3_000_000_000, limits[1]))
+        # A replay needs more address space than its rank. The last 600 MB suffice for both, but not for a block.
+        resource.setrlimit(resource.RLIMIT_AS, (20_600_000_000, limits[1]))
         self.explain(*job(program, "leak"))
         self.expect("lead", "ALLOCATION")
-        self.expect_text("verdicts", "cannot allocate 64000000 bytes")
+        self.expect_text("verdicts", "cannot allocate 1000000000 bytes")
         self.expect_text("facts", "The memory of rank 1 over time")
 
     def test_killed_rank(self):

@@ -25,7 +25,7 @@ int main(int argc, char** argv) {
         if (mode == "vector") {
             std::vector<double> field(cells);
         } else if (mode == "leak") {
-            scratch(8000000);
+            scratch(125000000);
         } else if (mode == "killed") {
             memset(malloc(2 << 20), 1, 2 << 20); // GROWTH
             if (step == 40) {
