@@ -41,8 +41,10 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPIC
     ring_programs(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIFORT_MPICH})
     checkpoint_tests(past mpich ${STOPLINE_MPIRUN_MPICH} "openmp")
     set_tests_properties(e2e.past.mpich.shadow PROPERTIES RUN_SERIAL ON)
-    checkpoint_tests(present mpich ${STOPLINE_MPIRUN_MPICH} "")
-    checkpoint_tests(alone mpich ${STOPLINE_MPIRUN_MPICH} "output")
+    stopline_case_tests(checkpoints present mpich ${STOPLINE_MPIRUN_MPICH}
+        "(other_sends|decision_of_a_root|other_output|.*after_exit|after_a_crash|exit_of_a_re_execution|assignment_in_a_call)[(]" "")
+    stopline_case_tests(checkpoints alone mpich ${STOPLINE_MPIRUN_MPICH}
+        "(output|hang_is_named|polled_window.*|python|valgrind|crash|added_log)[(]" "output")
     checkpoint_tests(windows mpich ${STOPLINE_MPIRUN_MPICH} "")
     checkpoint_tests(cuts mpich ${STOPLINE_MPIRUN_MPICH} "one_program")
 endif()

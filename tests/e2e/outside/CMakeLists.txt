@@ -6,7 +6,11 @@ checkpoint_tests(kept openmpi ${MPIRUN_OPENMPI}
 checkpoint_tests(semaphores openmpi ${MPIRUN_OPENMPI} "named|multiprocessing")
 checkpoint_tests(cycles openmpi ${MPIRUN_OPENMPI} "readings|steps_and_breakpoints")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPICH)
-    checkpoint_tests(outside mpich ${STOPLINE_MPIRUN_MPICH} "")
-    checkpoint_tests(process mpich ${STOPLINE_MPIRUN_MPICH} "")
-    checkpoint_tests(kept mpich ${STOPLINE_MPIRUN_MPICH} "")
+    # Only the cases in which the MPI or its launcher takes part.
+    stopline_case_tests(checkpoints outside mpich ${STOPLINE_MPIRUN_MPICH}
+        "(all_kinds|alone|fortran|python|redirected_output|mapped_files)[(]" "")
+    stopline_case_tests(checkpoints process mpich ${STOPLINE_MPIRUN_MPICH}
+        "(signals|helpers|finalize_in_an_exit_handler|callbacks|callbacks_alone|heap)[(]" "")
+    stopline_case_tests(checkpoints kept mpich ${STOPLINE_MPIRUN_MPICH}
+        "(deleted_library|shared_memory|freed_receive|.*_addresses|padding.*|generalized_request|history_before.*|fortran.*)[(]" "")
 endif()
