@@ -113,6 +113,7 @@ class Tests(HistoryCase):
         self.assertRegex(self.script("verify all 0", *OPEN, code=1), r"\[0\]   (in|out)\.noise")
 
     def test_part_within_one_series_of_polls(self):
+        self.environment["OMPI_MCA_mpi_yield_when_idle"] = "0"  # on a busy machine, each poll would wait for a core
         with self.recording(*OFTEN, *job(STEPS, "gate=1", "polls=10000000")):
             self.await_text("Set 3 is complete")
         for length in ["--last", "0"], []:

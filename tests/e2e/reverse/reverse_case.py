@@ -31,5 +31,6 @@ class ReverseCase(Case):
               meanwhile: Callable[[], None] | None = None) -> str:
         output = self.script(verbs, *NO_RERUN, *options, *self.command(command, ranks), meanwhile=meanwhile)
         if exact:
-            self.assertNotRegex(output, "warning:|note:", output)
+            # The short searches for races have a time limit, so their note depends on the load.
+            self.assertNotRegex(output, r"warning:|note: (?!rank \d+ was not fully searched)", output)
         return output
