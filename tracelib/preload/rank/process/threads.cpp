@@ -17,6 +17,8 @@ namespace stopline::preload {
 namespace {
 
 constexpr TimeNs kCapturePatience = 500'000'000;
+/// No live job waits for a replay, whose threads can be slow to get a core on a busy host.
+constexpr TimeNs kReplayPatience = 5'000'000'000;
 
 __thread volatile bool wasParked __attribute__((tls_model("initial-exec")));
 
@@ -213,7 +215,7 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
             allOtherThreads(control, [this](int tid) { return isParked(tid) || holdSleeper(tid); });
         if (!all && kernelTime() > deadline - kCapturePatience / 2 && std::exchange(reminds, false)) {
             allOtherThreads(control, remind);
-            deadline = kernelTime() + kCapturePatience;
+            deadline = kernelTime() + kReplayPatience;
         }
         m_locked = false;
         if (all) {
