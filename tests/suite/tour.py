@@ -14,6 +14,7 @@ those of the plain run. The parts are:
   explain    `stopline explain`, which must find no symptom
   reference  the same with the job's own recording as the good run; skip it if the job is not deterministic
   flight     `stopline record --last`; with --save-at its ranks are also restored and rolled back
+  history    `stopline record --history`; the last interval between two sets is replayed, opened and rolled back
 
 The further programs of an MPMD job follow a colon: -n 1 -- ./ocean : -n 3 ./atmosphere
 
@@ -42,7 +43,7 @@ from compare_replays import RANK
 from compare_runs import OPEN_MPI
 from tour_moves import EARLY_EVENT, DebuggingRun, RestoredRun, Stage
 
-PARTS = ("check", "debug", "alone", "verify", "explain", "reference", "flight")
+PARTS = ("check", "debug", "alone", "verify", "explain", "reference", "flight", "history")
 
 
 class Job:
@@ -117,6 +118,7 @@ class Tour:
         self.plain_files: dict[str, str] | None = None
         self.recorded_output = ""
         self.events: list[int] = []
+        self.plain_seconds = 0.0
 
     def report(self, stage: Stage) -> None:
         self.stages.append(stage)
@@ -153,8 +155,10 @@ class Tour:
         return output
 
     def plain(self) -> bool:
+        begin = time.monotonic()
         with self.stage("plain") as stage:
             self.run_job(stage)
+        self.plain_seconds = time.monotonic() - begin
         return not stage.failures
 
     def record(self) -> bool:
@@ -226,6 +230,26 @@ class Tour:
                          *self.options.option)
         if trigger:
             self.restore("open-flight", recording)
+
+    def history(self) -> None:
+        """A job that is too short for a second set is replayed from the first one to its end."""
+        recording, part = self.job.work / "history.stopline", self.job.work / "part.stopline"
+        with self.stage("history") as stage:
+            output = self.run_job(stage, self.stopline, "record", "--history", "8G", "--checkpoint-interval",
+                                  f"{int(250 * self.plain_seconds)}ms", "-o", recording, *self.options.option)
+            sets = re.findall(r"Set (\d+) is complete", output)
+            stage.require(sets, f"no set was written: {last_line(output)}")
+            stage.notes.append(f"{len(sets)} sets")
+        if not sets:
+            return
+        with self.stage("extract") as stage:
+            before, end = self.job.files(), ("--at", f"set:{sets[-1]}") if len(sets) > 1 else ()
+            output = self.run(stage, self.stopline, "replay", recording, *end, "--save", "all", "-o", part)
+            stage.require(self.job.files() == before, "it has changed files")
+            stage.marks += re.findall(r"The replay may differ .*", output)
+            stage.require(stage.marks or "The replay is exact" in output, "there is no verdict")
+        if not stage.failures:
+            self.restore("open-part", part)
 
     def alone(self) -> None:
         for rank in self.options.alone or [0]:

@@ -14,7 +14,7 @@ from pathlib import Path
 from tour_moves import DebuggingRun
 
 BIN, PROGRAM = sys.argv[1:3]
-PARTS = {"check", "debug", "alone", "verify", "explain", "reference", "flight"}
+PARTS = {"check", "debug", "alone", "verify", "explain", "reference", "flight", "history"}
 
 
 def only(*parts):
@@ -34,7 +34,7 @@ class Tests(unittest.TestCase):
         self.assertEqual(list(stages), ["plain", "record", "check", "pause", "stacks", "save", "rollback", "undo",
                                         "stoplines", "backwards", "verify", "present", "finish", "undo-finish", "quit",
                                         "open", "alone-0", "verify-recording", "explain", "reference", "flight",
-                                        "toured:"])
+                                        "history", "extract", "open-part", "toured:"])
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
         self.assertRegex(stages["undo-finish"], r"^ok +\d+\.\d s, the longest verb \d+\.\d s$")
 
