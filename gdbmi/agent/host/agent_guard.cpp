@@ -105,7 +105,7 @@ MappingGuard::Words MappingGuard::copyHeader() const {
     Words words{};
     const auto* from = reinterpret_cast<const std::uint64_t*>(m_base);
     for (std::size_t i = 0; i < words.size(); ++i) {
-        words[i] = __atomic_load_n(from + i, __ATOMIC_ACQUIRE);
+        words[i] = __atomic_load_n(from + i, __ATOMIC_ACQUIRE); // pairs with the library's release of each word
     }
     return words;
 }

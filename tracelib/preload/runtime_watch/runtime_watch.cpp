@@ -24,7 +24,7 @@ class BlockTable {
         Slot& slot = slotOf(level, begin >> level);
         std::intptr_t old = slot.begin.load();
         if ((old & kFlags) == 0 && slot.begin.compare_exchange_strong(old, kBusy)) {
-            slot.bytes.store(std::intptr_t(bytes), std::memory_order_relaxed);
+            slot.bytes.store(std::intptr_t(bytes), std::memory_order_release); // not before kBusy
             slot.begin.store(begin, std::memory_order_release);
             if ((m_levels.load() >> level & 1U) == 0) {
                 m_levels |= std::uint64_t{1} << level;

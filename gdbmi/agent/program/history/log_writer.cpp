@@ -112,7 +112,7 @@ void LogWriter::readCalls(std::uint64_t end) {
             at += record->bytes;
             rest = rest.subspan(record->bytes);
             if (trace::asInput(*record) == nullptr) { // see cut()
-                m_control.readBytes[kCallStream].store(at, std::memory_order_relaxed);
+                m_control.readBytes[kCallStream].store(at, std::memory_order_release);
             }
         }
         wanted = kLogReadBytes;

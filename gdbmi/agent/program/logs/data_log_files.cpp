@@ -196,6 +196,7 @@ trace::LogPosition DataLogFiles::flush() {
                 const std::uint64_t before = chunk.position.load();
                 const ChunkContents contents = chunkContents(set, chunk, m_flushed.bytes[stream]);
                 const std::string copy(contents.bytes);
+                std::atomic_thread_fence(std::memory_order_acquire); // pairs with StreamWriter::startChunk()
                 if (chunk.position.load() == before) {
                     write(stream, contents.position, copy);
                 }

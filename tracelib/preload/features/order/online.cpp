@@ -184,7 +184,8 @@ std::int32_t Online::worldRank(const Comm& comm, std::int32_t peer) {
 void Online::joinClock(const Tick* from) {
     for (std::uint32_t i = 0; i < m_ranks; ++i) {
         if (from[i] > m_clock[i].load(std::memory_order_relaxed)) {
-            m_clock[i].store(from[i], std::memory_order_relaxed);
+            // Whoever sees this in knownToAll() must also see the messages that were queued before it.
+            m_clock[i].store(from[i], std::memory_order_release);
         }
     }
 }

@@ -66,8 +66,9 @@ std::uint64_t Frame::closePoll(DetailsView details, TimeNs execution) {
     }
     const std::uint64_t number = rank.recorder.append(details, execution, failures);
     tell(details, number);
-    rank.header->pollOpen.store(openPolls() != 0 ? 1 : 0, std::memory_order_relaxed);
-    rank.header->pollFailures.store(0, std::memory_order_relaxed);
+    // The words of a poll are released, so that no reader sees them ahead of the count of events.
+    rank.header->pollOpen.store(openPolls() != 0 ? 1 : 0, std::memory_order_release);
+    rank.header->pollFailures.store(0, std::memory_order_release);
     return number;
 }
 

@@ -112,6 +112,8 @@ void StreamWriter::startChunk(Chunk& chunk) {
     chunk.used.store(0, std::memory_order_release);
     chunk.position.store(m_length, std::memory_order_seq_cst);
     chunk.state.store(StreamRing::ChunkState::Filling, std::memory_order_release);
+    // An agent that is still copying the old contents must see the new position before any new byte.
+    std::atomic_thread_fence(std::memory_order_release);
 }
 
 int StreamWriter::turnChunk(std::size_t skipped) {

@@ -57,13 +57,13 @@ void stopNow(StopReason reason, std::int32_t code, TimeNs begin, TimeNs heldAtBe
     MappingHeader& header = *rank.header;
     header.stopReason.store(static_cast<std::uint32_t>(reason), std::memory_order_relaxed);
     header.stopCode.store(code, std::memory_order_relaxed);
-    header.inHold.store(1, std::memory_order_relaxed);
+    header.inHold.store(1, std::memory_order_release);
     setState(RankState::Stopping);
     stopline_stop_here();
     asm volatile("" ::: "memory");
     bookHeld(begin, heldAtBegin);
     header.stopReason.store(static_cast<std::uint32_t>(StopReason::None), std::memory_order_relaxed);
-    header.inHold.store(0, std::memory_order_relaxed);
+    header.inHold.store(0, std::memory_order_release);
     setState(RankState::Running);
 }
 
