@@ -1,5 +1,8 @@
 #include "app/cli/check_options.h"
 
+#include "replay/job/launch/seeker_presence.h"
+#include "tracelib/machine/machine.h"
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
@@ -62,6 +65,10 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
     deep = parser.isSet(u"deep"_s);
     memory = parser.isSet(u"memory"_s);
     threads = parser.isSet(u"threads"_s);
+    if (deep && !machine::kStepsInHandlers) {
+        return u"--deep does not work on %1. The default checks do."_s.arg(
+            QLatin1StringView(machine::kProcessorName));
+    }
     if (memory && threads) {
         return u"--memory and --threads are separate searches. Use them in separate runs."_s;
     }
@@ -72,6 +79,10 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
         }
     }
     list = parser.isSet(u"list"_s);
+    if (searchesHistory() && !list && !replay::whyNoSeeker().isEmpty()) {
+        return u"--%1 is not available: %2."_s.arg(memory ? u"memory"_s : u"threads"_s,
+                                                   replay::whyNoSeeker());
+    }
     return {};
 }
 

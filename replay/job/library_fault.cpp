@@ -22,13 +22,13 @@ void askFaultyPart(RankProcess& rank, const std::function<void(trace::LibraryPar
         QStringLiteral(
             "with language c -- thread apply %1 -q printf \"%d\\n\", "
             "(unsigned long)$pc - %2 < %3 || %5 - %2 < %3 ? "
-            "((long (*)(long, long, long, long, long))stopline_faulty_part)(%4, $_siginfo.si_code, "
-            "(long)$_siginfo._sifields._sigfault.si_addr, (long)$pc, (long)$sp) : 0")
+            "((long (*)(long, long, long, long, long, long))stopline_faulty_part)(%4, $_siginfo.si_code, "
+            "(long)$_siginfo._sifields._sigfault.si_addr, (long)$pc, (long)$sp, (long)%6) : 0")
             .arg(rank.thread())
             .arg(base)
             .arg(kMostLibraryBytes)
             .arg(signal)
-            .arg(QLatin1StringView(processor::kReturnAddress));
+            .arg(QLatin1StringView(processor::kReturnAddress), QLatin1StringView(processor::kLink));
     rank.gdb()->console(command, [done](const Result<QString>& answer) {
         const uint part = answer ? answer.value().trimmed().toUInt() : 0;
         done(part < trace::kFaultWords.size() ? trace::LibraryPart(part) : trace::LibraryPart::None);

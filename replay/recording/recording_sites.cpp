@@ -193,12 +193,12 @@ CallSites& CallSites::operator=(CallSites&& other) noexcept {
 }
 
 SiteText CallSites::of(RankId rank, CodeAddress returnAddress) const {
-    if (trace::isPythonSite(returnAddress.value())) {
+    const CodeModule* module = moduleAt(rank, returnAddress);
+    if (module == nullptr && trace::mayBePythonSite(returnAddress.value())) {
         const std::lock_guard guard(m_lock);
         const auto known = m_sites.find({{}, {}, returnAddress.value()});
         return known != m_sites.end() ? known->second : SiteText();
     }
-    const CodeModule* module = moduleAt(rank, returnAddress);
     if (module == nullptr) {
         return {};
     }

@@ -1,4 +1,4 @@
-"""Rejects code in tracelib that depends on x86-64 and lies outside tracelib/machine.
+"""Rejects code in tracelib that depends on a processor and lies outside tracelib/machine.
 
 usage: machine_test.py ROOT
 """
@@ -9,9 +9,10 @@ from pathlib import Path
 
 ROOT = Path(sys.argv[1])
 OLD_CALLS = ("open|creat|stat|lstat|access|readlink|unlink|rename|mkdir|rmdir|link|symlink|chmod|pipe|dup2|poll|select|"
-             "epoll_wait|fork|vfork|pause|alarm|time|getdents|getpgrp|arch_prctl")
+             "epoll_wait|fork|vfork|pause|alarm|time|getdents|getpgrp|arch_prctl|chown|lchown|mknod|utimes?|futimesat|"
+             "epoll_create|eventfd|signalfd|inotify_init")
 SIGNS = {
-    "a test for the processor": r"x86|X86|i386|I386|amd64",
+    "a test for the processor": r"x86|X86|i386|I386|amd64|__aarch64__|AARCH64",
     # Symbol names, directives and empty statements are portable.
     "assembly": r'\b(asm|__asm__)( volatile)?\((?!"[\w#{}]*"[\w ]*\)|"" ?:|"\.(hidden|globl) )|\bnaked\b',
     "a register": r"%(r[a-ds][xip]|[re][a-d]x|r\d+|[xy]mm|fs:)|\bREG_[A-Z]|\b(uc_mcontext|greg_t)\b",
@@ -19,6 +20,7 @@ SIGNS = {
     "an opcode": r"\b0x(cc|c3)\b",
     "a fixed address": r"\b0x[\da-f]{1,4}'?0000'?0000\b",
     "a version of glibc's symbols": r"GLIBC_2\.",
+    "a size of pages": r"\bk\w*Page(Bytes|Size)? = (4096|1 << 12)",
     "a system call that newer processors lack": rf"\b(kernel|syscall)\(\s*SYS_({OLD_CALLS})\b",
 }
 
@@ -32,7 +34,8 @@ class Machine(unittest.TestCase):
     def test_rule(self):
         for text in ("#ifdef __x86_64__", 'asm volatile("int3" ::: "memory");', 'asm(R"(', "movq %rdi, %rax",
                      "context.uc_mcontext.gregs[REG_RIP]", "__rdtsc()", "opcode == 0xcc", "0x1fff'0000'0000",
-                     'dlvsym(RTLD_NEXT, name, "GLIBC_2.2.5")', "kernel(SYS_stat, path, &status)"):
+                     'dlvsym(RTLD_NEXT, name, "GLIBC_2.2.5")', "kernel(SYS_stat, path, &status)",
+                     "#if defined(__aarch64__)", "syscall(SYS_lchown, path, -1, group)", "kPageBytes = 4096;"):
             self.assertTrue(signs_in(text), text)
         for text in ('asm volatile("" ::: "memory");', 'int f() asm("__tsan_init");', "case SYS_open: // x86",
                      "kernel(SYS_openat, AT_FDCWD, path)", "hash * 0x9e3779b97f4a7c15ULL"):

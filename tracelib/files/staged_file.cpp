@@ -145,7 +145,8 @@ void StagedFile::inheritAttributes() const {
     const Path directory(parentOf(m_path));
     const std::uint32_t mode = state().mode;
     if (sys::Status status; sys::status(directory.c_str(), status)) {
-        syscall(SYS_lchown, m_path.c_str(), -1, (status.st_mode & S_ISGID) != 0 ? status.st_gid : getegid());
+        syscall(SYS_fchownat, AT_FDCWD, m_path.c_str(), -1,
+                (status.st_mode & S_ISGID) != 0 ? status.st_gid : getegid(), AT_SYMLINK_NOFOLLOW);
     }
     if (!S_ISREG(mode) || getxattr(directory.c_str(), kDefaultAcl, nullptr, 0) <= 0) {
         return;

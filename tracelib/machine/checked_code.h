@@ -15,13 +15,12 @@ namespace stopline::machine {
 
 inline constexpr std::uint64_t kWholeString = UINT64_MAX;
 
-#ifdef __x86_64__
+// Only the seeker has the library map these, so they must suit only the processors that it supports.
 /// One byte for each 8 bytes of the address space. The kernel maps nothing here by itself.
 inline constexpr std::uintptr_t kShadowBegin = 0x4000'0000'0000;
 inline constexpr std::uintptr_t kShadowBytes = 0x1000'0000'0000;
 inline constexpr std::uintptr_t kMemoryAreaBegin = 0x3ffe'0000'0000;
 inline constexpr std::uintptr_t kCodeCacheBegin = 0x3fff'0000'0000;
 inline constexpr std::uintptr_t kCodeCacheBytes = std::uintptr_t{1} << 30;
-#endif
 
 } // namespace stopline::machine

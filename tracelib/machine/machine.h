@@ -1,7 +1,6 @@
 // Everything in tracelib that depends on the processor. A port is a folder beside x86_64 with:
 // - inlines.h, which defines the constants and the inline functions. If the kernel lacks old system calls
-// such as
-//   SYS_open, it also gives them unused numbers: the library names them only in filters;
+//   such as SYS_open, it also gives them unused numbers: common code only compares numbers with them;
 // - stubs.inc, with the assembler macros that define entry points;
 // - sources that define the rest.
 #pragma once
@@ -28,7 +27,12 @@ void stoplineReturnTrap();
 
 namespace stopline::machine {
 
-/// Raises SIGTRAP.
+/// The low bits of an address up to this size are the same in every run, with every kernel.
+inline constexpr std::uint64_t kSmallestPageBytes = 4096;
+/// The kernel's, from kSmallestPageBytes to kLargestPageBytes. It is a constant if those are equal.
+inline std::uint64_t pageBytes();
+
+/// Raises SIGTRAP. The thread can go on behind it.
 inline void trap();
 inline std::uint64_t readCycleCounter();
 /// True if the kernel's clock source with this name is the cycle counter, running at one rate.
@@ -39,10 +43,18 @@ void setFloatState(std::uint64_t state);
 /// Gives the calling thread the thread-local storage of another one.
 void setThreadPointer(void* storage);
 
-/// The stack pointer that the caller of the function with this frame address had.
-inline std::intptr_t callerStackPointer(const void* frame);
-/// The return address of the call that was made with this stack pointer.
-inline std::intptr_t returnAddressBelow(std::intptr_t stackPointer);
+// A frame address leads to the function's return address. The function's variables can lie below or above it,
+// but they end at STOPLINE_FRAME_TOP(), and the caller's lie above that.
+
+/// Where the function with this frame address keeps its return address.
+inline std::intptr_t returnSlotOf(const void* frame) {
+    return reinterpret_cast<std::intptr_t>(frame) + std::intptr_t{sizeof(void*)};
+}
+/// Likewise for any function, from its caller's stack pointer and its own frame pointer. The result is wrong
+/// if the processor needs a frame pointer for it, and the function keeps none.
+inline std::intptr_t returnSlotOf(std::intptr_t callerStackPointer, std::intptr_t framePointer);
+/// Without the signature that it may have in memory.
+inline std::intptr_t returnAddressAt(std::intptr_t slot);
 /// An argument, counted from 0, of the thread's last call of a STOPLINE_TRAMPOLINE that notes them.
 std::intptr_t notedArgument(unsigned number);
 
@@ -50,15 +62,15 @@ std::intptr_t notedArgument(unsigned number);
 struct CodePlace {
     std::intptr_t instruction;
     std::intptr_t stack;
+    std::intptr_t link = 0; ///< the register that takes a return address, unless kCallsPushReturnAddress
 };
 CodePlace placeOf(const void* context);
 void setPlace(void* context, CodePlace place);
-/// Where a function without a frame has its return address.
-std::intptr_t leafReturnSlot(CodePlace place);
-/// A place inside the call that has led to such a function. It reads the stack.
+/// A place inside the call that has led to a function without a frame. It may read the stack.
 CodePlace callOfLeaf(CodePlace place);
 /// After SIGTRAP: moves back to the breakpoint instruction, and returns its address.
 std::intptr_t rewindBreakpoint(void* context);
+/// Only with kStepsInHandlers, as faultOf() and accessWidth().
 void setSingleStep(void* context, bool on);
 enum class Fault : std::uint8_t { Load, Store, Fetch };
 Fault faultOf(const void* context);
@@ -85,6 +97,8 @@ inline bool hasWideHash();
 
 } // namespace stopline::machine
 
-#ifdef __x86_64__
+#if defined(__x86_64__)
 #include "tracelib/machine/x86_64/inlines.h"
+#elif defined(__aarch64__)
+#include "tracelib/machine/aarch64/inlines.h"
 #endif

@@ -1,5 +1,7 @@
 #include "gdbmi/agent/containment/call_rules.h"
 
+#include "tracelib/machine/machine.h"
+
 #include <fcntl.h>
 #include <sys/ipc.h>
 #include <sys/resource.h>

@@ -25,6 +25,13 @@ std::string namesNotIn(const std::vector<std::string>& names, const std::vector<
 
 std::optional<FaultText> findProcessorNeed(const CheckpointImage& image) {
     const processor::Features here = processor::features();
+    if (!processor::hasLayoutOf(image.instructions) && !image.instructions.empty() &&
+        image.instructions.front() != machine::kProcessorName) {
+        return FaultText{"image-processor",
+                         "it ran on " + image.instructions.front() + ", and this host is " +
+                             machine::kProcessorName,
+                         "Open the recording on a host of the kind that ran the job."};
+    }
     const std::string instructions = namesNotIn(image.instructions, here.instructions);
     const std::string lacking =
         instructions.empty() ? namesNotIn(image.registers, here.registers) : instructions;
@@ -114,7 +121,8 @@ std::optional<FaultText> findUnmetNeed(const CheckpointImage& image, const std::
 
 bool canShowFinalState(const CheckpointImage& image, const ImagePlaces& places) {
     const auto program = std::ranges::find(image.files, image.process.program, &ImageFile::path);
-    return image.isFinalState() && image.protocol <= kLibraryProtocol && program != image.files.end() &&
+    return image.isFinalState() && image.protocol <= kLibraryProtocol &&
+           processor::hasLayoutOf(image.instructions) && program != image.files.end() &&
            !findImageFile(image, *program, places).empty();
 }
 

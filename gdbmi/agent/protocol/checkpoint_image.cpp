@@ -1,6 +1,7 @@
 #include "gdbmi/agent/protocol/checkpoint_image.h"
 
 #include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/processor/restoration.h"
 
 #include <algorithm>
 #include <csignal>
@@ -15,7 +16,7 @@ constexpr std::uint64_t kImageNumberLimit = std::uint64_t{1} << 57;
 
 bool isPageRange(const ImageRange& range, std::uint64_t notBefore) {
     return notBefore <= range.begin && range.begin < range.end && range.end < kImageNumberLimit &&
-           (range.begin | range.end) % kImagePageBytes == 0;
+           (range.begin | range.end) % machine::kSmallestPageBytes == 0;
 }
 
 bool hasSoundMemory(const CheckpointImage& image) {
@@ -61,8 +62,9 @@ bool hasSoundCarriedFiles(const CheckpointImage& image) {
 
 bool hasSoundFinalState(const CheckpointImage& image) {
     const FinalState& state = image.finalState;
-    const auto isSound = [](const ImageThread& thread) {
-        return thread.registers.size() == std::size(processor::Registers().words) &&
+    const bool isForeign = !processor::hasLayoutOf(image.instructions); // nothing will restore its registers
+    const auto isSound = [isForeign](const ImageThread& thread) {
+        return (isForeign || thread.registers.size() == std::size(processor::Registers().words)) &&
                thread.vectors.bytes.size() <= thread.vectors.size;
     };
     const auto isRegion = [&image](const ImageRange& range) {
@@ -111,7 +113,7 @@ std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& 
     const auto isNegative = [](const ImageDescriptor& one) { return one.number < 0; };
     if (!image || !hasSoundMemory(*image) || !hasSoundLog(*image) || !hasSoundCarriedFiles(*image) ||
         !hasSoundFinalState(*image) || std::ranges::any_of(image->process.descriptors, isNegative) ||
-        image->process.auxiliaryVector.size() > kImagePageBytes / 2) {
+        image->process.auxiliaryVector.size() > machine::kSmallestPageBytes / 2) {
         problem = "is damaged";
         return std::nullopt;
     }

@@ -23,7 +23,6 @@ inline constexpr std::uint64_t kImageVersion = 5;
 /// What a restored library and this release's tools expect of each other. Raise it with each addition, and
 /// use an addition only with an image that has it. resources/docs/internals/images.md has the rules.
 inline constexpr std::uint64_t kLibraryProtocol = 1;
-inline constexpr std::uint64_t kImagePageBytes = 4096;
 
 struct ImageRange {
     std::uint64_t begin = 0;

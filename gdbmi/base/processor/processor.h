@@ -15,8 +15,10 @@ extern const Word kLongestInstruction;
 extern const Word kDebugRegisters;
 extern const std::string_view kBreakpoint; ///< the instruction
 extern const Word kTrapDistance;           ///< from that instruction to the pc after its trap
-/// Expressions for gdb. The first one holds at the entry of a function.
-extern const char *const kReturnAddress, *const kThreadPointer;
+/// Expressions for gdb. The first two hold at the entry of a function; see also machine::CodePlace::link.
+extern const char *const kReturnAddress, *const kLink, *const kThreadPointer;
+/// The seeker has been ported. Otherwise a port leaves out whatever only the seeker uses.
+extern const bool kHasSeeker;
 
 /// DWARF's numbers of registers. The general ones start at 0. The argument and the result are integers.
 extern const unsigned kSp, kFramePointer, kFirstArgument, kResult, kGeneralCount, kFirstVector, kVectorCount;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/base/processor/processor.h"
+#include "tracelib/machine/machine.h"
 
 #include <optional>
 #include <sys/procfs.h>
@@ -8,9 +9,13 @@
 
 namespace stopline::processor {
 
-/// The general registers of a stopped thread, as ptrace transfers them in the set NT_PRSTATUS.
+/// The general registers of a stopped thread.
 struct Registers {
-    elf_gregset_t words{};
+    elf_greg_t words[ELF_NGREG + machine::kRegistersApart]{}; ///< they begin with ptrace's set NT_PRSTATUS
+
+    // The caller traces the thread. A failure sets errno.
+    [[nodiscard]] bool read(int thread);
+    [[nodiscard]] bool write(int thread) const;
 
     [[nodiscard]] Word pc() const;
     [[nodiscard]] Word sp() const { return inDwarfOrder()[kSp]; }
@@ -22,6 +27,8 @@ struct Registers {
     /// Its number; negative outside a system call.
     [[nodiscard]] long systemCall() const;
     [[nodiscard]] bool entersSystemCall() const;
+    /// `entry` is from the first instruction of a function.
+    [[nodiscard]] bool hasReturnedSince(const Registers& entry) const;
     /// The next instruction ignores hardware breakpoints, as it does after a hit.
     [[nodiscard]] bool passesHardwareBreakpoint() const;
     void passHardwareBreakpoint();

@@ -12,13 +12,20 @@ namespace stopline::processor {
 
 /// Libraries choose their code by these at the start of a process.
 struct Features {
-    std::vector<std::string> instructions; ///< a restored process needs at least the same
+    /// A restored process needs at least the same. The first one is the name of the processor.
+    std::vector<std::string> instructions;
     /// It needs exactly the same, because the loader has sized the area in which it saves them.
     std::vector<std::string> registers;
 
     auto fields() { return std::tie(instructions, registers); }
 };
 [[nodiscard]] Features features();
+/// This host can hold the memory and the registers of a process that had these Features::instructions.
+[[nodiscard]] bool hasLayoutOf(const std::vector<std::string>& instructions);
+
+extern const std::string_view kVdsoPrefix; ///< of the names of the vDSO's functions
+/// The code in the vDSO to which the kernel lets signal handlers return. Empty if libc has that code.
+extern const std::string_view kVdsoSignalReturn;
 
 extern const std::string_view kSystemCall; ///< the instruction
 extern const unsigned kFlagsOfSystemCall;  ///< DWARF's number of the register in which it leaves the flags
@@ -28,7 +35,7 @@ extern const unsigned kFlagsOfSystemCall;  ///< DWARF's number of the register i
 /// Makes a stopped thread execute the kSystemCall at `pc` next.
 void prepareSystemCall(Registers& registers, Word pc, long number, const std::array<Word, 6>& arguments);
 [[nodiscard]] long systemCallResult(const Registers& registers);
-/// Makes a stopped thread enter a function that does not return.
+/// Makes a stopped thread enter a function. It returns to the address at its stack pointer, if that is 0.
 void prepareEntry(Registers& registers, Word function, Word argument, Word stack, Word threadPointer);
 
 } // namespace stopline::processor

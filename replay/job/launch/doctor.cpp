@@ -6,6 +6,7 @@
 #include "gdbmi/agent/launcher/launcher_check.h"
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/agent/protocol/launcher_variables.h"
+#include "gdbmi/base/processor/processor.h"
 #include "gdbmi/gdb/gdb_process.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
@@ -14,6 +15,7 @@
 #include "tracelib/format/control/verbs_fork.h"
 #include "tracelib/format/each_job.h"
 #include "tracelib/format/logs/check_log.h"
+#include "tracelib/machine/machine.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -75,6 +77,7 @@ class Doctor {
         checkSharedMemory(launch.command ? std::max(launch.command.value().ranks(), 1) : 1);
         checkForking();
         checkSeeker();
+        checkProcessor();
     }
 
   private:
@@ -454,10 +457,38 @@ class Doctor {
         const QString subject = u"searches"_s;
         if (whyNoSeeker().isEmpty()) {
             say(Level::Ok, subject, u"stopline-seeker is installed."_s);
+        } else if (!processor::kHasSeeker) {
+            say(Level::Warning, subject,
+                u"Stopline cannot search the past on %1. Reverse steps, `origin`, `values`, `verify`, `check "
+                u"--memory`, "
+                u"`check --threads` and the other searches are refused."_s.arg(
+                    QLatin1StringView(machine::kProcessorName)),
+                u"Stoplines, rollback and undo work. Searches need x86-64."_s);
         } else {
             say(Level::Warning, subject,
                 u"Stopline is installed without stopline-seeker, so it refuses to search the past."_s,
                 u"Stoplines, rollback and undo work. For searches, build with -DSTOPLINE_SEEKER=ON."_s);
+        }
+    }
+
+    /// Lists what else the port to this processor lacks.
+    void checkProcessor() {
+        const QLatin1StringView name(machine::kProcessorName);
+        if (!machine::kStepsInHandlers) {
+            say(Level::Warning, u"deep check"_s, u"`check --deep` does not work on %1."_s.arg(name),
+                u"The default checks work."_s);
+        }
+        if (!machine::kHasDetours) {
+            say(Level::Warning, u"replays"_s,
+                u"On %1, the data log lacks the order of atomic instructions and the readings of the cycle counter."_s
+                    .arg(name),
+                u"If a program has such instructions, Stopline says that its replays may differ."_s);
+        }
+        // The stack lies at the top of the address space.
+        if (reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)) < machine::kWindowBlock) {
+            say(Level::Problem, u"address space"_s,
+                u"This kernel gives a process too few addresses for the fixed mappings of Stopline."_s,
+                u"Use a kernel with at least 47 bits of virtual addresses."_s);
         }
     }
 

@@ -1,5 +1,7 @@
 #include "replay/job/launch/launcher_watch.h"
 
+#include "tracelib/machine/machine.h"
+
 #include <QDir>
 #include <QFile>
 

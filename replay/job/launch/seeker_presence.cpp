@@ -1,6 +1,8 @@
 #include "replay/job/launch/seeker_presence.h"
 
+#include "gdbmi/base/processor/processor.h"
 #include "replay/job/job.h"
+#include "tracelib/machine/machine.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -22,6 +24,10 @@ bool isSeekerInstalled() {
 } // namespace
 
 QString whyNoSeeker() {
+    if (!processor::kHasSeeker) {
+        return u"the past cannot be searched on %1. Stoplines, `rollback` and `undo` work there"_s.arg(
+            QLatin1StringView(machine::kProcessorName));
+    }
     static const bool isInstalled = isSeekerInstalled();
     return isInstalled
                ? QString()

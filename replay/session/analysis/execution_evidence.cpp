@@ -138,8 +138,9 @@ void ExecutionEvidence::addLinesOfJob(Evidence& evidence) const {
         const QString path = recordedModule(rank, site);
         return path.isEmpty() && lines != nullptr ? lines->moduleAt(site) : path;
     };
-    evidence.framesAt = [this, recordedModule, recorded = evidence.framesAt](RankId rank, CodeAddress site) {
-        if (trace::isPythonSite(site.value())) {
+    evidence.framesAt = [this, recordedModule, anyModule = evidence.moduleAt,
+                         recorded = evidence.framesAt](RankId rank, CodeAddress site) {
+        if (trace::mayBePythonSite(site.value()) && anyModule(rank, site).isEmpty()) {
             const SourceLocation line = m_sources.siteOf(rank, site);
             return CallStack{{line.file, line.line, line.function}};
         }

@@ -1,6 +1,7 @@
 #include "replay/timeline/storage/timeline_array.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <cstdint>
 #include <cstdlib>
@@ -14,6 +15,11 @@ namespace {
 constexpr std::size_t kPaged = std::size_t{1} << 20;
 constexpr std::size_t kLarge = std::size_t{4} << 20;
 constexpr std::size_t kLargePage = std::size_t{2} << 20;
+
+std::size_t wholePageBytes(std::size_t bytes) {
+    const auto page = static_cast<std::size_t>(getpagesize());
+    return (bytes + page - 1) / page * page;
+}
 
 void* checked(void* block) {
     if (block == MAP_FAILED) {
@@ -51,10 +57,10 @@ void* resizeBlock(void* old, std::size_t oldBytes, std::size_t wanted) {
         }
         return block;
     }
-    wanted = (wanted + 4095) / 4096 * 4096;
+    wanted = wholePageBytes(wanted);
     void* block = reserve(wanted);
     if (oldBytes >= kPaged) {
-        const std::size_t from = (oldBytes + 4095) / 4096 * 4096;
+        const std::size_t from = wholePageBytes(oldBytes);
         if (mremap(old, from, wanted, MREMAP_MAYMOVE | MREMAP_FIXED, block) == MAP_FAILED) {
             munmap(block, wanted);
             throw std::bad_alloc();
@@ -71,7 +77,7 @@ void* resizeBlock(void* old, std::size_t oldBytes, std::size_t wanted) {
 
 void freeBlock(void* block, std::size_t bytes) noexcept {
     if (bytes >= kPaged) {
-        munmap(block, (bytes + 4095) / 4096 * 4096);
+        munmap(block, wholePageBytes(bytes));
     } else {
         std::free(block);
     }

@@ -14,9 +14,15 @@ inline constexpr std::uint64_t kPythonControlAddress = machine::kPythonBlock;
 inline constexpr std::uint64_t kPythonControlMagic = 0x31'4e'4f'48'54'59'50; ///< "PYTHON1"
 
 /// A call site with this bit is no address. A CheckRecord::Kind::Site gives its Python line.
-inline constexpr std::uint64_t kPythonSiteBit = std::uint64_t{1} << 47;
+inline constexpr std::uint64_t kPythonSiteBit = std::uint64_t{1} << machine::kAddressBits;
+/// For a site of a job on this processor.
 [[nodiscard]] constexpr bool isPythonSite(std::uint64_t site) {
-    return site >> 47U == 1;
+    return site >> machine::kAddressBits == 1;
+}
+/// For a recorded site. The Python sites of x86-64 have bit 47, and so do most addresses of AArch64, whose
+/// Python sites have bit 48. So such a site is Python's if it lies in none of the rank's modules.
+[[nodiscard]] constexpr bool mayBePythonSite(std::uint64_t site) {
+    return site >> 47U != 0 && site >> 49U == 0;
 }
 
 /// Offsets in the interpreter's structures, which differ between its versions.

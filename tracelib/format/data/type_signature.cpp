@@ -3,10 +3,15 @@
 #include "tracelib/format/data/value_type.h"
 
 #include <algorithm>
+#include <limits>
 
 namespace stopline::trace {
 
 namespace {
+
+/// The types with a long double have two rows each, because its 16 bytes hold x87's format or IEEE's
+/// quadruple precision. A program can decode only that of its own processor.
+constexpr bool kQuad = std::numeric_limits<long double>::digits == 113;
 
 /// Each field has 12 bits: a ValueType and a count.
 TypeSignature decodeVersion1Signature(std::uint64_t word) {
@@ -21,7 +26,8 @@ TypeSignature decodeVersion1Signature(std::uint64_t word) {
         if (type >= std::size(kStoredTypes)) {
             return {};
         }
-        signature.runs[signature.length++] = {basicTypeIndex(kStoredTypes[type]),
+        const auto stored = std::ranges::find(basicTypes(), kStoredTypes[type], &BasicType::name);
+        signature.runs[signature.length++] = {std::uint8_t(stored - basicTypes().begin()),
                                               std::uint8_t(sizeOf(ValueType(type))),
                                               std::uint32_t(word & 255)};
     }
@@ -70,7 +76,7 @@ std::span<const BasicType> basicTypes() {
                                            {"MPI_LOGICAL", Logical},
                                            {"MPI_FLOAT", Real},
                                            {"MPI_DOUBLE", Real},
-                                           {"MPI_LONG_DOUBLE", Real, One, true},
+                                           {"MPI_LONG_DOUBLE", Real, One, !kQuad},
                                            {"MPI_REAL", Real},
                                            {"MPI_DOUBLE_PRECISION", Real},
                                            {"MPI_REAL4", Real},
@@ -85,15 +91,15 @@ std::span<const BasicType> basicTypes() {
                                            {"MPI_DOUBLE_COMPLEX", Complex, Two},
                                            {"MPI_COMPLEX8", Complex, Two},
                                            {"MPI_COMPLEX16", Complex, Two},
-                                           {"MPI_C_LONG_DOUBLE_COMPLEX", Complex, Two, true, kAny},
-                                           {"MPI_CXX_LONG_DOUBLE_COMPLEX", Complex, Two, true, kAny},
+                                           {"MPI_C_LONG_DOUBLE_COMPLEX", Complex, Two, !kQuad, kAny},
+                                           {"MPI_CXX_LONG_DOUBLE_COMPLEX", Complex, Two, !kQuad, kAny},
                                            {"MPI_LOGICAL1", Logical, One, false, kAny},
                                            {"MPI_LOGICAL2", Logical, One, false, kAny},
                                            {"MPI_LOGICAL4", Logical, One, false, kAny},
                                            {"MPI_LOGICAL8", Logical, One, false, kAny},
                                            {"MPI_FLOAT_INT", Real, WithIndex, false, kAny},
                                            {"MPI_DOUBLE_INT", Real, WithIndex, false, kAny},
-                                           {"MPI_LONG_DOUBLE_INT", Real, WithIndex, true, kAny},
+                                           {"MPI_LONG_DOUBLE_INT", Real, WithIndex, !kQuad, kAny},
                                            {"MPI_SHORT_INT", Signed, WithIndex, false, kAny},
                                            {"MPI_LONG_INT", Signed, WithIndex, false, kAny},
                                            {"MPI_2INT", Signed, Two, false, kAny},
@@ -102,13 +108,21 @@ std::span<const BasicType> basicTypes() {
                                            {"MPI_2DOUBLE_PRECISION", Real, Two, false, kAny},
                                            {"MPI_COMBINER_F90_INTEGER", Signed, One, false, kAny},
                                            {"MPI_COMBINER_F90_REAL", Real, One, false, kAny},
-                                           {"MPI_COMBINER_F90_COMPLEX", Complex, Two, false, kAny}};
+                                           {"MPI_COMBINER_F90_COMPLEX", Complex, Two, false, kAny},
+                                           {"MPI_LONG_DOUBLE", Real, One, kQuad},
+                                           {"MPI_C_LONG_DOUBLE_COMPLEX", Complex, Two, kQuad, kAny},
+                                           {"MPI_CXX_LONG_DOUBLE_COMPLEX", Complex, Two, kQuad, kAny},
+                                           {"MPI_LONG_DOUBLE_INT", Real, WithIndex, kQuad, kAny}};
     return kTypes;
 }
 
 std::uint8_t basicTypeIndex(std::string_view name) {
     const auto all = basicTypes();
-    const auto found = std::ranges::find(all, name, &BasicType::name);
+    auto found = std::ranges::find_if(
+        all, [name](const BasicType& one) { return one.longDouble && one.name == name; });
+    if (found == all.end()) {
+        found = std::ranges::find(all, name, &BasicType::name);
+    }
     return found != all.end() ? std::uint8_t(found - all.begin()) : 0;
 }
 

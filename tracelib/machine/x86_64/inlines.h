@@ -3,10 +3,21 @@
 
 #include <cstdint>
 
+#define STOPLINE_FRAME_TOP() __builtin_frame_address(0)
+
 namespace stopline::machine {
 
-inline constexpr std::uint64_t kPageBytes = 4096;
+inline constexpr const char* kProcessorName = "x86-64";
+inline constexpr std::uint64_t kLargestPageBytes = 4096;
 inline constexpr unsigned kAddressBits = 47;
+
+inline constexpr bool kCallsPushReturnAddress = true;
+/// A signal handler can make its thread execute a single instruction.
+inline constexpr bool kStepsInHandlers = true;
+/// See detour.h.
+inline constexpr bool kHasDetours = true;
+/// Words of a thread's state that ptrace does not transfer with the general registers.
+inline constexpr unsigned kRegistersApart = 0;
 
 // Fixed addresses. The kernel places the program's mappings below 0x1556'0000'0000 if the stack is unlimited,
 // and above 0x2aaa'0000'0000 otherwise. Stored data logs have addresses of the live heap.
@@ -18,12 +29,14 @@ inline constexpr std::uintptr_t kAsideBegin = 0x2000'0000'0000;
 inline constexpr std::uintptr_t kAsideBytes = 0x0800'0000'0000;
 inline constexpr std::uintptr_t kLiveHeapBegin = 0x2800'0000'0000;
 
-inline constexpr unsigned char kBreakpointOpcode = 0xcc;
-inline constexpr unsigned char kReturnOpcode = 0xc3;
+using Opcode = unsigned char;
+inline constexpr Opcode kBreakpointOpcode = 0xcc;
+inline constexpr Opcode kReturnOpcode = 0xc3;
 /// The DWARF numbers of the registers that calls preserve, the frame pointer first: rbp, rbx, r12 to r15.
 inline constexpr int kSavedRegisters[] = {6, 3, 12, 13, 14, 15};
 
 inline constexpr unsigned long kHasRestorer = 0x04000000; ///< SA_RESTORER
+inline constexpr std::uint32_t kAuditArch = 0xc000003e;   ///< AUDIT_ARCH_X86_64
 /// AUDIT_ARCH_I386: system calls with other numbers, which a process can make too.
 inline constexpr std::uint32_t kForeignAuditArch = 0x40000003;
 
@@ -40,6 +53,10 @@ inline constexpr const char* kCurrentGlibcVersions[][2] = {{"glob", "GLIBC_2.27"
                                                            {"pthread_cond_wait", "GLIBC_2.3.2"},
                                                            {"realpath", "GLIBC_2.3"}};
 
+inline std::uint64_t pageBytes() {
+    return kLargestPageBytes;
+}
+
 inline void trap() {
     asm volatile("int3" ::: "memory");
 }
@@ -48,12 +65,12 @@ inline std::uint64_t readCycleCounter() {
     return __builtin_ia32_rdtsc();
 }
 
-inline std::intptr_t callerStackPointer(const void* frame) {
-    return reinterpret_cast<std::intptr_t>(frame) + 16; // past the saved rbp and the return address
+inline std::intptr_t returnSlotOf(std::intptr_t callerStackPointer, std::intptr_t) {
+    return callerStackPointer - 8;
 }
 
-inline std::intptr_t returnAddressBelow(std::intptr_t stackPointer) {
-    return reinterpret_cast<const std::intptr_t*>(stackPointer)[-1];
+inline std::intptr_t returnAddressAt(std::intptr_t slot) {
+    return *reinterpret_cast<const std::intptr_t*>(slot);
 }
 
 inline bool hasWideHash() {

@@ -111,12 +111,8 @@ void setPlace(void* context, CodePlace place) {
     registersOf(context)[REG_RSP] = place.stack;
 }
 
-std::intptr_t leafReturnSlot(CodePlace place) {
-    return place.stack;
-}
-
 CodePlace callOfLeaf(CodePlace place) {
-    return {returnAddressBelow(place.stack + 8) - 1, place.stack + 8};
+    return {returnAddressAt(place.stack) - 1, place.stack + 8};
 }
 
 std::intptr_t rewindBreakpoint(void* context) {

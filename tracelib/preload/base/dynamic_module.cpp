@@ -269,19 +269,19 @@ void DynamicModule::visitImports(Call<const Symbol&, Word> change, bool seals) c
 }
 
 void DynamicModule::storeImport(Word slot, Word value, bool seals) const {
-    constexpr Word kPage = AddressRange::kPage;
+    const Word pageBytes = toWord(machine::pageBytes());
     const ElfW(Phdr)* segment = m_module.segmentAt(slot);
     if (segment == nullptr || (segment->p_flags & PF_W) == 0) {
         return;
     }
     // The loader has protected the pages that end in this segment.
-    const Word page = slot / kPage * kPage;
-    const bool sealed = m_module.segmentAt(page + kPage - 1, PT_GNU_RELRO) != nullptr;
-    if (!sealed || kernel(SYS_mprotect, page, kPage, PROT_READ | PROT_WRITE) == 0) {
+    const Word page = slot / pageBytes * pageBytes;
+    const bool sealed = m_module.segmentAt(page + pageBytes - 1, PT_GNU_RELRO) != nullptr;
+    if (!sealed || kernel(SYS_mprotect, page, pageBytes, PROT_READ | PROT_WRITE) == 0) {
         *fromWord<Word*>(slot) = value;
     }
     if (sealed && seals) {
-        kernel(SYS_mprotect, page, kPage, PROT_READ);
+        kernel(SYS_mprotect, page, pageBytes, PROT_READ);
     }
 }
 

@@ -21,7 +21,6 @@ constinit LibraryHeap libraryHeap{};
 
 namespace {
 
-constexpr std::size_t kHeapPage = machine::kPageBytes;
 constexpr std::size_t kGrowthBytes = std::size_t{1} << 20;
 constexpr std::size_t kLargeBytes = std::size_t{128} << 10;
 /// Collectives allocate their buffers in every call, so some free pages stay resident.
@@ -133,10 +132,10 @@ void LibraryHeap::release(void* pointer) {
         m_keptBytes -= kept;
         kept = 0;
         const int savedErrno = errno;
-        const std::uintptr_t page = roundedUp(block.begin, kHeapPage);
+        const std::uintptr_t page = roundedUp(block.begin, machine::pageBytes());
         // Through libc, where MPI's cache of registered memory sees it.
-        madvise(reinterpret_cast<void*>(page), (block.begin + block.bytes - page) & ~(kHeapPage - 1),
-                MADV_DONTNEED);
+        madvise(reinterpret_cast<void*>(page),
+                (block.begin + block.bytes - page) & ~(machine::pageBytes() - 1), MADV_DONTNEED);
         errno = savedErrno;
     }
     const SpinGuard guard(m_locked);
@@ -152,7 +151,8 @@ std::size_t LibraryHeap::usableSize(const void* pointer) {
 
 void* LibraryHeap::mappingHint(std::size_t bytes) {
     constexpr std::size_t kHugePage = std::size_t{2} << 20;
-    const std::size_t offset = m_hinted.fetch_add(roundedUp(bytes + kHeapPage, kHugePage)) % kRangeBytes;
+    const std::size_t offset =
+        m_hinted.fetch_add(roundedUp(bytes + machine::pageBytes(), kHugePage)) % kRangeBytes;
     return reinterpret_cast<void*>(kMappingsBegin + (m_replays ? kRangeBytes : 0) + offset);
 }
 

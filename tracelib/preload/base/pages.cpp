@@ -64,10 +64,10 @@ MappedRange mappingOf(std::uint64_t address) {
 }
 
 bool UntouchedPages::contains(std::uint64_t address) {
-    constexpr std::uint64_t kPage = AddressRange::kPage;
+    const std::uint64_t page = machine::pageBytes();
     if (address - m_known.begin >= m_known.bytes) {
-        m_known.begin = address / kPage * kPage;
-        m_known.bytes = std::min(m_end - m_known.begin, sizeof m_resident * kPage);
+        m_known.begin = address / page * page;
+        m_known.bytes = std::min(m_end - m_known.begin, sizeof m_resident * page);
         struct sysinfo host {};
         // A page in swap space is not resident either.
         if (kernel(SYS_mincore, m_known.begin, m_known.bytes, m_resident) != 0 ||
@@ -75,7 +75,7 @@ bool UntouchedPages::contains(std::uint64_t address) {
             std::ranges::fill(m_resident, 1);
         }
     }
-    return (m_resident[(address - m_known.begin) / kPage] & 1) == 0;
+    return (m_resident[(address - m_known.begin) / page] & 1) == 0;
 }
 
 } // namespace stopline::preload

@@ -9,15 +9,14 @@
 namespace stopline::preload {
 
 struct AddressRange {
-    static constexpr std::uint64_t kPage = machine::kPageBytes;
-
     std::uint64_t begin = 0;
     std::uint64_t bytes = 0;
 
     [[nodiscard]] std::uint64_t end() const { return begin + bytes; }
     [[nodiscard]] AddressRange wholePages() const {
-        const std::uint64_t first = begin / kPage * kPage;
-        return {first, (end() - first + kPage - 1) / kPage * kPage};
+        const std::uint64_t page = machine::pageBytes();
+        const std::uint64_t first = begin / page * page;
+        return {first, (end() - first + page - 1) / page * page};
     }
 };
 

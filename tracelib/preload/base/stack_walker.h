@@ -22,21 +22,21 @@ class StackWalker {
         static constexpr std::size_t kFrames = 24;
         std::size_t count;
         struct {
-            Word stackPointer;
+            Word slot; ///< of its return address
             Word returnAddress;
         } frames[kFrames];
 
         /// Fills `found` if so.
-        [[nodiscard]] bool repeats(Word stackPointer, std::span<Word> found) const;
+        [[nodiscard]] bool repeats(Word slot, std::span<Word> found) const;
     };
     static constexpr std::size_t kWalks = 64;
 
     /// 0 if a frame is unknown.
-    std::size_t followKnownFrames(Word stackPointer, std::span<Word> found, Walk& walk);
-    std::size_t unwindFrom(Word stackPointer, std::span<Word> found);
-    [[nodiscard]] Word& callerStackPointer(Word stackPointer, Word returnAddress);
+    std::size_t followKnownFrames(Word slot, std::span<Word> found, Walk& walk);
+    std::size_t unwindFrom(Word slot, std::span<Word> found);
+    [[nodiscard]] Word& callerSlot(Word slot, Word returnAddress);
 
-    RecentValues<Word, 8192> m_callerStackPointers;
+    RecentValues<Word, 8192> m_callerSlots;
     Walk m_walks[kWalks] = {};
 };
 

@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <elf.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
@@ -26,8 +25,10 @@ namespace stopline::agent {
 
 namespace {
 
-constexpr std::uint64_t kBlankScratchBytes = 2 * kImagePageBytes;
-constexpr std::uint64_t kBlankKeptBytes = 64 * kImagePageBytes;
+// These lie in a row.
+constexpr std::uint64_t kBlankScratchBytes = 2 * machine::kLargestPageBytes;
+constexpr std::uint64_t kBlankKeptBytes = 256 << 10;
+constexpr std::uint64_t kBlankVdsoBytes = 256 << 10;
 
 /// The exit code is an errno.
 [[noreturn]] void executeTraced(const ImageProcess& process, const std::string& program) {
@@ -85,7 +86,19 @@ void BlankProcess::trace(int request, Word address, const void* data) const {
     }
 }
 
-void BlankProcess::awaitStop() {
+void BlankProcess::readRegisters() {
+    if (!m_registers.read(m_pid)) {
+        throw ImageError::ofSystem("the registers of its new process cannot be read");
+    }
+}
+
+void BlankProcess::writeRegisters() const {
+    if (!m_registers.write(m_pid)) {
+        throw ImageError::ofSystem("the registers of its new process cannot be set");
+    }
+}
+
+void BlankProcess::awaitStop(int signal) {
     int status = 0;
     if (::waitpid(m_pid, &status, 0) != m_pid || !WIFSTOPPED(status)) {
         m_pid = 0;
@@ -93,11 +106,10 @@ void BlankProcess::awaitStop() {
             ? ImageError::ofSystem("its program cannot be executed under ptrace", WEXITSTATUS(status))
             : ImageError("its new process was killed, possibly for lack of memory");
     }
-    if (WSTOPSIG(status) != SIGTRAP) {
+    if (WSTOPSIG(status) != signal) {
         throw ImageError("its new process got signal " + std::to_string(WSTOPSIG(status)));
     }
-    const iovec registers{&m_registers.words, sizeof m_registers.words};
-    trace(PTRACE_GETREGSET, NT_PRSTATUS, &registers);
+    readRegisters();
 }
 
 void BlankProcess::execute(const ImageProcess& process, const std::string& program) {
@@ -108,7 +120,7 @@ void BlankProcess::execute(const ImageProcess& process, const std::string& progr
     if (m_pid < 0) {
         throw ImageError::ofSystem("no process can be started");
     }
-    awaitStop();
+    awaitStop(SIGTRAP);
     m_instruction = m_registers.pc();
     const void* code = nullptr;
     std::memcpy(static_cast<void*>(&code), processor::kSystemCall.data(), processor::kSystemCall.size());
@@ -118,7 +130,7 @@ void BlankProcess::execute(const ImageProcess& process, const std::string& progr
 void BlankProcess::clearMemory(const CheckpointImage& image) {
     const std::vector<debuginfo::Mapping> own = debuginfo::mapsOf(m_pid);
     std::vector<ImageRange> used{
-        {image.entry.control, image.entry.control + image.controlBytes + kImagePageBytes}};
+        {image.entry.control, image.entry.control + image.controlBytes + machine::pageBytes()}};
     std::ranges::transform(image.regions, std::back_inserter(used), &ImageRegion::range);
     for (const debuginfo::Mapping& mapping : own) {
         used.push_back({mapping.begin, mapping.end});
@@ -126,8 +138,8 @@ void BlankProcess::clearMemory(const CheckpointImage& image) {
     std::ranges::sort(used, {}, &ImageRange::begin);
     m_scratch = Word{1} << 32;
     for (const ImageRange& range : used) {
-        if (range.begin < m_scratch + kBlankScratchBytes + kBlankKeptBytes) {
-            m_scratch = std::max(m_scratch, range.end / kImagePageBytes * kImagePageBytes);
+        if (range.begin < m_scratch + kBlankScratchBytes + kBlankKeptBytes + kBlankVdsoBytes) {
+            m_scratch = std::max(m_scratch, range.end / machine::pageBytes() * machine::pageBytes());
         }
     }
     const std::string failure = "its new process has no memory";
@@ -135,10 +147,16 @@ void BlankProcess::clearMemory(const CheckpointImage& image) {
          {m_scratch, kBlankScratchBytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS,
           ~Word{0}});
     write(m_scratch, processor::kSystemCall);
-    call(failure, SYS_mprotect, {m_scratch, kImagePageBytes, PROT_READ | PROT_EXEC});
+    call(failure, SYS_mprotect, {m_scratch, machine::pageBytes(), PROT_READ | PROT_EXEC});
     m_instruction = m_scratch;
     for (const debuginfo::Mapping& mapping : own) {
-        if (mapping.path != "[vsyscall]") {
+        if (mapping.path == "[vdso]" && !processor::kVdsoSignalReturn.empty()) {
+            // Signal handlers need it. The kernel follows it to its new place.
+            const Word bytes = mapping.end - mapping.begin;
+            call("the kernel does not let a process move its vDSO", SYS_mremap,
+                 {mapping.begin, bytes, bytes, MREMAP_MAYMOVE | MREMAP_FIXED,
+                  m_scratch + kBlankScratchBytes + kBlankKeptBytes});
+        } else if (mapping.path != "[vsyscall]") {
             call("the kernel does not let a process unmap " + mapping.path, SYS_munmap,
                  {mapping.begin, mapping.end - mapping.begin});
         }
@@ -147,11 +165,10 @@ void BlankProcess::clearMemory(const CheckpointImage& image) {
 
 long BlankProcess::tryCall(long number, const std::array<Word, 6>& arguments) {
     processor::prepareSystemCall(m_registers, m_instruction, number, arguments);
-    const iovec registers{&m_registers.words, sizeof m_registers.words};
-    trace(PTRACE_SETREGSET, NT_PRSTATUS, &registers);
+    writeRegisters();
     for (int stop = 0; stop < 2; ++stop) { // at the call's entry, and at its exit
         trace(PTRACE_SYSCALL, 0, nullptr);
-        awaitStop();
+        awaitStop(SIGTRAP);
     }
     return processor::systemCallResult(m_registers);
 }
@@ -166,7 +183,7 @@ BlankProcess::Word BlankProcess::call(const std::string& failure, long number,
 }
 
 BlankProcess::Word BlankProcess::pass(std::string_view bytes) {
-    if (bytes.size() > kImagePageBytes) {
+    if (bytes.size() > machine::pageBytes()) {
         throw ImageError("its image has a path that is too long");
     }
     write(passedAddress(), bytes);
@@ -206,10 +223,9 @@ void BlankProcess::write(Word address, std::string_view bytes) const {
 std::optional<BlankProcess::Word> BlankProcess::callFunction(const trace::ImageEntry& entry, Word argument) {
     constexpr std::int64_t kPatienceNs = 20'000'000'000;
     constexpr Word kReturnAddress = 0; // the fault there ends the call
-    const iovec registers{&m_registers.words, sizeof m_registers.words};
     processor::prepareEntry(m_registers, entry.entry, argument, entry.stack, entry.threadPointer);
     write(m_registers.sp(), {reinterpret_cast<const char*>(&kReturnAddress), sizeof kReturnAddress});
-    trace(PTRACE_SETREGSET, NT_PRSTATUS, &registers);
+    writeRegisters();
     // The kernel would reset the action of one of these if it came while it is blocked.
     const std::uint64_t mask = ~(std::uint64_t{1} << (SIGSEGV - 1) | std::uint64_t{1} << (SIGSYS - 1) |
                                  std::uint64_t{1} << (SIGTRAP - 1));
@@ -231,7 +247,7 @@ std::optional<BlankProcess::Word> BlankProcess::callFunction(const trace::ImageE
         }
         signal = WSTOPSIG(status);
     } while (signal == SIGSYS);
-    trace(PTRACE_GETREGSET, NT_PRSTATUS, &registers);
+    readRegisters();
     const bool hasReturned = signal == SIGSEGV && m_registers.pc() == kReturnAddress;
     return hasReturned ? std::optional(Word(processor::systemCallResult(m_registers))) : std::nullopt;
 }
@@ -252,6 +268,12 @@ void BlankProcess::removeScratch() {
     tryCall(SYS_munmap, {m_scratch, kBlankScratchBytes});
 }
 
+void BlankProcess::leaveSystemCall() {
+    ::syscall(SYS_tgkill, m_pid, m_pid, SIGSTOP);
+    trace(PTRACE_CONT, 0, nullptr);
+    awaitStop(SIGSTOP);
+}
+
 pid_t BlankProcess::leaveStopped() {
     m_threads.push_back(m_pid);
     for (const pid_t thread : m_threads) { // each finds its signal before it can run an instruction
@@ -266,8 +288,7 @@ pid_t BlankProcess::leaveStopped() {
 pid_t BlankProcess::start(const trace::ImageEntry& entry, Word argument) {
     removeScratch();
     processor::prepareEntry(m_registers, entry.entry, argument, entry.stack, entry.threadPointer);
-    const iovec registers{&m_registers.words, sizeof m_registers.words};
-    trace(PTRACE_SETREGSET, NT_PRSTATUS, &registers);
+    writeRegisters();
     const std::uint64_t mask = ~(std::uint64_t{1} << (SIGSYS - 1)); // as Checkpointer::take() has it
     trace(PTRACE_SETSIGMASK, sizeof mask, &mask);
     trace(PTRACE_DETACH, 0, nullptr);

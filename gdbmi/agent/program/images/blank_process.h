@@ -29,7 +29,7 @@ class BlankProcess {
     Word call(const std::string& failure, long number, const std::array<Word, 6>& arguments);
     /// Copies at most a page into the child, and returns its address. The next call overwrites it.
     Word pass(std::string_view bytes);
-    [[nodiscard]] Word passedAddress() const { return m_scratch + kImagePageBytes; }
+    [[nodiscard]] Word passedAddress() const { return m_scratch + machine::pageBytes(); }
     /// As pass(), but the bytes stay in the started process.
     Word keep(std::string_view bytes);
     void read(Word address, std::span<std::byte> bytes) const;
@@ -44,6 +44,9 @@ class BlankProcess {
     [[nodiscard]] pid_t pid() const { return m_pid; }
     /// Frees the memory of pass(). No system call may follow.
     void removeScratch();
+    /// Stops it again before its next instruction. Inside a system call, a kernel can ignore a tracer's write
+    /// to one of the registers.
+    void leaveSystemCall();
     /// Lets go of all threads, which stay stopped as by SIGSTOP, and returns the child.
     pid_t leaveStopped();
 
@@ -51,7 +54,9 @@ class BlankProcess {
     void execute(const ImageProcess& process, const std::string& program);
     void clearMemory(const CheckpointImage& image);
     void trace(int request, Word address, const void* data) const;
-    void awaitStop();
+    void readRegisters();
+    void writeRegisters() const;
+    void awaitStop(int signal);
     void end();
 
     pid_t m_pid = 0;

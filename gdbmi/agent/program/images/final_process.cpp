@@ -174,6 +174,7 @@ flight::FinalStop startFinalProcess(BlankProcess& process, const CheckpointImage
         throw ImageError("Stopline's library has failed in it");
     }
     process.removeScratch();
+    process.leaveSystemCall();
     restored.setRegisters();
     control.replay.calls = image.logEnd.calls;
     control.replay.inCall = state.inCall ? 1 : 0;

@@ -65,7 +65,8 @@ std::string loaderNameOf(const BlankProcess& process, Word entry) {
     std::string name;
     Word address = readObject<Word>(process, entry + offsetof(link_map, l_name));
     while (name.find('\0') == std::string::npos && name.size() < PATH_MAX) {
-        std::string part(kImagePageBytes - address % kImagePageBytes, '\0'); // the next page may be unmapped
+        std::string part(machine::kSmallestPageBytes - address % machine::kSmallestPageBytes,
+                         '\0'); // the next page may be unmapped
         process.read(address, std::as_writable_bytes(std::span(part)));
         name += part;
         address += part.size();

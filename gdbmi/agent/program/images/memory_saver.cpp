@@ -75,12 +75,16 @@ std::string portableVdso(std::string bytes) {
         throw ImageError::ofSystem("its vDSO cannot be copied");
     }
     const std::vector<debuginfo::FunctionSymbol> functions = debuginfo::ElfFile(std::move(copy)).functions();
+    const std::size_t signalReturn = bytes.find(processor::kVdsoSignalReturn);
     clearCodeSections(bytes);
+    if (signalReturn != std::string::npos) { // a handler that is running returns there
+        bytes.replace(signalReturn, processor::kVdsoSignalReturn.size(), processor::kVdsoSignalReturn);
+    }
     bool hasClock = false;
     for (const debuginfo::FunctionSymbol& function : functions) {
-        constexpr std::string_view kPrefix = "__vdso_";
+        const std::string_view prefix = processor::kVdsoPrefix;
         const std::string_view name = function.name;
-        const auto call = kCalls.find(name.substr(name.starts_with(kPrefix) ? kPrefix.size() : 0));
+        const auto call = kCalls.find(name.substr(name.starts_with(prefix) ? prefix.size() : 0));
         if (call == kCalls.end()) {
             continue;
         }
@@ -252,7 +256,7 @@ class MemorySurvey {
             return;
         }
         for (ImageRange block{mapping.begin, 0}; block.begin < mapping.end; block.begin = block.end) {
-            block.end = std::min(block.begin + kBlockPages * kImagePageBytes, mapping.end);
+            block.end = std::min(block.begin + kBlockPages * machine::pageBytes(), mapping.end);
             std::vector<std::uint64_t> pages =
                 contents == Contents::Whole ? allPages(block) : ownPages(block);
             if (contents != Contents::File && mapping.path != "[vdso]") {
@@ -262,14 +266,14 @@ class MemorySurvey {
                 if (m_image.runs.empty() || m_image.runs.back().end != page || page == mapping.begin) {
                     m_image.runs.push_back({page, page});
                 }
-                m_image.runs.back().end += kImagePageBytes;
+                m_image.runs.back().end += machine::pageBytes();
             }
         }
     }
 
     [[nodiscard]] static std::vector<std::uint64_t> allPages(ImageRange block) {
         std::vector<std::uint64_t> pages;
-        for (std::uint64_t page = block.begin; page < block.end; page += kImagePageBytes) {
+        for (std::uint64_t page = block.begin; page < block.end; page += machine::pageBytes()) {
             pages.push_back(page);
         }
         return pages;
@@ -281,14 +285,14 @@ class MemorySurvey {
         constexpr std::uint64_t kOfFile = std::uint64_t{1} << 61;
         constexpr std::uint64_t kGuard = std::uint64_t{1} << 58; // counts as swapped, and cannot be read
         std::array<std::uint64_t, kBlockPages> entries{};
-        const std::size_t bytes = block.bytes() / kImagePageBytes * sizeof entries[0];
-        const auto offset = static_cast<off_t>(block.begin / kImagePageBytes * sizeof entries[0]);
+        const std::size_t bytes = block.bytes() / machine::pageBytes() * sizeof entries[0];
+        const auto offset = static_cast<off_t>(block.begin / machine::pageBytes() * sizeof entries[0]);
         if (::pread(m_pageMap.get(), entries.data(), bytes, offset) != ssize_t(bytes)) {
             throw ImageError("its process has ended while it was read");
         }
         std::vector<std::uint64_t> pages = allPages(block);
         std::erase_if(pages, [&](std::uint64_t page) {
-            const std::uint64_t entry = entries[(page - block.begin) / kImagePageBytes];
+            const std::uint64_t entry = entries[(page - block.begin) / machine::pageBytes()];
             return (entry & (kPresent | kSwapped)) == 0 || (entry & (kOfFile | kGuard)) != 0;
         });
         return pages;
@@ -299,11 +303,11 @@ class MemorySurvey {
     void removeEmptyPages(std::vector<std::uint64_t>& pages, bool mayEndEarly) const {
         constexpr std::size_t kLookedAtBytes = 64;
         const auto isZero = [](std::string_view bytes) {
-            static const std::string kZeros(kImagePageBytes, '\0');
+            static const std::string kZeros(machine::pageBytes(), '\0');
             return kZeros.starts_with(bytes);
         };
         std::vector<std::uint64_t> needed;
-        std::array<char, kImagePageBytes> whole{};
+        std::vector<char> whole(machine::pageBytes());
         for (const std::uint64_t page : pages) {
             const std::size_t got = m_memory.read(page, std::span(whole).first(kLookedAtBytes));
             const bool startsWithZeros = isZero({whole.data(), got});

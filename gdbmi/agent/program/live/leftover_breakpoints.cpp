@@ -3,9 +3,10 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/debuginfo/process_maps.h"
+#include "tracelib/machine/machine.h"
 
 #include <algorithm>
-#include <array>
+#include <cstring>
 #include <fcntl.h>
 #include <unistd.h>
 #include <vector>
@@ -13,8 +14,7 @@
 namespace stopline::agent {
 namespace {
 
-constexpr std::uint64_t kCodePageBytes = 4096;
-using CodePage = std::array<std::uint8_t, kCodePageBytes>;
+using CodePage = std::vector<std::uint8_t>;
 
 debuginfo::FileDescriptor openForRescue(const std::string& path, int flags) {
     return debuginfo::FileDescriptor(::open(path.c_str(), flags | O_CLOEXEC));
@@ -24,28 +24,28 @@ debuginfo::FileDescriptor openForRescue(const std::string& path, int flags) {
 std::vector<std::uint64_t> writtenPages(int pagemap, const debuginfo::Mapping& code) {
     constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
     constexpr std::uint64_t kOfFile = 1ULL << 61;
-    std::vector<std::uint64_t> entries((code.end - code.begin) / kCodePageBytes);
+    std::vector<std::uint64_t> entries((code.end - code.begin) / machine::pageBytes());
     const std::size_t bytes = entries.size() * sizeof(std::uint64_t);
-    const auto first = static_cast<off_t>(code.begin / kCodePageBytes * sizeof(std::uint64_t));
+    const auto first = static_cast<off_t>(code.begin / machine::pageBytes() * sizeof(std::uint64_t));
     const bool known = ::pread(pagemap, entries.data(), bytes, first) == static_cast<ssize_t>(bytes);
     std::vector<std::uint64_t> pages;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         if (!known || ((entries[i] & kPresentOrSwapped) != 0 && (entries[i] & kOfFile) == 0)) {
-            pages.push_back(code.begin + i * kCodePageBytes);
+            pages.push_back(code.begin + i * machine::pageBytes());
         }
     }
     return pages;
 }
 
-/// Libraries such as UCX patch code too, so only a run of changed bytes that are all traps counts as gdb's.
+/// Libraries such as UCX patch code too, so only a run of changes that are all traps counts as gdb's.
 void findBreakpoints(const CodePage& memory, const CodePage& file, std::uint64_t page,
                      RemovedBreakpoints& found) {
-    for (std::size_t begin = 0; begin < memory.size(); ++begin) {
+    const std::size_t unit = processor::kBreakpoint.size();
+    for (std::size_t begin = 0; begin < memory.size(); begin += unit) {
         std::size_t end = begin;
         bool onlyTraps = true;
-        for (; end < memory.size() && memory[end] != file[end]; ++end) {
-            onlyTraps =
-                onlyTraps && char(memory[end]) == processor::kBreakpoint[end % processor::kBreakpoint.size()];
+        for (; end < memory.size() && std::memcmp(&memory[end], &file[end], unit) != 0; end += unit) {
+            onlyTraps = onlyTraps && std::memcmp(&memory[end], processor::kBreakpoint.data(), unit) == 0;
         }
         for (; begin < end; ++begin) {
             if (onlyTraps) {
@@ -69,8 +69,8 @@ RemovedBreakpoints removeLeftoverBreakpoints(pid_t pid) {
         const debuginfo::FileDescriptor file = openForRescue(
             code.deleted ? debuginfo::pathOfDeleted(pid, code) : process + "/root" + code.path, O_RDONLY);
         for (const std::uint64_t page : writtenPages(pagemap.get(), code)) {
-            CodePage now{};
-            CodePage original{};
+            CodePage now(machine::pageBytes());
+            CodePage original(machine::pageBytes());
             const auto offset = static_cast<off_t>(code.offset + page - code.begin);
             if (::pread(memory.get(), now.data(), now.size(), static_cast<off_t>(page)) > 0 &&
                 ::pread(file.get(), original.data(), original.size(), offset) > 0) {

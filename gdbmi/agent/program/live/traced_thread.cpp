@@ -4,10 +4,8 @@
 #include "tracelib/format/control/timeout_report.h"
 
 #include <csignal>
-#include <elf.h>
 #include <filesystem>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
@@ -30,14 +28,11 @@ bool TracedThread::request(__ptrace_request what, long data) const {
 
 processor::Registers TracedThread::registers() const {
     processor::Registers now;
-    iovec buffer{&now, sizeof now};
-    ::ptrace(PTRACE_GETREGSET, m_thread, long{NT_PRSTATUS}, &buffer);
-    return now;
+    return now.read(m_thread) ? now : processor::Registers();
 }
 
 bool TracedThread::setRegisters(processor::Registers registers) const {
-    iovec buffer{&registers, sizeof registers};
-    return ::ptrace(PTRACE_SETREGSET, m_thread, long{NT_PRSTATUS}, &buffer) == 0;
+    return registers.write(m_thread);
 }
 
 int TracedThread::awaitStop() const {
@@ -92,7 +87,7 @@ bool TracedThread::stepOut() const {
     // A trap with SIGTRAP blocked would reset the handler of that signal.
     const std::uint64_t mask = setMask(~(std::uint64_t{1} << (SIGTRAP - 1)));
     bool lives = true;
-    for (const processor::Word entry = registers().sp(); lives && registers().sp() <= entry;) {
+    for (const processor::Registers entry = registers(); lives && !registers().hasReturnedSince(entry);) {
         lives = runTo(SIGTRAP, PTRACE_SINGLESTEP, 0);
     }
     std::ignore = setMask(mask);

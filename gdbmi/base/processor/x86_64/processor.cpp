@@ -7,7 +7,9 @@ namespace stopline::processor {
 const Word kRedZone = 128, kFrameRecord = 16, kLongestInstruction = 15, kDebugRegisters = 4,
            kTrapDistance = 1;
 const std::string_view kBreakpoint = "\xcc";
-const char *const kReturnAddress = "*(unsigned long*)$sp", *const kThreadPointer = "$fs_base";
+const char *const kReturnAddress = "*(unsigned long*)$sp", *const kLink = "0",
+                  *const kThreadPointer = "$fs_base";
+const bool kHasSeeker = true;
 // The order is rax, rdx, rcx, rbx, rsi, rdi, rbp, rsp, r8 to r15, rip, xmm0 to xmm15.
 const unsigned kSp = 7, kFramePointer = 6, kFirstArgument = 5, kResult = 0, kGeneralCount = 16,
                kFirstVector = 17, kVectorCount = 16;

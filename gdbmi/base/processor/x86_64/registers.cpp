@@ -5,13 +5,25 @@
 #include <bit>
 #include <cerrno>
 #include <csignal>
+#include <elf.h>
 #include <sys/ptrace.h>
 #include <sys/reg.h>
+#include <sys/uio.h>
 
 namespace stopline::processor {
 
 constexpr Word kTrapFlag = 1 << 8;
 constexpr Word kResumeFlag = 1 << 16;
+
+bool Registers::read(int thread) {
+    iovec buffer{words, sizeof words};
+    return ::ptrace(PTRACE_GETREGSET, thread, long{NT_PRSTATUS}, &buffer) == 0;
+}
+
+bool Registers::write(int thread) const {
+    iovec buffer{const_cast<elf_greg_t*>(words), sizeof words};
+    return ::ptrace(PTRACE_SETREGSET, thread, long{NT_PRSTATUS}, &buffer) == 0;
+}
 
 Word Registers::pc() const {
     return words[RIP];
@@ -39,6 +51,10 @@ long Registers::systemCall() const {
 
 bool Registers::entersSystemCall() const {
     return long(words[RAX]) == -ENOSYS;
+}
+
+bool Registers::hasReturnedSince(const Registers& entry) const {
+    return sp() > entry.sp();
 }
 
 bool Registers::passesHardwareBreakpoint() const {

@@ -56,9 +56,10 @@ constexpr std::pair<const char*, unsigned> kRegisterStates[] = {
 
 const std::string_view kSystemCall = "\x0f\x05";
 const unsigned kFlagsOfSystemCall = 11;
+const std::string_view kVdsoPrefix = "__vdso_", kVdsoSignalReturn;
 
 Features features() {
-    Features found{{"x86-64"}, {}};
+    Features found{{machine::kProcessorName}, {}};
     for (const CpuidFlag& flag : kInstructionFlags) {
         if (flag.isSet()) {
             found.instructions.emplace_back(flag.name);
@@ -70,6 +71,10 @@ Features features() {
         }
     }
     return found;
+}
+
+bool hasLayoutOf(const std::vector<std::string>& instructions) {
+    return instructions.empty() || instructions.front().starts_with("x86-");
 }
 
 std::string systemCallFunction(long number) {

@@ -59,7 +59,8 @@ const UserStack& Evidence::stackOf(RankId rank, CodeAddress site, std::uint32_t 
         if (frames.empty()) {
             frames.emplace_back().address = site;
         }
-        if (trace::isPythonSite(frames.front().address.value())) {
+        if (const CodeAddress first = frames.front().address;
+            trace::mayBePythonSite(first.value()) && moduleAt(rank, first).isEmpty()) {
             // A recorded stack has that line again, among its Python frames.
             frames = frames.size() == 1 ? framesAt(rank, frames.front().address)
                                         : CallStack(frames.begin() + 1, frames.end());

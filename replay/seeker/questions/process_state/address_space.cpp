@@ -15,7 +15,8 @@ namespace stopline::verify {
 
 namespace {
 
-constexpr std::uint64_t kPage = machine::kPageBytes;
+constexpr std::uint64_t kPage = machine::kSmallestPageBytes;
+static_assert(kPage == machine::kLargestPageBytes, "the seeker knows only one size of pages");
 // A chunk of malloc has two words before its block. The second one has its size and these flags.
 constexpr std::uint64_t kChunkHeader = 16;
 constexpr std::uint64_t kPreviousInUse = 1;

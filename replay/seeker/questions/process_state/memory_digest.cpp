@@ -61,7 +61,7 @@ class TimeLimit {
         std::uint64_t mapped = 0;
         std::uint64_t resident = 0;
         std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> mapped >> resident;
-        const double seconds = kLeastSeconds + double(resident * machine::kPageBytes) / kBytesPerSecond;
+        const double seconds = kLeastSeconds + double(resident * machine::pageBytes()) / kBytesPerSecond;
         m_end = std::clock() + std::clock_t(seconds * CLOCKS_PER_SEC);
     }
 

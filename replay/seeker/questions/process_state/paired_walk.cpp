@@ -16,7 +16,7 @@ bool haveSimilarSizes(Range one, Range other) {
     constexpr std::uint64_t kSmallestMapped = 64 << 10;
     constexpr std::uint64_t kLargestRest = 16;
     const auto [smaller, larger] = std::minmax({one.size(), other.size()});
-    return larger - smaller <= (smaller >= kSmallestMapped ? 2 * machine::kPageBytes : 2 * kLargestRest);
+    return larger - smaller <= (smaller >= kSmallestMapped ? 2 * machine::pageBytes() : 2 * kLargestRest);
 }
 
 } // namespace
@@ -155,7 +155,7 @@ bool PairedWalk::admit(Range block, Address counterpart) {
 
 std::uint64_t PairedWalk::claim(Range live, Range replayed) {
     std::uint64_t size = std::min(live.size(), replayed.size());
-    if (live.begin % machine::kPageBytes != 0) {
+    if (live.begin % machine::pageBytes() != 0) {
         return size;
     }
     std::map<Address, Address>& claimed = m_claimed[replayed.begin - live.begin];

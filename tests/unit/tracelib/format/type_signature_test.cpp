@@ -23,6 +23,15 @@ TEST(TypeSignature, IsStoredWithEveryLength) {
     }
 }
 
+TEST(TypeSignature, DecodesOnlyTheLongDoubleOfItsProcessor) {
+    constexpr std::uint8_t kOfX86 = 36;
+    constexpr std::uint8_t kOfArm = 69;
+    EXPECT_EQ(basicTypeIndex("MPI_LONG_DOUBLE"), kOfX86);
+    EXPECT_TRUE(basicTypes()[kOfX86].longDouble);
+    EXPECT_EQ(basicTypes()[kOfArm].name, "MPI_LONG_DOUBLE");
+    EXPECT_FALSE(basicTypes()[kOfArm].longDouble);
+}
+
 TEST(TypeSignature, DecodesTheWordOfVersion1) {
     const TypeSignature expected{
         2, false, {{basicTypeIndex("MPI_INT32_T"), 4, 1}, {basicTypeIndex("MPI_DOUBLE"), 8, 255}}};

@@ -113,7 +113,7 @@ bool hasOnlyPlainTasks(const void* caller) {
     constexpr unsigned kPageShift = 28;
     static constinit std::atomic<std::uint64_t> known[64] = {};
     static constinit std::atomic<unsigned> count{0};
-    const std::uint64_t page = reinterpret_cast<std::uintptr_t>(caller) / machine::kPageBytes;
+    const std::uint64_t page = reinterpret_cast<std::uintptr_t>(caller) / machine::kSmallestPageBytes;
     for (const std::atomic<std::uint64_t>& place : known) {
         const std::uint64_t entry = place.load(std::memory_order_relaxed);
         if (page - (entry >> kPageShift) < entry % (1U << kPageShift) / 2) {
@@ -130,8 +130,8 @@ bool hasOnlyPlainTasks(const void* caller) {
     const bool isPlain = !isRuntime(dynamic) && !taskImportsOf(dynamic).needRuntime;
     const AddressRange pages =
         AddressRange{std::uint64_t(module.base) + segment->p_vaddr, segment->p_memsz}.wholePages();
-    known[count++ % std::size(known)] = (pages.begin / machine::kPageBytes) << kPageShift |
-                                        pages.bytes / machine::kPageBytes * 2 | (isPlain ? 1U : 0U);
+    known[count++ % std::size(known)] = (pages.begin / machine::kSmallestPageBytes) << kPageShift |
+                                        pages.bytes / machine::kSmallestPageBytes * 2 | (isPlain ? 1U : 0U);
     return isPlain;
 }
 

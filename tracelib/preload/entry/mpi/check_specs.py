@@ -80,7 +80,8 @@ def if_checking(*statements: str) -> list[str]:
 def call_of(function: str, arguments: Arguments) -> str:
     """An EntryCall."""
     words = ", ".join(f"toWord({argument})" for _, argument in arguments)
-    return f"{{kSpec_{function}, kHandles_{function}, __builtin_frame_address(0), {{{words}}}}}"
+    frame = "__builtin_frame_address(0), STOPLINE_FRAME_TOP()"
+    return f"{{kSpec_{function}, kHandles_{function}, {frame}, {{{words}}}}}"
 
 
 def before_traced(function: str, arguments: Arguments) -> list[str]:

@@ -60,7 +60,7 @@ class ReplayLayer {
         threadCall.call.spec = &spec;
         threadCall.call.events = thread.depth == 0 ? spec.events : Events::None;
         threadCall.call.begun = threadCall.call.resumed = false;
-        threadCall.frame = __builtin_frame_address(0);
+        threadCall.frame = STOPLINE_FRAME_TOP();
         threadCall.call.site = toWord(site);
         [[maybe_unused]] Word* word = threadCall.call.words;
         ((*word++ = toWord(arguments)), ...);

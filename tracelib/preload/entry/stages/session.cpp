@@ -1,4 +1,5 @@
 // From the constructor to the claim: which process is the rank, and in which order its parts start.
+#include "tracelib/preload/base/pages.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/base/library_heap.h"
@@ -351,7 +352,8 @@ static bool claimAt(bool inInit) {
     replayLayer.open(openOfAgent);
     if (rank.header == &header && rank.replays()) {
         // A rank that runs alone writes neither. valgrind's leak check would take minutes over the parts beyond the files' ends.
-        mprotect(reinterpret_cast<std::byte*>(&header) + trace::kBlockOffset, trace::blockBytesFor(rank.header->blockBytes), PROT_NONE);
+        const std::size_t kept = AddressRange{0, trace::kBlockOffset}.wholePages().bytes;
+        mprotect(reinterpret_cast<std::byte*>(&header) + kept, trace::mappedBytes(trace::blockBytesFor(rank.header->blockBytes)) - kept, PROT_NONE);
         hideValueLog();
         if (inInit) { // a replayed MPI_Init has no gate
             waitAtGate(Gate::Init);

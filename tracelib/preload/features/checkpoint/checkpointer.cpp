@@ -112,7 +112,7 @@ std::uint64_t Checkpointer::privateBytes() {
     char* rest = text + std::strcspn(text, " ");
     const std::uint64_t resident = std::strtoull(rest, &rest, 10);
     const std::uint64_t shared = std::strtoull(rest, nullptr, 10);
-    return (resident - std::min(shared, resident)) * machine::kPageBytes;
+    return (resident - std::min(shared, resident)) * machine::pageBytes();
 }
 
 /// No atfork handler runs, and the program gets neither a child nor SIGCHLD. gdb sees an ordinary fork, so it

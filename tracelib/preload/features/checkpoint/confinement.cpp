@@ -200,8 +200,9 @@ class TrappedCall {
         case SYS_pselect6:
             return integer(0) == 0 ? sleep() : awaitOutside();
         case SYS_poll:
-        case SYS_ppoll:
             return m_words[1] == 0 ? sleep() : awaitOutside();
+        case SYS_ppoll: // without a time limit, it is the pause() of newer processors
+            return m_words[1] == 0 && m_words[2] != 0 ? sleep() : awaitOutside();
         case SYS_epoll_wait:
         case SYS_epoll_pwait:
         case SYS_accept:

@@ -88,10 +88,10 @@ void Companion::follow() {
 }
 
 bool Companion::look(const PageOwnership& pages) {
-    constexpr unsigned kSign = PageBlock::kPages / 8; // so many written pages show a sweep
+    const unsigned sign = PageBlock::pages() / 8; // so many written pages show a sweep
     bool found = false;
     for (long index = 0; const PageBlock block : m_blocks.all()) {
-        if (!m_isDone[index] && pages.of(block, kSign, 1).own != 0 && pages.of(block).own >= kSign) {
+        if (!m_isDone[index] && pages.of(block, sign, 1).own != 0 && pages.of(block).own >= sign) {
             const long next = neighbourOf(index, 1);
             const long previous = neighbourOf(index, -1);
             const bool descends = next >= 0 && m_isDone[next] && previous >= 0 && !m_isDone[previous];
@@ -118,7 +118,7 @@ void Companion::copyBeyond(long index, long direction, const PageOwnership& page
            m_isDone[index - direction * (passed + 1)]) {
         ++passed;
     }
-    if (passed == 0 && pages.of(m_blocks.all()[std::size_t(index)]).own < PageBlock::kPages / 2) {
+    if (passed == 0 && pages.of(m_blocks.all()[std::size_t(index)]).own < PageBlock::pages() / 2) {
         return; // as for a halo
     }
     for (long distance = 0; distance <= passed && neighbourOf(index, direction * distance) >= 0; ++distance) {
@@ -130,7 +130,7 @@ void Companion::copy(long index, const PageOwnership& pages) {
     const PageBlock block = m_blocks.all()[std::size_t(index)];
     if (!std::exchange(m_isDone[index], true)) {
         const PageOwnership::Count count = pages.of(block);
-        if (count.present == PageBlock::kPages && count.own < PageBlock::kPages) {
+        if (count.present == PageBlock::pages() && count.own < PageBlock::pages()) {
             m_blocks.copy(block);
         }
     }

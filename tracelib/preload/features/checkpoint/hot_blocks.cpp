@@ -10,7 +10,7 @@ namespace stopline::preload {
 namespace {
 
 bool isMostlyOwn(PageOwnership::Count count) {
-    return count.present == PageBlock::kPages && count.own >= PageBlock::kPages / 4 * 3;
+    return count.present == PageBlock::pages() && count.own >= PageBlock::pages() / 4 * 3;
 }
 
 /// False if the checkpoint serves somebody else, has ended or does not answer.
@@ -51,7 +51,7 @@ void HotBlocks::findHot() {
         for (; !rest.empty() && rest.front().number < end; rest = rest.subspan(1)) {
             const PageOwnership::Count count = mayBeHot ? pages.of(rest.front()) : PageOwnership::Count();
             if (isMostlyOwn(count)) {
-                m_hot[m_count++] = {rest.front(), count.own == PageBlock::kPages};
+                m_hot[m_count++] = {rest.front(), count.own == PageBlock::pages()};
             }
         }
     };
@@ -90,7 +90,7 @@ std::int64_t HotBlocks::handOver(trace::CheckpointSlot& checkpoint) const {
             if (hot.isWhole) { // otherwise the rank would get new pages, perhaps on the wrong NUMA node
                 hot.block.makeWritable();
             }
-            pages += PageBlock::kPages;
+            pages += PageBlock::pages();
         }
     }
     return pages;

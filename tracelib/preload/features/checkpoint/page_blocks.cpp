@@ -38,9 +38,9 @@ PageOwnership::Count PageOwnership::of(PageBlock block, unsigned firstPage, unsi
     constexpr std::uint64_t kPresent = 1ULL << 63;
     constexpr std::uint64_t kOfFile = 1ULL << 61;
     constexpr std::uint64_t kExclusive = 1ULL << 56;
-    std::uint64_t entries[PageBlock::kPages];
+    std::uint64_t entries[PageBlock::kBytes / machine::kSmallestPageBytes];
     const long bytes = kernel(SYS_pread64, m_file, entries, pages * sizeof *entries,
-                              (block.address() / machine::kPageBytes + firstPage) * sizeof *entries);
+                              (block.address() / machine::pageBytes() + firstPage) * sizeof *entries);
     Count count;
     for (long i = 0; i < bytes / long{sizeof *entries}; ++i) {
         // NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): the kernel has filled it
@@ -85,7 +85,7 @@ void PageBlocks::list(std::uint64_t privateBytes) {
 void PageBlocks::copy(PageBlock block) {
     if (m_usesHugePages) {
         // The kernel passes over a block without a writable page, and over a shared huge page.
-        kernel(SYS_madvise, block.address(), machine::kPageBytes, kPopulateWrite);
+        kernel(SYS_madvise, block.address(), machine::pageBytes(), kPopulateWrite);
         const long result = kernel(SYS_madvise, block.address(), PageBlock::kBytes, kCollapse);
         if (result == 0) {
             return;

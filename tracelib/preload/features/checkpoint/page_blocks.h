@@ -12,10 +12,10 @@ namespace stopline::preload {
 
 struct PageBlock {
     static constexpr std::uint64_t kBytes = 2 << 20;
-    static constexpr unsigned kPages = kBytes / machine::kPageBytes;
 
     std::uint32_t number = 0;
 
+    [[nodiscard]] static unsigned pages() { return unsigned(kBytes / machine::pageBytes()); }
     [[nodiscard]] std::uint64_t address() const { return number * kBytes; }
     /// Takes the write faults of all its pages at once.
     void makeWritable() const;
@@ -34,7 +34,8 @@ class PageOwnership {
     PageOwnership(const PageOwnership&) = delete;
     PageOwnership& operator=(const PageOwnership&) = delete;
 
-    [[nodiscard]] Count of(PageBlock block, unsigned firstPage = 0, unsigned pages = PageBlock::kPages) const;
+    [[nodiscard]] Count of(PageBlock block, unsigned firstPage = 0,
+                           unsigned pages = PageBlock::pages()) const;
 
   private:
     long m_file;

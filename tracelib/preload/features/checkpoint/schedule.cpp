@@ -40,7 +40,7 @@ std::int64_t pageFaults() {
 
 TimeNs CheckpointSchedule::costOfLast() {
     // Pages that were not there at the fork have cost nothing, but they will at the next one.
-    const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::kPageBytes);
+    const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::pageBytes());
     m_writtenPages = std::min(pageFaults() - m_faults + m_copiedPages, pages);
     return m_cost + m_writtenPages * kPageCopyCost;
 }
@@ -150,7 +150,7 @@ void CheckpointSchedule::copied(const Copy& copy) {
         std::exchange(m_hasCopied, true)) { // the first copy provides the pages for the others
         m_costOfAllCopies += std::max<TimeNs>(copy.cost, 0);
     }
-    const bool isLarge = m_writtenPages >= std::int64_t{2 * PageBlocks::kFewest * PageBlock::kPages};
+    const bool isLarge = m_writtenPages >= std::int64_t(2 * PageBlocks::kFewest * PageBlock::pages());
     m_copiesLittle = isLarge && 3 * copy.pages < 2 * m_writtenPages;
     // One slow copy must not end the interim checkpoints for good.
     m_copyCost = copy.reusedPages ? std::max<TimeNs>(copy.cost, 0) : m_copyCost - m_copyCost / 8;

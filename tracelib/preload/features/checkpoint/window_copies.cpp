@@ -34,7 +34,7 @@ void forEachWindowPage(AddressRange mapping, Visit visit) {
     for (const WindowRegion& region : dataLog.windows.slots()) {
         const AddressRange pages = AddressRange{region.address, region.bytes}.wholePages();
         const std::uint64_t end = region.mapping == mapping.begin ? std::min(pages.end(), mapping.end()) : 0;
-        for (std::uint64_t page = pages.begin; page < end; page += AddressRange::kPage) {
+        for (std::uint64_t page = pages.begin; page < end; page += machine::pageBytes()) {
             if (!untouched.contains(page)) {
                 visit(page);
             }
@@ -49,7 +49,7 @@ std::uint64_t WindowCopies::bytes() {
     forEachWindowMapping([&](AddressRange mapping, std::uint64_t) {
         forEachWindowPage(mapping, [&](std::uint64_t) { ++pages; });
     });
-    return pages * AddressRange::kPage;
+    return pages * machine::pageBytes();
 }
 
 bool WindowCopies::make() {
@@ -64,7 +64,7 @@ bool WindowCopies::make() {
     forEachWindowMapping([&](AddressRange mapping, std::uint64_t offset) {
         forEachWindowPage(mapping, [&](std::uint64_t page) {
             std::memcpy(reinterpret_cast<void*>(m_area + offset + (page - mapping.begin)),
-                        reinterpret_cast<const void*>(page), AddressRange::kPage);
+                        reinterpret_cast<const void*>(page), machine::pageBytes());
         });
     });
     return true;

@@ -21,7 +21,7 @@ std::uint64_t withScriptFrame(std::uint64_t hash, const ScriptFrame& frame) {
 } // namespace
 
 void CallStacks::addToCall(CallMark& mark, const void* frame, const ScriptStack& script) {
-    const Word caller = machine::returnAddressBelow(machine::callerStackPointer(frame));
+    const Word caller = machine::returnAddressAt(machine::returnSlotOf(frame));
     m_count = m_walker.walk(frame, m_frames);
     if (trace::isPythonSite(mark.site)) { // a stack starts with the site of its call
         mark.stack = frameNumber(numberOf({m_frames, m_count}, script), Word(mark.site), nullptr);

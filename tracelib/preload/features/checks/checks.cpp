@@ -76,7 +76,7 @@ CallMark untracedMark() {
 }
 
 const void* callerOfFrame(const void* frame) {
-    return fromWord<const void*>(machine::returnAddressBelow(machine::callerStackPointer(frame)));
+    return fromWord<const void*>(machine::returnAddressAt(machine::returnSlotOf(frame)));
 }
 
 HandleKey freedHandleOf(const LoggedCall& call, std::span<const HandleArgument> handles) {
@@ -483,7 +483,7 @@ void checkBefore(const EntryCall& entry, CodeAddress site, const MPI_Status* pro
     std::ranges::copy(entry.arguments, call.words);
     call.argumentCount = entry.arguments.size();
     call.handles = entry.handles;
-    call.stackPointer = toWord(entry.frame);
+    call.stackPointer = toWord(entry.frameTop);
     call.programStatus = toWord(programStatus);
     call.fortran =
         !trace::isPythonSite(site.value()) && Word(site.value()) != toWord(callerOfFrame(entry.frame));

@@ -44,7 +44,8 @@ enum class LocalRule : std::uint8_t {
 struct EntryCall {
     const CallSpec& spec;
     std::span<const HandleArgument> handles;
-    const void* frame; ///< of the entry point
+    const void* frame;    ///< of the entry point
+    const void* frameTop; ///< its STOPLINE_FRAME_TOP()
     std::initializer_list<Word> arguments;
 };
 

@@ -29,7 +29,7 @@ class PointerSearch {
                 searchFrame(frame.stackPointer, frames <= 2);
             }
             m_record.buffer.code = 0;
-            if (frame.stackPointer > stackPointer && mayHaveVariables(frame.returnAddress)) {
+            if (frame.stackPointer >= stackPointer && mayHaveVariables(frame.returnAddress)) {
                 innermost = frames++ == 0 ? moduleAt(frame.returnAddress) : innermost;
                 describeFrame(frame, m_record.buffer);
                 if (frames <= std::ssize(m_statements)) {

@@ -154,7 +154,7 @@ void watchSignal(int number) {
     action.flags = (action.flags & ~SA_RESETHAND) | SA_SIGINFO | machine::kHasRestorer |
                    (watchesProgram() ? SA_ONSTACK : 0);
     action.restorer = action.restorer != nullptr ? action.restorer : signalRestorer();
-    if (action.restorer != nullptr) {
+    if (action.restorer != nullptr || machine::kHasRestorer == 0) {
         kernelAction(number, &action, nullptr);
     }
 }

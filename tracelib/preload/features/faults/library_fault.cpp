@@ -21,11 +21,11 @@ bool isInLibrary(Word address) {
 
 /// Functions such as memcpy have no frame.
 bool runsLibraryCode(machine::CodePlace place) {
-    Word caller = 0;
-    return isInLibrary(place.instruction) ||
-           (exportedNames.isInLibc(place.instruction) &&
-            peekMemory(rank.pid, machine::leafReturnSlot(place), &caller, sizeof caller) &&
-            isInLibrary(caller));
+    Word caller = place.link;
+    return isInLibrary(place.instruction) || (exportedNames.isInLibc(place.instruction) &&
+                                              (!machine::kCallsPushReturnAddress ||
+                                               peekMemory(rank.pid, place.stack, &caller, sizeof caller)) &&
+                                              isInLibrary(caller));
 }
 
 LibraryPart faultyPart(int signal, int code, Word address, machine::CodePlace place) {
@@ -66,6 +66,6 @@ bool reportLibraryFault(int signal, const siginfo_t& info, const void* context) 
 } // namespace stopline::preload
 
 // NOLINTNEXTLINE(readability-identifier-naming): an exported name
-long stopline_faulty_part(long signal, long code, long address, long instruction, long stack) {
-    return long(stopline::preload::faultyPart(int(signal), int(code), address, {instruction, stack}));
+long stopline_faulty_part(long signal, long code, long address, long instruction, long stack, long link) {
+    return long(stopline::preload::faultyPart(int(signal), int(code), address, {instruction, stack, link}));
 }

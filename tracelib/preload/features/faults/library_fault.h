@@ -15,4 +15,4 @@ bool reportLibraryFault(int signal, const siginfo_t& info, const void* context);
 /// The LibraryPart that has caused the signal of the calling thread. The debugger calls it at such a stop.
 // NOLINTNEXTLINE(readability-identifier-naming): an exported name
 extern "C" __attribute__((visibility("default"))) long
-stopline_faulty_part(long signal, long code, long address, long instruction, long stack);
+stopline_faulty_part(long signal, long code, long address, long instruction, long stack, long link);

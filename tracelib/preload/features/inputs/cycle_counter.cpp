@@ -46,6 +46,12 @@ bool isAllCode(Code function) {
 }
 
 void divert(Code code) {
+    if (!machine::kHasDetours) {
+        dataLog.replayer.noteUnordered(
+            toWord(code.data() + machine::instructionLength(code)),
+            "has code that reads the cycle counter, which the data log lacks on this processor");
+        return;
+    }
     const auto plan = [code](machine::HasRoom hasRoom) { return machine::planCycleDetour(code, hasRoom); };
     if (const auto detour = plan(CodePatcher::hasRoom)) {
         codePatcher.insert(*detour);
@@ -70,13 +76,16 @@ bool padsSpareHeap() {
 
 void CycleCounter::start() {
     // A replay skips the readings inside MPI, where a network library may poll with them.
-    if (InputCall::isCurrentLog() && machine::handleCycleReadings(onReading, thread.inLibrary)) {
+    if (!machine::kHasDetours) {
+        m_searches = InputCall::isCurrentLog();
+    } else if (InputCall::isCurrentLog() && machine::handleCycleReadings(onReading, thread.inLibrary)) {
         codePatcher.start(padsSpareHeap());
+        m_searches = true;
     }
 }
 
 void CycleCounter::examine(const LoadedModule& module) {
-    if (!codePatcher.isStarted() || readsForItself(module.path)) {
+    if (!m_searches || readsForItself(module.path)) {
         return;
     }
     const LibraryScope scope;
@@ -121,7 +130,7 @@ void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
         return codePatcher.bypass(resume);
     }
     InputCall input("the cycle counter");
-    input.of(resume % Word{machine::kPageBytes}).run([] { return 0; }, Filled::object(&reading));
+    input.of(resume % Word{machine::kSmallestPageBytes}).run([] { return 0; }, Filled::object(&reading));
     if (input.active() && !cycleCounter.pay(reading.cycles)) {
         codePatcher.bypass(resume);
         if (input.replayed()) {

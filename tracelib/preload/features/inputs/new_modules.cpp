@@ -4,7 +4,6 @@
 #include "tracelib/preload/features/inputs/cycle_counter.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/library_hashes.h"
-#include "tracelib/preload/features/loader/code_patcher.h"
 #include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/features/threads/atomic_order.h"
 #include "tracelib/preload/features/threads/serial_team.h"
@@ -33,7 +32,7 @@ void decideAboutAtomics() {
     if (!InputCall::logHas(LogRevision::Draws)) {
         atomicPatches.includeStores();
     }
-    if (ordersAtomics == true) {
+    if (ordersAtomics == true && machine::kHasDetours) {
         atomicOrder.start();
     }
 }
@@ -69,7 +68,7 @@ void examineNewModules(bool atStart) {
             return 0;
         });
     };
-    const bool isUndecided = !ordersAtomics && codePatcher.isStarted() && !SerialTeam::isEnabled() &&
+    const bool isUndecided = !ordersAtomics && cycleCounter.isStarted() && !SerialTeam::isEnabled() &&
                              InputCall::logHas(LogRevision::Atomics);
     bool startsThreads = false;
     forEachNew([&](const LoadedModule& module) {
@@ -83,7 +82,8 @@ void examineNewModules(bool atStart) {
         decideAboutAtomics();
     }
     // A thread that a constructor has started could be running the code.
-    if (ordersAtomics == true && !atomicPatches.hasThreadSince(atStart ? 1 : now.loads)) {
+    if (ordersAtomics == true &&
+        !(machine::kHasDetours && atomicPatches.hasThreadSince(atStart ? 1 : now.loads))) {
         forEachNew([](const LoadedModule& module) { atomicPatches.examine(module); });
     }
 }

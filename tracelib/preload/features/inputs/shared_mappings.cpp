@@ -13,7 +13,6 @@ constinit SharedMappings sharedMappings{};
 
 namespace {
 
-constexpr std::uint64_t kPageBytes = AddressRange::kPage;
 /// Scans may take this long before they are limited to a share of the time.
 constexpr TimeNs kFreeScanTime = 1'000'000'000;
 constexpr TimeNs kTimePerScanTime = 8;
@@ -22,8 +21,8 @@ constexpr std::uint64_t kUnknownContents = 2;
 
 /// Odd, or 0 for zeros.
 std::uint64_t hashOfPage(const std::byte* page) {
-    const bool zeros = page[0] == std::byte{0} && std::memcmp(page, page + 1, kPageBytes - 1) == 0;
-    return zeros ? 0 : trace::contentHash(page, kPageBytes) | 1;
+    const bool zeros = page[0] == std::byte{0} && std::memcmp(page, page + 1, machine::pageBytes() - 1) == 0;
+    return zeros ? 0 : trace::contentHash(page, machine::pageBytes()) | 1;
 }
 
 bool isLargeFile(const SharedMappings::Mapping& mapping) {
@@ -41,8 +40,8 @@ class PageEntries {
 
     PageEntries(long pageMap, std::uint64_t address, std::uint64_t pages) {
         const std::uint64_t bytes = pages * sizeof *m_entries;
-        m_known = kernel(SYS_pread64, pageMap, m_entries, bytes, address / kPageBytes * sizeof *m_entries) ==
-                  toWord(bytes);
+        m_known = kernel(SYS_pread64, pageMap, m_entries, bytes,
+                         address / machine::pageBytes() * sizeof *m_entries) == toWord(bytes);
     }
     [[nodiscard]] bool mayBePresent(std::uint64_t i) const {
         return !m_known || (m_entries[i] & kPresent) != 0;
@@ -68,7 +67,8 @@ void forgetAccesses(long pageMap, std::uint64_t address, std::uint64_t pages) {
             ++end;
         }
         if (end > first) {
-            kernel(SYS_madvise, address + first * kPageBytes, (end - first) * kPageBytes, MADV_DONTNEED);
+            kernel(SYS_madvise, address + first * machine::pageBytes(), (end - first) * machine::pageBytes(),
+                   MADV_DONTNEED);
         }
     }
 }
@@ -77,12 +77,12 @@ void forgetAccesses(long pageMap, std::uint64_t address, std::uint64_t pages) {
 void storePage(std::uint64_t address, const std::byte* contents, int protection) {
     const iovec first{fromWord<void*>(toWord(address)), 1};
     const bool writable = kernel(SYS_process_vm_writev, kernel(SYS_getpid), &first, 1, &first, 1, 0) == 1;
-    if (!writable && kernel(SYS_mprotect, address, kPageBytes, PROT_READ | PROT_WRITE) != 0) {
+    if (!writable && kernel(SYS_mprotect, address, machine::pageBytes(), PROT_READ | PROT_WRITE) != 0) {
         return;
     }
-    storeDifferences(static_cast<std::byte*>(first.iov_base), contents, kPageBytes);
+    storeDifferences(static_cast<std::byte*>(first.iov_base), contents, machine::pageBytes());
     if (!writable) {
-        kernel(SYS_mprotect, address, kPageBytes, (protection | PROT_READ) & ~PROT_WRITE);
+        kernel(SYS_mprotect, address, machine::pageBytes(), (protection | PROT_READ) & ~PROT_WRITE);
     }
 }
 
@@ -94,7 +94,7 @@ std::uint64_t keyOfSharedPieces(std::uint8_t moment) {
 } // namespace
 
 void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> contents) {
-    const std::uint64_t pages = mapping.range.wholePages().bytes / kPageBytes;
+    const std::uint64_t pages = mapping.range.wholePages().bytes / machine::pageBytes();
     for (Entry& entry : m_entries) {
         if (State free = State::Free; !entry.state.compare_exchange_strong(free, State::Claimed)) {
             continue;
@@ -107,14 +107,15 @@ void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> cont
             break;
         }
         for (std::uint64_t i = 0;
-             i * kPageBytes < contents.size() && !rank.replays() && !isLargeFile(mapping); ++i) {
-            entry.hashes[i] = hashOfPage(&contents[i * kPageBytes]);
+             i * machine::pageBytes() < contents.size() && !rank.replays() && !isLargeFile(mapping); ++i) {
+            entry.hashes[i] = hashOfPage(&contents[i * machine::pageBytes()]);
         }
         if (!rank.replays()) { // copying the contents was no access of the program
             const long pageMap = openPageMap();
-            const std::uint64_t copied = AddressRange{0, contents.size()}.wholePages().bytes / kPageBytes;
+            const std::uint64_t copied =
+                AddressRange{0, contents.size()}.wholePages().bytes / machine::pageBytes();
             for (std::uint64_t first = 0; first < copied; first += PageEntries::kMostPages) {
-                forgetAccesses(pageMap, mapping.range.begin + first * kPageBytes,
+                forgetAccesses(pageMap, mapping.range.begin + first * machine::pageBytes(),
                                std::min(copied - first, PageEntries::kMostPages));
             }
             kernel(SYS_close, pageMap);
@@ -136,22 +137,23 @@ void SharedMappings::remove(AddressRange range) {
     range = range.wholePages();
     for (Entry& entry : std::span(m_entries, empty() ? 0 : std::size(m_entries))) {
         const std::uint64_t base = entry.mapping.range.begin;
-        const std::uint64_t begin = base + entry.firstPage * kPageBytes;
-        const std::uint64_t end = base + entry.endPage * kPageBytes;
+        const std::uint64_t begin = base + entry.firstPage * machine::pageBytes();
+        const std::uint64_t end = base + entry.endPage * machine::pageBytes();
         if (entry.state != State::Used || range.end() <= begin || end <= range.begin) {
             continue;
         }
         if (range.begin <= begin) {
-            entry.firstPage = (std::min(range.end(), end) - base) / kPageBytes;
+            entry.firstPage = (std::min(range.end(), end) - base) / machine::pageBytes();
         } else if (range.end() >= end) {
-            entry.endPage = (range.begin - base) / kPageBytes;
+            entry.endPage = (range.begin - base) / machine::pageBytes();
         }
     }
 }
 
 bool SharedMappings::contains(const void* address) const {
     return !empty() && std::ranges::any_of(m_entries, [address](const Entry& entry) {
-        const std::uint64_t page = (std::uint64_t(toWord(address)) - entry.mapping.range.begin) / kPageBytes;
+        const std::uint64_t page =
+            (std::uint64_t(toWord(address)) - entry.mapping.range.begin) / machine::pageBytes();
         return entry.state == State::Used && page >= entry.firstPage && page < entry.endPage;
     });
 }
@@ -160,7 +162,7 @@ void SharedMappings::releaseUnmapped() {
     for (Entry& entry : m_entries) {
         if (entry.state == State::Used && entry.firstPage >= entry.endPage) {
             kernel(SYS_munmap, entry.hashes,
-                   entry.mapping.range.wholePages().bytes / kPageBytes * sizeof *entry.hashes);
+                   entry.mapping.range.wholePages().bytes / machine::pageBytes() * sizeof *entry.hashes);
             --m_count;
             entry.state = State::Free;
         }
@@ -219,7 +221,7 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
     const std::uint64_t end = entry.endPage;
     for (std::uint64_t first = entry.firstPage; first < end; first += PageEntries::kMostPages) {
         const std::uint64_t pages = std::min(end - first, PageEntries::kMostPages);
-        const std::uint64_t address = entry.mapping.range.begin + first * kPageBytes;
+        const std::uint64_t address = entry.mapping.range.begin + first * machine::pageBytes();
         if (moment == Moment::BeforeCall) {
             const PageEntries accessed(pageMap, address, pages);
             for (std::uint64_t i = 0; i < pages; ++i) {
@@ -231,7 +233,7 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
         }
         for (std::uint64_t i = 0; i < pages; ++i) {
             if (!entry.mapping.isMemory || entry.hashes[first + i] != 0 ||
-                !untouched.contains(address + i * kPageBytes)) {
+                !untouched.contains(address + i * machine::pageBytes())) {
                 examinePage(entry, first + i, moment);
             }
         }
@@ -239,7 +241,7 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
     }
     // Only now, because the kernel takes a huge page out of the table as a whole.
     for (std::uint64_t first = entry.firstPage; isLarge && first < end; first += PageEntries::kMostPages) {
-        forgetAccesses(pageMap, entry.mapping.range.begin + first * kPageBytes,
+        forgetAccesses(pageMap, entry.mapping.range.begin + first * machine::pageBytes(),
                        std::min(end - first, PageEntries::kMostPages));
     }
 }
@@ -247,10 +249,10 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
 /// The kernel copies the page, because another thread may unmap it, and a file may end before it.
 bool SharedMappings::readPage(const Entry& entry, std::uint64_t page) {
     const AddressRange range = entry.mapping.range;
-    const std::uint64_t bytes = std::min(range.bytes - page * kPageBytes, kPageBytes);
-    std::memset(m_record.contents + bytes, 0, kPageBytes - bytes);
-    return peekMemory(rank.replays() ? kernel(SYS_getpid) : rank.pid, toWord(range.begin + page * kPageBytes),
-                      m_record.contents, bytes);
+    const std::uint64_t bytes = std::min(range.bytes - page * machine::pageBytes(), machine::pageBytes());
+    std::memset(m_record.contents + bytes, 0, machine::pageBytes() - bytes);
+    return peekMemory(rank.replays() ? kernel(SYS_getpid) : rank.pid,
+                      toWord(range.begin + page * machine::pageBytes()), m_record.contents, bytes);
 }
 
 void SharedMappings::examinePage(Entry& entry, std::uint64_t page, Moment moment) {
@@ -276,8 +278,8 @@ void SharedMappings::log(Moment moment, const Piece& piece) {
     trace::InputRecord record{};
     record.key = keyOfSharedPieces(static_cast<std::uint8_t>(moment));
     const bool hasContents = moment == Moment::AfterCall && piece.liveAddress != 0;
-    dataLog.logger.input(
-        record, std::as_bytes(std::span(&m_record, 1)).first(hasContents ? sizeof m_record : sizeof piece));
+    dataLog.logger.input(record, std::as_bytes(std::span(&m_record, 1))
+                                     .first(sizeof piece + (hasContents ? machine::pageBytes() : 0)));
 }
 
 void SharedMappings::replay(Moment moment) {
@@ -303,10 +305,10 @@ void SharedMappings::replay(Moment moment) {
             }
             continue;
         }
-        const std::uint64_t address = entry->mapping.range.begin + piece.page * kPageBytes;
+        const std::uint64_t address = entry->mapping.range.begin + piece.page * machine::pageBytes();
         if (!readPage(*entry, piece.page)) {
             replayer.noteDoubt(trace::kIncomplete, 0, "has more shared memory than a checkpoint keeps");
-        } else if (data.size() == sizeof m_record) {
+        } else if (data.size() == sizeof piece + machine::pageBytes()) {
             storePage(address, data.data() + sizeof piece, entry->mapping.protection);
         } else if (hashOfPage(m_record.contents) != piece.hash) {
             replayer.noteDifference(

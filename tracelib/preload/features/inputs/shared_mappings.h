@@ -69,7 +69,7 @@ class SharedMappings {
     bool m_skipIsLogged = false;
     struct {
         Piece piece;
-        std::byte contents[AddressRange::kPage];
+        std::byte contents[machine::kLargestPageBytes]; ///< one page
     } m_record = {};
 };
 extern SharedMappings sharedMappings;

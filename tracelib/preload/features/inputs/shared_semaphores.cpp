@@ -31,7 +31,7 @@ const char* functionOf(SharedSemaphores::Use use) {
 } // namespace
 
 std::atomic<Word>* SharedSemaphores::entryOf(const sem_t* semaphore) const {
-    if (toWord(semaphore) % toWord(machine::kPageBytes) != 0 || semaphore == nullptr) [[likely]] {
+    if (toWord(semaphore) % toWord(machine::pageBytes()) != 0 || semaphore == nullptr) [[likely]] {
         return nullptr; // each named one has its own mapping
     }
     const auto used = m_named.entries().first(m_used.load());
@@ -56,7 +56,7 @@ Word SharedSemaphores::placeholderFor(Word live) {
     m_hasPlaceholders = true;
     const Word address = entryOf(fromWord<sem_t*>(live)) != nullptr
                              ? live
-                             : kernel(SYS_mmap, live, machine::kPageBytes, PROT_NONE,
+                             : kernel(SYS_mmap, live, machine::pageBytes(), PROT_NONE,
                                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (address < 0) {
         dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for a semaphore");
@@ -93,7 +93,7 @@ int SharedSemaphores::close(sem_t* semaphore, Call<> call) {
         return static_cast<int>(call());
     }
     if (entryOf(semaphore) == nullptr) {
-        kernel(SYS_munmap, semaphore, machine::kPageBytes);
+        kernel(SYS_munmap, semaphore, machine::pageBytes());
     }
     return 0;
 }

@@ -13,7 +13,7 @@ constinit CodePatcher codePatcher{};
 
 namespace {
 
-constexpr Word kPadPage = machine::kPageBytes;
+constexpr Word kPadPage = machine::kSmallestPageBytes;
 constexpr std::size_t kMostPadsInAll = 16'384;
 
 /// This file can write to code.
@@ -48,7 +48,7 @@ CodePatcher::Page* CodePatcher::pageOf(Word address) {
 bool CodePatcher::isFree(Word address, std::size_t bytes) {
     constexpr Word kLowestPad = 1 << 20;
     const auto offset = std::size_t(address % kPadPage);
-    if (address < kLowestPad || address > m_highestPad || offset + bytes > machine::kPageBytes) {
+    if (address < kLowestPad || address > m_highestPad || offset + bytes > machine::kSmallestPageBytes) {
         return false;
     }
     const Page* page = pageOf(address);

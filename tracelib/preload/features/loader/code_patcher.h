@@ -14,7 +14,6 @@ class CodePatcher {
   public:
     /// A pad above the program ends the growth of its heap. malloc then maps memory that it never returns.
     void start(bool sparesHeap);
-    [[nodiscard]] bool isStarted() const { return m_highestPad != 0; }
 
     // These are called under the loader's lock.
     static bool hasRoom(Word address);
@@ -45,7 +44,7 @@ class CodePatcher {
     };
     struct Page {
         Word address;
-        std::bitset<machine::kPageBytes> used;
+        std::bitset<machine::kSmallestPageBytes> used;
     };
 
     static bool hasRoomAnywhere(Word address);

@@ -41,15 +41,16 @@ ElfW(Addr) findLoaderHook() {
 
 /// /proc/self/mem can write to read-only
 /// code.
-bool replaceLoaderOpcode(unsigned char from, unsigned char to) {
+bool replaceLoaderOpcode(machine::Opcode from, machine::Opcode to) {
     if (findLoaderHook() == 0 ||
-        *reinterpret_cast<const volatile unsigned char*>(loaderHook.load()) != from) {
+        *reinterpret_cast<const volatile machine::Opcode*>(loaderHook.load()) != from) {
         return false;
     }
     const int savedErrno = errno;
     const LibraryScope own;
     const long memory = kernel(SYS_openat, AT_FDCWD, "/proc/self/mem", O_WRONLY | O_CLOEXEC);
-    const bool written = debuggerIsThere() && kernel(SYS_pwrite64, memory, &to, 1, loaderHook.load()) == 1;
+    const bool written =
+        debuggerIsThere() && kernel(SYS_pwrite64, memory, &to, sizeof to, loaderHook.load()) == sizeof to;
     kernel(SYS_close, memory);
     errno = savedErrno;
     return written;

@@ -39,10 +39,10 @@ constexpr std::uint32_t kHarmlessCalls[] = {
 
 /// gdb's breakpoints are in the copy too. Dropping a page brings back the code from its file.
 void removeBreakpoint(int, siginfo_t*, void* context) {
-    constexpr Word kPageBytes = machine::kPageBytes;
+    const Word pageBytes = toWord(machine::pageBytes());
     const Word address = machine::rewindBreakpoint(context);
-    kernel(SYS_madvise, address / kPageBytes * kPageBytes, kPageBytes, MADV_DONTNEED);
-    if (*fromWord<const std::uint8_t*>(address) == machine::kBreakpointOpcode) {
+    kernel(SYS_madvise, address / pageBytes * pageBytes, pageBytes, MADV_DONTNEED);
+    if (*fromWord<const volatile machine::Opcode*>(address) == machine::kBreakpointOpcode) {
         kernel(SYS_exit_group, kExits);
     }
 }

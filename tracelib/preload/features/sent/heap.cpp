@@ -67,7 +67,7 @@ std::uint64_t hashOfHeap() {
 
 /// Allocated, as far as can be told: stacks lie above what is mapped, and that above the heap.
 bool isAllocated(const void* buffer) {
-    constexpr std::uintptr_t kPage = 4096;
+    constexpr std::uintptr_t kPage = machine::kSmallestPageBytes;
     const auto address = reinterpret_cast<std::uintptr_t>(buffer);
     return address >= kPage && address < reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)) &&
            fileOf(buffer) == nullptr;

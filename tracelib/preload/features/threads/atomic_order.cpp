@@ -81,7 +81,7 @@ class AtomicOrder::Attempt {
     [[nodiscard]] std::uint32_t hash() const {
         const std::uint32_t* regions = threadPhase.regionsOfTeam; // another creator may have ended
         const std::uint64_t parts[] = {
-            std::uint64_t(m_visit.address(m_code)) % machine::kPageBytes, m_visit.source(m_code),
+            std::uint64_t(m_visit.address(m_code)) % machine::kSmallestPageBytes, m_visit.source(m_code),
             m_code.kind == Operation::CompareExchange ? m_visit.expected(m_code) : 0, threadPhase.barriers,
             regions != nullptr && regions == atomicOrder.m_mainRegions ? *regions : threadPhase.regions};
         return static_cast<std::uint32_t>(trace::contentHash(parts, sizeof parts));

@@ -134,6 +134,11 @@ void AtomicPatches::examine(const LoadedModule& module) {
 
 void AtomicPatches::examine(const Module& module, machine::Code function) {
     const Word begin = toWord(function.data());
+    if (!machine::kHasDetours) {
+        m_unorderedSite = begin + 1;
+        markUnordered();
+        return;
+    }
     const machine::Code original = module.originalAt(begin).first(function.size());
     std::size_t count = 0;
     for (std::size_t at = 0, length = 0; at < original.size(); at += length) {
@@ -166,6 +171,13 @@ void AtomicPatches::examine(const Module& module, machine::Code function) {
         site.inOpenMp = module.imports.openMp;
         ++m_count;
         setBypass(site, m_loadsAtThread == 0);
+    }
+}
+
+void AtomicPatches::markUnordered() const {
+    if (m_unorderedSite != 0 && m_loadsAtThread != 0) {
+        dataLog.replayer.noteUnordered(
+            m_unorderedSite, "has atomic operations, whose order the data log lacks on this processor");
     }
 }
 
@@ -202,6 +214,7 @@ void AtomicPatches::beforeThread() {
                 for (const PatchedAtomic& site : std::span(self.m_sites, self.m_count)) {
                     setBypass(site, false);
                 }
+                self.markUnordered();
             }
             return 1;
         },

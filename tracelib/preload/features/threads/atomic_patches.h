@@ -49,9 +49,12 @@ class AtomicPatches {
 
     void examine(const Module& module, machine::Code function);
     DivertedInstruction divert(const Module& module, Word address);
+    /// On a processor without detours.
+    void markUnordered() const;
 
     PatchedAtomic* m_sites = nullptr;
     std::uint32_t m_count = 0;
+    Word m_unorderedSite = 0; ///< in a function with atomic instructions that have no detours
     bool m_includesStores = false;
     std::uint64_t m_searchedBytes = 0;
     Pool<std::uint32_t, 1024> m_starts; ///< of the instructions of one function

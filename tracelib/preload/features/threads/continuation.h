@@ -8,7 +8,7 @@ namespace stopline::preload {
 /// A point in a thread to which it can return although the frames around it have been left or changed.
 class Continuation {
   public:
-    /// Keeps the stack up to the frame with address `top`. Returns false, and true again after resume().
+    /// Keeps the stack up to `top`, a STOPLINE_FRAME_TOP(). Returns false, and true again after resume().
     [[gnu::noinline]] bool save(const void* top);
     /// False if the frames were too large.
     [[nodiscard]] bool isComplete() const { return m_begin != nullptr; }

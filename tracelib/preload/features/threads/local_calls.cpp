@@ -24,7 +24,7 @@ bool forEachOutput(const LoggedCall& call, Call<char*, std::size_t> visit) {
     return std::ranges::all_of(call.spec->outputs, [&](const Output& output) {
         const Word count = output.count < 0 ? 1 : call.words[output.count];
         return output.kind == Output::Kind::None || count <= 0 ||
-               call.words[output.argument] < toWord(machine::kPageBytes) ||
+               call.words[output.argument] < toWord(machine::kSmallestPageBytes) ||
                visit(fromWord<char*>(call.words[output.argument]),
                      output.kind == Output::Kind::Text ? 0
                                                        : static_cast<std::size_t>(count) * output.bytes) >= 0;

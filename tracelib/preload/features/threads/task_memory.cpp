@@ -43,7 +43,7 @@ std::byte* mapForTasks(std::size_t offset, std::size_t bytes) {
 TaskMemory& TaskMemory::ofThread() {
     std::atomic<TaskMemory*>& own = taskMemories[thread.slot];
     if (TaskMemory* none = own.load(); none == nullptr) [[unlikely]] {
-        own.compare_exchange_strong(none, new (mapForTasks(0, machine::kPageBytes)) TaskMemory);
+        own.compare_exchange_strong(none, new (mapForTasks(0, machine::pageBytes())) TaskMemory);
     }
     return *own.load();
 }
@@ -53,7 +53,7 @@ TaskMemory::Block* TaskMemory::carve(unsigned order) {
     const std::size_t bytes = std::size_t{1} << order;
     if (bytes > m_freshBytes) {
         m_freshBytes = std::max(bytes, kLeastBytes);
-        m_fresh = mapForTasks(machine::kPageBytes + m_mappedBytes, m_freshBytes);
+        m_fresh = mapForTasks(machine::pageBytes() + m_mappedBytes, m_freshBytes);
         m_mappedBytes += m_freshBytes;
     }
     m_freshBytes -= bytes;

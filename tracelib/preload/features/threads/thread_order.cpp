@@ -48,7 +48,7 @@ std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
 constexpr const char* kCannotFollow = "has threads that cannot follow their order of the live run";
 constexpr const char* kOtherLocks = "has a thread that takes other locks or work than it did live";
 
-constexpr std::uint16_t kWon = machine::kPageBytes; ///< in ThreadStep::site of an election
+constexpr std::uint16_t kWon = machine::kSmallestPageBytes; ///< in ThreadStep::site of an election
 
 /// The others are mistaken for each other after a race, which a replay survives.
 bool needsItsKind(Kind kind) {
@@ -56,7 +56,7 @@ bool needsItsKind(Kind kind) {
 }
 
 bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
-    return (step.site % machine::kPageBytes == siteOf(caller) || otherBuild.isOn()) &&
+    return (step.site % machine::kSmallestPageBytes == siteOf(caller) || otherBuild.isOn()) &&
            step.kind != Kind::None && (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
 }
 

@@ -158,7 +158,7 @@ class ThreadOrder {
 extern ThreadOrder threadOrder;
 
 inline std::uint16_t siteOf(const void* caller) {
-    return static_cast<std::uint16_t>(reinterpret_cast<std::uintptr_t>(caller) % machine::kPageBytes);
+    return static_cast<std::uint16_t>(reinterpret_cast<std::uintptr_t>(caller) % machine::kSmallestPageBytes);
 }
 
 } // namespace stopline::preload

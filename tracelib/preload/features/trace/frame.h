@@ -112,8 +112,8 @@ class Frame {
 
     /// Key of an event of this call. `facts` and the communicators as they are decide its details.
     [[nodiscard]] trace::QuickKey keyOf(EventKind kind, const Facts& facts) const {
-        // Addresses take 47 bits, functions few.
-        return {{m_site.value() ^ std::uint64_t{static_cast<std::uint16_t>(m_function)} << 48 ^
+        // A site takes one bit more than an address, and functions take few.
+        return {{m_site.value() ^ std::uint64_t{static_cast<std::uint16_t>(m_function)} << (machine::kAddressBits + 1) ^
                      std::uint64_t{static_cast<std::uint8_t>(kind)} << 63,
                  std::uint64_t{thread.ordinal} | std::uint64_t{mpi.comms.generation()} << 32, facts.words[0],
                  facts.words[1], facts.words[2], facts.words[3], facts.words[4]}};
@@ -259,7 +259,7 @@ class Frame {
         if (!pollIsOpen()) { // another thread's call has ended it meanwhile
             openPoll(fill);
         }
-        rank.header->pollFailures.store(++ownPoll().failures, std::memory_order_relaxed);
+        rank.header->pollFailures.store(++ownPoll().failures, std::memory_order_release);
         ownPoll().left = executionTime(clockNow());
         leaveMpi();
     }
@@ -328,8 +328,8 @@ class Frame {
         ownPoll().began = ownPoll().left = executionTime(clockNow());
         ownPoll().work = 0;
         const std::uint64_t number = rank.recorder.append(d, ownPoll().began);
-        rank.header->pollFailures.store(0, std::memory_order_relaxed);
-        rank.header->pollOpen.store(1, std::memory_order_relaxed);
+        rank.header->pollFailures.store(0, std::memory_order_release);
+        rank.header->pollOpen.store(1, std::memory_order_release);
         tell(d, number);
         if (ordering.forced.concerns(number)) [[unlikely]] {
             ordering.forced.beginPoll(number);

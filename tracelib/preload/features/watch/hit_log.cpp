@@ -53,7 +53,7 @@ Word HitLog::firstByte(const FaultedAccess& access, const trace::Region& region)
     if (!access.store && mayDiscard) {
         return 0;
     }
-    if (access.address % Word{AddressRange::kPage} == 0) {
+    if (access.address % toWord(machine::pageBytes()) == 0) {
         width.bytes = 1; // the access may have begun in the page before
     }
     return region.block(next) < access.address + width.bytes ? std::max(region.block(next), access.address)

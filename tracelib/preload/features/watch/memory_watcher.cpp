@@ -56,7 +56,7 @@ class WatchLock {
 
 /// The stack grows from its lowest page and inherits that page's protection.
 __attribute__((noinline)) void extendStack() {
-    volatile char room[4 * AddressRange::kPage];
+    volatile char room[4 * machine::kSmallestPageBytes];
     room[0] = 0;
     asm volatile("" : : "r"(room) : "memory");
 }
@@ -115,7 +115,7 @@ class MemoryWatcher {
         }
         for (const std::uint64_t earlier : stepPages()) {
             if (earlier != page.begin) {
-                m_pages.open({earlier, AddressRange::kPage});
+                m_pages.open({earlier, machine::pageBytes()});
             }
         }
         m_pages.open(page);
@@ -128,7 +128,7 @@ class MemoryWatcher {
         if (watched.stepPageCount != 0) {
             machine::setSingleStep(context, false);
             for (const std::uint64_t page : stepPages()) {
-                m_pages.protect({page, AddressRange::kPage});
+                m_pages.protect({page, machine::pageBytes()});
             }
             watched.stepPageCount = 0;
             return true;
@@ -231,7 +231,7 @@ class MemoryWatcher {
             m_pages.resume();
         } else {
             for (const std::uint64_t page : std::span(m_opened, m_openedCount)) {
-                m_pages.protect({page, AddressRange::kPage});
+                m_pages.protect({page, machine::pageBytes()});
             }
         }
         m_openedCount = 0;
@@ -331,6 +331,9 @@ WatchHeader* mapWatchFile(long file) {
 
 bool watchAccesses(WatchHeader* file) {
     constexpr std::size_t kStackBytes = std::size_t{256} << 10;
+    if (!machine::kStepsInHandlers) {
+        return false;
+    }
     void* pages = takePages(sizeof(MemoryWatcher));
     const stack_t stack{takePages(kStackBytes), 0, kStackBytes};
     if (pages == nullptr || stack.ss_sp == nullptr || kernel(SYS_sigaltstack, &stack, 0) != 0) {

@@ -9,7 +9,7 @@ namespace {
 /// Visits the runs of pages that hold parts of a region.
 template <typename Visit>
 void forEachPageRun(const trace::Region& region, Visit visit) {
-    const bool dense = region.stride - region.bytes < Word{AddressRange::kPage};
+    const bool dense = region.stride - region.bytes < toWord(machine::pageBytes());
     for (std::int64_t i = 0; i < (dense ? 1 : region.count); ++i) {
         visit(AddressRange{std::uint64_t(region.block(i)),
                            std::uint64_t(dense ? region.end() - region.begin : region.bytes)}
@@ -65,7 +65,7 @@ void ProtectedPages::protect(AddressRange pages) const {
                     setProtection(last, loads ? PROT_NONE : PROT_READ);
                 }
             };
-            pages.bytes == AddressRange::kPage ? apply(pages) : forEachPageRun(one.region, apply);
+            pages.bytes == machine::pageBytes() ? apply(pages) : forEachPageRun(one.region, apply);
         }
     }
 }

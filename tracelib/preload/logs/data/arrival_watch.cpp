@@ -43,7 +43,7 @@ bool hasEveryPage(AddressRange pages) {
     char byte = 0;
     std::uint64_t page = pages.begin;
     while (page < pages.end() && peekMemory(rank.pid, toWord(page), &byte, 1)) {
-        page += AddressRange::kPage;
+        page += machine::pageBytes();
     }
     return page >= pages.end();
 }
@@ -104,7 +104,7 @@ const std::byte* ArrivalWatch::look(Buffer& buffer) {
     }
     m_creditNs -= buffer.lookNs;
     const AddressRange extent = extentOf(buffer.effect(), buffer.start);
-    const std::int64_t pagesNs = toWord(extent.bytes / AddressRange::kPage) * kNsPerPage;
+    const std::int64_t pagesNs = toWord(extent.bytes / machine::pageBytes()) * kNsPerPage;
     const bool isDeadStack =
         std::uint64_t(toWord(__builtin_frame_address(0))) - extent.begin < kDeadStackBytes;
     if (isDeadStack || m_creditNs < pagesNs) {

@@ -217,7 +217,7 @@ void CallReplayer::noteDoubt(trace::Doubt doubt, Word site, const char* format, 
 void CallReplayer::checkOrder() {
     if (const Word site = m_unorderedSite;
         site != 0 && m_doubt == trace::kNoDoubt && m_data->digest.wanted == 0) {
-        noteDoubt(trace::kUnordered, site, "%s", trace::kBusyAtomic);
+        noteDoubt(trace::kUnordered, site, "%s", m_unorderedWords.load());
     }
 }
 
@@ -354,7 +354,7 @@ void CallReplayer::skipClockReadings() {
 }
 
 void CallReplayer::countEvent() {
-    rank.header->pollOpen.store(m_state->pollOpen ? 1 : 0, std::memory_order_relaxed);
+    rank.header->pollOpen.store(m_state->pollOpen ? 1 : 0, std::memory_order_release);
     rank.header->eventCount.store(++m_state->event, std::memory_order_release);
     if (m_state->event == m_control->lastEvent) {
         end(PastEnd::Present, "reached its last event");

@@ -62,8 +62,11 @@ class CallReplayer {
     /// The same for any kind of doubt. `site` is a return address, or 0.
     __attribute__((format(printf, 4, 5))) void noteDoubt(trace::Doubt doubt, Word site, const char* format,
                                                          ...);
-    /// In the live rank too: the order of this atomic instruction is no longer logged.
-    void noteUnordered(Word site) { m_unorderedSite = site; }
+    /// In the live rank too: the log lacks the order or the result of this instruction.
+    void noteUnordered(Word site, const char* words = trace::kBusyAtomic) {
+        m_unorderedWords = words;
+        m_unorderedSite = site;
+    }
     /// Marks a replay that runs the program's code after that.
     void checkOrder();
     /// In the live rank too.
@@ -117,6 +120,7 @@ class CallReplayer {
     std::uint64_t m_sendsLength = 0;
     std::atomic<const char*> m_suspicion{nullptr};
     std::atomic<trace::Doubt> m_doubt{trace::kNoDoubt};
+    std::atomic<const char*> m_unorderedWords{nullptr}; ///< set before the site
     std::atomic<Word> m_unorderedSite{0};
     trace::TrustControl* m_trust = nullptr; ///< null unless this is a past process
     trace::TrustControl m_ownTrust{};       ///< the part that checkpoints inherit

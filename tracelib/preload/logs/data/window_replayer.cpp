@@ -57,9 +57,9 @@ std::span<const std::byte> lateWindowChanges(std::span<const std::byte> records,
 
 /// The log has only the contents that are not zero.
 void WindowReplayer::zero(const WindowRegion& region) {
-    constexpr std::uint64_t kPage = AddressRange::kPage;
-    const std::uint64_t head = std::min(region.bytes, -region.address % kPage);
-    const std::uint64_t whole = (region.bytes - head) / kPage * kPage;
+    const std::uint64_t page = machine::pageBytes();
+    const std::uint64_t head = std::min(region.bytes, -region.address % page);
+    const std::uint64_t whole = (region.bytes - head) / page * page;
     auto* const first = reinterpret_cast<std::byte*>(region.address);
     std::memset(first, 0, head);
     kernel(SYS_madvise, first + head, whole, MADV_DONTNEED);

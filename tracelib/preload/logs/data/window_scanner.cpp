@@ -34,7 +34,8 @@ bool WindowScanner::watch(const WindowRegion& region, bool zeroed) {
     if (region.bytes == 0) {
         return true;
     }
-    const auto size = std::clamp<std::uint64_t>(std::bit_ceil(region.bytes / 64), 128, AddressRange::kPage);
+    const auto size =
+        std::clamp<std::uint64_t>(std::bit_ceil(region.bytes / 64), 128, machine::kSmallestPageBytes);
     const std::uint64_t count = (region.bytes + size - 1) / size;
     auto* hashes =
         static_cast<std::uint64_t*>(mapAside(-1, count * sizeof(std::uint64_t), PROT_READ | PROT_WRITE));

@@ -103,7 +103,7 @@ bool MappedFiles::install() {
 bool MappedFiles::restoreLibraries() {
     const long self = kernel(SYS_getpid);
     const auto isIntact = [self](const Copy& copy) {
-        char page[AddressRange::kPage];
+        char page[machine::kSmallestPageBytes];
         for (std::uint64_t done = 0; done < copy.original.bytes; done += sizeof page) {
             if (!peekMemory(self, toWord(copy.original.begin + done), page, sizeof page) ||
                 std::memcmp(page, fromWord<const void*>(toWord(copy.address + done)), sizeof page) != 0) {

@@ -28,7 +28,7 @@ class ReadableMemory {
     void forget(const void* begin, std::size_t bytes);
 
   private:
-    static constexpr std::uint64_t kPage = AddressRange::kPage;
+    static constexpr std::uint64_t kPage = machine::kSmallestPageBytes; ///< a part of any page
     static constexpr std::size_t kPages = 1024;
     static constexpr std::size_t kMappings = 16;
     /// An entry of m_mappings holds a first page above a number of pages.

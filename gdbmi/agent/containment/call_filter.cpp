@@ -1,14 +1,13 @@
 #include "gdbmi/agent/containment/system_call.h"
 
+#include "tracelib/machine/machine.h"
+
 #include <cerrno>
 #include <cstddef>
-#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
-#include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <unistd.h>
 #include <vector>
 
@@ -61,22 +60,10 @@ constexpr std::uint32_t kHarmlessCalls[] = {
 
 } // namespace
 
-std::optional<SystemCall> SystemCall::of(pid_t thread) {
-    user_regs_struct r{};
-    if (::ptrace(PTRACE_GETREGS, thread, nullptr, &r) != 0) {
-        return std::nullopt;
-    }
-    return SystemCall{thread, static_cast<long>(r.orig_rax), {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
-}
-
-bool SystemCall::setFirstArgument(std::uint64_t value) const {
-    return ::ptrace(PTRACE_POKEUSER, thread, offsetof(user, regs.rdi), value) == 0;
-}
-
 bool installCallFilter() {
     constexpr std::uint32_t kUnavailable = SECCOMP_RET_ERRNO | ENOSYS;
     std::vector<sock_filter> code{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
-                                  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
+                                  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, machine::kAuditArch, 1, 0),
                                   BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
                                   BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
     for (const std::uint32_t call : kHarmlessCalls) {
