@@ -5,6 +5,11 @@ option(STOPLINE_PRECOMPILED_HEADERS "Precompile the headers of Qt and of the sta
 option(STOPLINE_UNITY_BUILD "Compile each folder as one translation unit" ON)
 option(STOPLINE_LARGE_UNITS "Compile several folders as one unit: a faster first build, and slower rebuilds" OFF)
 
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+    # Both processors must compute the same from a recording. Unfused arithmetic and a signed char are those of x86-64.
+    add_compile_options(-fsigned-char -ffp-contract=off $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
+endif()
+
 # stopline_header_set(<name> HEADERS <header>... [LIBRARIES <target>...])
 # Precompiles headers once for all targets that call stopline_precompile(<target> <name>).
 # A release build also gets the set <name>_light, with less optimisation: GCC needs the same level for a header and its users.

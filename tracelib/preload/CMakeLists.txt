@@ -40,6 +40,10 @@ function(stopline_preload_unit target)
         $<$<COMPILE_LANGUAGE:CXX>:-O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fvisibility=hidden
             -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>
         $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage -fpch-preprocess>)
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+        # It diverts its own returns, so their addresses must have no signature. See also components.cmake.
+        target_compile_options(${target} PRIVATE -mbranch-protection=none -fsigned-char -ffp-contract=off)
+    endif()
     if(STOPLINE_PRECOMPILED_HEADERS AND target STREQUAL stopline_preload_format)
         foreach(header algorithm array atomic functional optional span string vector)
             target_precompile_headers(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<${header}$<ANGLE-R>>")

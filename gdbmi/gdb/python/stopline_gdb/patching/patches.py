@@ -117,6 +117,8 @@ class _Meter(gdb.Breakpoint):  # type: ignore
     def compile(self, sites: List[int]) -> List[Union[Stub, Refusal]]:
         from stopline_gdb.patching.compiling import compile_stubs
 
+        if not machine.HAS_STUBS:
+            raise Refusal("conditions are compiled only on x86-64")
         is_call = self.point.location.startswith("*PMPI_")
         text = breakpoints.argument_filter(self.point.condition) if is_call else self.text()
         if is_call and (self.text() != "1" or self.shares_rule()):  # gdb counts the calls that pass the filters

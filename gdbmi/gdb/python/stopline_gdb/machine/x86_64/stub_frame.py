@@ -4,6 +4,7 @@ from typing import Any, Callable
 from stopline_gdb.machine.processor import RED_ZONE
 from stopline_gdb.machine.ptrace import GENERAL_SET, general_registers, register_set, set_register_set
 
+HAS_STUBS = True
 NO_OPERATION, TRAP, SYSTEM_CALL = b"\x90", b"\xcc", b"\x0f\x05"
 REACH = 3 << 29  # a jump goes 2 GiB; the rest is for operands of the displaced instructions
 _FLAGS_SAVED, _GENERAL_SAVED, _VECTORS_SAVED = 1, 2, 3
