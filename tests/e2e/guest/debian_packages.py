@@ -53,9 +53,9 @@ def unpacked() -> Path:
     return folder
 
 
-def module_files(names: tuple[str, ...]) -> list[Path]:
+def module_files(root: Path, names: tuple[str, ...]) -> list[Path]:
     """The files of kernel modules and of their dependencies, in the order of loading."""
-    release, = (unpacked() / "lib/modules").iterdir()
+    release, = (root / "lib/modules").iterdir()
     needs = {}
     for line in (release / "modules.dep").read_text().splitlines():
         file, dependencies = line.split(":")

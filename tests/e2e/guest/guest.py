@@ -1,22 +1,15 @@
 """Debian's kernel under QEMU's software emulation, with the host's programs and without a network card."""
-import os
-import re
-import select
-import shlex
 import shutil
-import subprocess
-import time
 from pathlib import Path
 
 from debian_packages import module_files, output, unpacked
+from machine import Machine
 
 PACKAGES = "/opt/packages"  # where the guest sees the unpacked packages
 BOOT_MODULES = ("virtio_pci", "virtio_blk", "9pnet_virtio", "9p", "crc32c_generic", "ext4")
-BOOT_SECONDS = 600
-END = "end of the guest's command:"
 
 
-class Guest:
+class Guest(Machine):
     """`folder` takes the guest's disk and console. The guest can read each folder of `shared` under the host's path.
 
     No test may step over a write to watched memory, as `origin` does. QEMU 7.2 then raises two debug exceptions, the
@@ -24,8 +17,6 @@ class Guest:
     """
 
     def __init__(self, folder: Path, shared: list[Path], modules: tuple[str, ...]) -> None:
-        self.console = folder / "console"
-        self.console.touch()
         shares = {f"share{i}": (path, path) for i, path in enumerate([Path("/usr"), Path("/etc"), *sorted(shared)])}
         shares["packages"] = (unpacked(), Path(PACKAGES))
         kernel, = unpacked().glob("boot/vmlinuz-*")
@@ -36,37 +27,11 @@ class Guest:
                    "-initrd", initramfs(folder, BOOT_MODULES + modules, mounts),
                    "-append", "console=ttyS0 loglevel=5 panic=-1 mitigations=off cryptomgr.notests",
                    "-drive", f"file={folder / 'disk'},format=raw,if=virtio,cache=unsafe",
-                   "-serial", f"file:{self.console}", "-serial", "stdio"]
+                   "-serial", f"file:{folder / 'console'}", "-serial", "stdio"]
         for tag, (outside, _) in shares.items():
             command += ["-virtfs",
                         f"local,path={outside},mount_tag={tag},security_model=none,readonly=on,multidevs=remap"]
-        self.qemu = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], stdin=subprocess.PIPE,
-                                     stdout=subprocess.PIPE, bufsize=0)
-
-    def await_boot(self) -> None:
-        self.read_until("ready\n", BOOT_SECONDS)
-
-    def stop(self) -> None:
-        self.qemu.kill()
-        self.qemu.communicate()
-
-    def run(self, script: str, seconds: float) -> tuple[int, str]:
-        """Runs a shell script as root. Returns its exit code and output."""
-        self.qemu.stdin.write(f'sh -ec {shlex.quote(script)} </dev/null 2>&1; echo "{END} $?"\n'.encode())
-        end = self.read_until(rf"{END} (\d+)\n", seconds)
-        return int(end[1]), end.string[:end.start()]
-
-    def read_until(self, pattern: str, seconds: float) -> re.Match[str]:
-        deadline = time.monotonic() + seconds
-        received = b""
-        while not (found := re.search(pattern, text := received.decode(errors="replace"))):
-            ready = select.select([self.qemu.stdout], [], [], max(0, deadline - time.monotonic()))[0]
-            more = os.read(self.qemu.stdout.fileno(), 65536) if ready else b""
-            if not more:
-                cause = "QEMU has ended" if ready else f"The guest has not finished within {seconds} s"
-                raise AssertionError(f"{cause}.\n{text}\nConsole:\n{self.console.read_text(errors='replace')}")
-            received += more
-        return found
+        super().__init__(command, folder / "console")
 
 
 def initramfs(folder: Path, modules: tuple[str, ...], mounts: str) -> Path:
@@ -75,7 +40,7 @@ def initramfs(folder: Path, modules: tuple[str, ...], mounts: str) -> Path:
     shutil.copy(unpacked() / "bin/busybox", root)
     shutil.copy(Path(__file__).with_name("init.sh"), root / "init")
     (root / "shares").write_text(mounts)
-    for number, file in enumerate(module_files(modules)):
+    for number, file in enumerate(module_files(unpacked(), modules)):
         shutil.copy(file, root / "modules" / f"{number:03}-{file.name}")
     output("sh", "-c", "find . | ./busybox cpio -o -H newc > ../initramfs.cpio", cwd=root)
     return folder / "initramfs.cpio"
