@@ -68,6 +68,10 @@ class Tests(Case):
         self.assertEqual(set(re.search("sudo dnf install (.*)", printed)[1].split()), dnf - {"cmake"})
         self.assertEqual(apt, set(re.findall(r"(?m)^[^#?\n]+$", "".join(path.read_text() for path in lists))))
         self.assertLessEqual(apt, set(re.findall(r"(?m)^\S+", (ROOT / "app/dnf-names.txt").read_text())))
+        self.environment["HOSTTYPE"] = "aarch64"  # bash keeps an inherited one
+        printed = self.call(ROOT / "app/ensure_packages", *lists)
+        self.assertIn("module load mpi/openmpi-aarch64", printed)
+        self.assertEqual(set(re.search("sudo dnf install (.*)", printed)[1].split()), dnf - {"cmake", "zydis-devel"})
 
     def test_doctor(self):
         printed = self.call(self.stopline, "doctor", "-n2", RING)

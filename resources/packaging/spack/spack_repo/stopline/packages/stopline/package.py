@@ -15,9 +15,10 @@ class Stopline(CMakePackage):
     license("GPL-3.0-or-later AND MIT")
     version("main", branch="main")
     generator("ninja")
-    requires("platform=linux target=x86_64:")
+    requires("platform=linux")
+    requires("target=x86_64:", "target=aarch64:", policy="one_of")
     # Spack removes Zydis_ROOT from the environment of a build.
-    variant("zydis", default="/usr", values=str, description="Prefix of Zydis 4 or 5 and Zycore")
+    variant("zydis", default="/usr", values=str, description="Prefix of Zydis 4 or 5 and Zycore, for x86-64")
     variant("gui", default=True, description="Build the window")
     variant("formats", default=True, description="Read HDF5 and NetCDF output files")
 
