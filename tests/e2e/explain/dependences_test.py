@@ -135,6 +135,14 @@ class Tests(ExplainCase):
             self.assertEqual([one["claim"] for one in self.reply["verdicts"]],
                              ["The number is computed here, from these inputs."])
 
+    def test_overflow_behind_a_line_that_feeds_itself(self):
+        """No other statement lies between the steps, since the copy is that of a library."""
+        program = self.case("far_causes.c", options="-O0 -fno-builtin")
+        self.explain("--number", "Error:", *program, "overflow")
+        self.assertIn("70000 * 70000", self.expect_observation()["text"])
+        self.assertGreater(min(one["distance"] for one in self.reply["dependences"]
+                               if one["location"]["line"] == 39), 20)
+
     def test_announced_failure(self):
         program = self.case("far_causes.c", options="-O0")
         self.assertEqual(self.explain(*program, "announced")["symptom"],

@@ -133,8 +133,11 @@ Want Sweep::include(Want want, bool isStatement) {
     frame.best = std::max(frame.best, control);
     if (const std::vector<Address>* jumps = m_sites.decidersOf(*m_entry); !jumps->empty()) {
         const auto known = std::ranges::find(frame.decisions, jumps, &Decision::jumps);
-        known != frame.decisions.end() ? void(known->want = std::max(known->want, control))
-                                       : frame.decisions.push_back({jumps, control});
+        if (known != frame.decisions.end()) {
+            known->want = std::max(known->want, control);
+        } else {
+            frame.decisions.push_back({jumps, control});
+        }
     }
     return want;
 }
@@ -199,6 +202,12 @@ void Sweep::passFlow(const Taken& taken, Sample sample) {
     }
     const bool isResult = isOwn && want.kind() == Kind::Value &&
                           one.to.base != flow::generalRegister(processor::kSp); // or a spill
+    // A line that has stored its own operand has run before. Temporaries in the frame tell nothing.
+    const bool isTemporary =
+        one.to.base == flow::generalRegister(processor::kFramePointer) && one.to.index == 0;
+    if (stores && isResult && !isTemporary && want.reader == taken.want.reader && want.nearness > 0) {
+        --want.nearness;
+    }
     User user = stores ? User() : userOf(at);
     for (std::uint64_t offset = (taken.size + 3) / 4 * 4; stores && offset > 0;) {
         user = m_graph.noteStore(at + (offset -= 4), isResult ? want : Want());
