@@ -15,7 +15,7 @@ std::string whyNoMachineCode(const Term::Node& node) {
     using enum Term::Kind;
     constexpr std::size_t kLargest = 1500;
     if (node.kind == Failure) {
-        return node.text == "optimised out" ? "a value is optimised out" : node.text;
+        return "a value is missing (" + node.text + ")";
     }
     if (node.kind == Reduction || node.kind == Root) {
         return "it calls " + node.text + "()";
