@@ -19,6 +19,15 @@ bool isDriver(const NestedLoop& loop) {
     return loop.starts.size() > 2 && longest > kNearlyAll * (loop.end - loop.starts.front());
 }
 
+/// Only a few of its iterations run the time steps, as the command `run` does among those of an input file.
+bool launchesSteps(const NestedLoop& outer, const NestedLoop& inner) {
+    constexpr std::size_t kIterationsPerLaunch = 8;
+    constexpr std::size_t kLeastSteps = 3;
+    return outer.counts == SourceLoop::Counts::Unknown && inner.counts == SourceLoop::Counts::Steps &&
+           outer.starts.size() >= kIterationsPerLaunch * inner.entries.size() &&
+           inner.starts.size() >= kLeastSteps * inner.entries.size();
+}
+
 /// The length of a round, if the peers come in at least three equal rounds. Otherwise 0.
 std::size_t roundOf(std::span<const std::uint64_t> peers) {
     constexpr std::size_t kMostNeighbours = 64;
@@ -202,10 +211,15 @@ std::vector<NestedLoop> LoopNest::loops(bool isOver) const {
             addHiddenIterations(all[inner.parent], inner);
         }
     }
-    std::vector<bool> hasBlocks(all.size());
+    std::vector<bool> holdsTimeLoop(all.size());
     for (const NestedLoop& inner : all) {
         if (fillsParent(inner) && runsInBlocks(all[inner.parent], inner)) {
-            hasBlocks[inner.parent] = true;
+            holdsTimeLoop[inner.parent] = true;
+        }
+        for (const NestedLoop* one = &inner; one->depth > 0; one = &all[one->parent]) {
+            if (launchesSteps(all[one->parent], inner)) {
+                holdsTimeLoop[one->parent] = true;
+            }
         }
     }
     const auto isOpen = [this](std::size_t i) { return std::ranges::count(m_last->second.loops, i) != 0; };
@@ -224,7 +238,8 @@ std::vector<NestedLoop> LoopNest::loops(bool isOver) const {
         }
     }
     std::ranges::stable_sort(order, {}, [&](std::size_t i) {
-        return std::tuple(!followsSetup(i), hasBlocks[i] || isDriver(all[i]), ~all[i].calls, all[i].depth);
+        return std::tuple(!followsSetup(i), holdsTimeLoop[i] || isDriver(all[i]), ~all[i].calls,
+                          all[i].depth);
     });
     order.resize(std::min(order.size(), kMostLoops));
     std::vector<NestedLoop> found;

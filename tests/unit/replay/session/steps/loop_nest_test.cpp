@@ -137,6 +137,11 @@ TEST(LoopNest, PrefersAFirstStepToTheSetup) {
 
 TEST(LoopNest, PutsALoopOverCommandsLast) {
     EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "222" + std::string(50, '4') + "2"), "3x50 1x4 ");
+    const std::string setup(20, '2');
+    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, setup + "444442"), "3x5 1x21 ");
+    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, setup + "444422244442"), "3x8 1x24 ");
+    EXPECT_EQ(nestOf({{1, 9, Steps}, {3, 6, Steps}}, setup + "444442"), "1x21 3x5 ");
+    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, setup + "444442"), "1x21 3x5 ");
 }
 
 } // namespace
