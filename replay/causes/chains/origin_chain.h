@@ -34,6 +34,7 @@ struct OriginLink {
     seek::Mark moment = {};
     seek::Cell cell = {};     ///< of the value; only the last link of a search has an address
     bool isReduction = false; ///< the next link is one contribution
+    QString variable = {};    ///< that it assigns, if gdb has named it
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
@@ -96,6 +97,9 @@ struct FaultVerdict {
     Basis basis = Basis::None;
     QString experiment = {};         ///< that has confirmed it; empty: it is a lead
     QVector<OriginLink> places = {}; ///< that the reason names, the faulty one first
+    /// Replaces a reason that calls the inputs equal, unless all of them were compared. Empty for other
+    /// reasons.
+    QString weakerReason = {};
 
     [[nodiscard]] QString headline() const;
     /// "confirmed: ..." or "lead: ..."

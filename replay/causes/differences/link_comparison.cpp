@@ -41,6 +41,13 @@ bool haveOneTarget(const Both<QString>& texts) {
     return !target.isEmpty() && target == kTarget.match(texts.good).captured();
 }
 
+/// Completes a reason that only names the deed.
+replay::FaultVerdict onEqualInputs(replay::FaultVerdict verdict, const QString& advice = {}) {
+    verdict.weakerReason = verdict.reason + u", and its inputs differ or cannot all be compared"_s + advice;
+    verdict.reason += u" on equal inputs"_s + advice;
+    return verdict;
+}
+
 } // namespace
 
 OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& good) {
@@ -368,11 +375,7 @@ bool LinkComparison::explainRestart(const Places& places) {
         return replay::FaultVerdict::Source{
             location, m_runs.sources().at(run, location.file.toStdString(), location.line).text[run]};
     };
-    const auto nameOf = [](const OriginChain& chain) {
-        const QString& what = chain.links.last().what;
-        const auto prefix = u"assigned to "_s;
-        return what.startsWith(prefix) ? what.mid(prefix.size()).section(u": "_s, 0, 0) : QString();
-    };
+    const auto nameOf = [](const OriginChain& chain) { return chain.links.last().variable; };
     const QString name = nameOf(m_chains.good).isEmpty() ? nameOf(m_chains.bad) : nameOf(m_chains.good);
     describeOtherStore(correspond(places));
     m_chains.bad.verdict = {m_chains.good.links.last().location.function,
@@ -561,17 +564,18 @@ bool LinkComparison::blameChangedStatement() {
                 reason = u"%1 executes this statement, and %2 does not"_s.arg(runText(run),
                                                                               runText(otherThan(run)));
             } else if (isOwn && kind == LinkKind::Decided) {
-                reason = u"this branch goes another way on equal inputs"_s;
+                reason = u"this branch goes another way"_s;
             } else if (isOwn && kind == LinkKind::Accessed) {
-                reason = u"this statement uses other memory on equal inputs"_s;
+                reason = u"this statement uses other memory"_s;
             } else if (kind == LinkKind::Accessed) {
-                reason = u"this statement leads to another index on equal inputs"_s;
+                reason = u"this statement leads to another index"_s;
             } else {
-                reason = u"this statement has another result on equal inputs"_s;
+                reason = u"this statement has another result"_s;
             }
             const seek::LineRange& lines = isAlone ? statement.own() : statement.lines.bad;
+            const replay::FaultVerdict verdict = verdictOn(statement, spot.function, reason);
             const auto added =
-                verdicts.try_emplace({lines.file, lines.first}, verdictOn(statement, spot.function, reason));
+                verdicts.try_emplace({lines.file, lines.first}, isAlone ? verdict : onEqualInputs(verdict));
             latest = latest != nullptr ? latest : &added.first->second;
         }
     }
@@ -655,13 +659,12 @@ bool LinkComparison::offerArguments() {
 
 /// Inputs are called equal only if all of them were compared.
 void LinkComparison::qualifyVerdict() {
-    const QString equal = u" on equal inputs"_s;
     auto& verdict = m_chains.bad.verdict;
-    if (!verdict || !verdict->reason.contains(equal)) {
+    if (!verdict || verdict->weakerReason.isEmpty()) {
         return;
     }
     if (!replay::hasComparedAll(m_chains.bad, m_chains.good)) {
-        verdict->reason.replace(equal, u", and its inputs differ or cannot all be compared"_s);
+        verdict->reason = std::exchange(verdict->weakerReason, {});
     } else if (verdict->certain) {
         verdict->basis = replay::FaultVerdict::Basis::EqualInputs;
     }
@@ -681,13 +684,12 @@ void LinkComparison::conclude(bool aligned) {
         const QString deed = lastLink(Run::Bad).kind == LinkKind::Decided
                                  ? u"this branch goes another way"_s
                                  : u"this statement has another result"_s;
-        chain.verdict = verdictOn(
-            statement, spot.function.empty() ? location.function.toStdString() : spot.function,
-            deed +
-                (statement.state == Statement::State::Same
-                     ? u" on equal inputs; its text has not changed, so look at its constants, macros and libraries"_s
-                     : u" on equal inputs"_s),
-            isComplete);
+        const std::string function = spot.function.empty() ? location.function.toStdString() : spot.function;
+        const QString advice =
+            statement.state == Statement::State::Same
+                ? u"; its text has not changed, so look at its constants, macros and libraries"_s
+                : QString();
+        chain.verdict = onEqualInputs(verdictOn(statement, function, deed, isComplete), advice);
     }
 }
 

@@ -543,6 +543,7 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     if (const QString name = reply[u"names"][0][u"text"].toString(reply[u"names"][0][u"guess"].toString());
         !name.isEmpty()) {
         end.what = tr("assigned to %1").arg(name);
+        end.variable = name;
     }
     if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
         end.what += QStringLiteral(": ") + statement;
