@@ -2,6 +2,8 @@
 
 #include "replay/history/describe/words.h"
 
+#include <QRegularExpression>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -158,6 +160,11 @@ QString FindingList::keyOf(FindingKind kind, QStringList sites) {
     sites.sort();
     sites.removeDuplicates();
     return QString::number(int(kind)) + u' ' + sites.join(u'\n');
+}
+
+bool abortsOnPurpose(const QString& function) {
+    static const QRegularExpression kDeliberate(uR"(^\w*(abort|assert|raise|kill|terminate|_fail))"_s);
+    return function.contains(kDeliberate);
 }
 
 Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<FindingSide> sides,

@@ -104,7 +104,9 @@ struct Finding {
     bool mayBeMore = false;                 ///< counting stopped at a limit
     std::vector<std::pair<int, int>> waits; ///< the wait-for graph, as indices of sides
     std::optional<FindingLevel>
-        strictLevel; ///< of misuse inside a system library, which is a note by default
+        strictLevel;           ///< of misuse inside a system library, which is a note by default
+    int signal = 0;            ///< of a crash
+    bool isDeliberate = false; ///< the crash is an abort, a failed assertion or an uncaught exception
 
     [[nodiscard]] const FindingRule& rule() const { return findingRules()[std::size_t(kind)]; }
     /// "ranks 0-1, 6000 times"
@@ -144,6 +146,8 @@ class FindingList {
 /// Lines like a compiler's, each followed by its stack. Files are named by their paths, or else by their
 /// names alone.
 [[nodiscard]] QStringList findingLines(const std::vector<Finding>& findings, bool paths);
+/// glibc also aborts in the functions that call malloc for the program, so the deliberate ends are listed.
+[[nodiscard]] bool abortsOnPurpose(const QString& function);
 /// "2 errors, 1 note, 3 suppressed", "no findings"
 [[nodiscard]] QString findingTotals(const std::vector<Finding>& findings, std::size_t suppressed);
 

@@ -6,6 +6,8 @@
 
 #include <QRegularExpression>
 
+#include <csignal>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -151,11 +153,8 @@ QString memoryUncheckedText(std::span<const RankMemory> ranks) {
 }
 
 const Finding* unexplainedCrash(const std::vector<Finding>& findings) {
-    // glibc also aborts in the functions that call malloc for the program, so the deliberate ends are listed.
-    static const QRegularExpression suspect(
-        u"SIGSEGV|SIGBUS|SIGABRT(?!.*(uncaught| in \\w*(abort|assert|raise|kill|terminate|_fail)))"_s);
     const auto crash = std::ranges::find_if(findings, [](const Finding& one) {
-        return one.kind == FindingKind::Crash && one.text.contains(suspect);
+        return one.signal == SIGSEGV || one.signal == SIGBUS || (one.signal == SIGABRT && !one.isDeliberate);
     });
     const bool explained = std::ranges::any_of(findings, [](const Finding& one) {
         return one.kind >= FindingKind::HeapOverrun && one.kind <= FindingKind::UninitialisedValue;

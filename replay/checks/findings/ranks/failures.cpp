@@ -7,6 +7,8 @@
 #include "replay/history/symbols/function_label.h"
 #include "replay/timeline/waits/rank_end.h"
 
+#include <csignal>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -50,6 +52,7 @@ struct FailurePlace {
     FindingSide side;
     QString where; ///< "in relax"
     bool uncaughtException = false;
+    QString function = {}; ///< that `where` names
 };
 
 /// `stack` is null, or has no frame of the program, if only the last MPI call is known.
@@ -60,9 +63,9 @@ FailurePlace failurePlace(const Evidence& evidence, RankId rank, const UserStack
         return place;
     }
     place.side = evidence.side(rank, evidence.timeline.lastEvent(rank), *stack);
-    place.where = place.side.action =
-        u"in "_s +
-        (stack->entered.isEmpty() ? functionLabel(stack->frames.front().function) : stack->entered);
+    place.function =
+        stack->entered.isEmpty() ? functionLabel(stack->frames.front().function) : stack->entered;
+    place.where = place.side.action = u"in "_s + place.function;
     place.uncaughtException = stack->entered == u"cxa_throw" || stack->entered == u"cxa_rethrow";
     return place;
 }
@@ -82,9 +85,16 @@ const CheckResults::Note* endNote(const CheckResults& results, int signal, bool 
     return found != notes.rend() ? &*found : nullptr;
 }
 
-void reportCrash(RankId rank, const QString& how, const FailurePlace& place, FindingList& findings) {
+void reportCrash(RankId rank, int signal, const QString& how, const FailurePlace& place,
+                 FindingList& findings) {
     const QString cause = place.uncaughtException ? u"because of an uncaught C++ exception"_s : place.where;
-    findings.add(FindingKind::Crash, u"Rank %1 %2 %3."_s.arg(rankText(rank), how, cause), {place.side});
+    Finding& crash =
+        findings.add(FindingKind::Crash, u"Rank %1 %2 %3."_s.arg(rankText(rank), how, cause), {place.side});
+    if (crash.count == 1) { // as its text, these describe the first occurrence
+        crash.signal = signal;
+        crash.isDeliberate =
+            signal == SIGABRT && (place.uncaughtException || abortsOnPurpose(place.function));
+    }
 }
 
 /// True if the rank has crashed.
@@ -103,13 +113,14 @@ bool findCrash(const Evidence& evidence, const CheckResults& results, RankId ran
         return true;
     }
     if (const CheckResults::Note* verdict = endNote(results, 0, true)) {
-        reportCrash(rank, u"was stopped by AddressSanitizer for a %1"_s.arg(QString::fromUtf8(verdict->text)),
+        reportCrash(rank, 0,
+                    u"was stopped by AddressSanitizer for a %1"_s.arg(QString::fromUtf8(verdict->text)),
                     failurePlace(evidence, rank, verdict), findings);
         return true;
     }
     if (signal != 0 && !(last && !evidence.finished(*last) && results.rejected(*last))) {
         const UserStack stopped = userStackOf(state.stackAtSignal, {});
-        reportCrash(rank, u"was "_s + killedText(signal),
+        reportCrash(rank, signal, u"was "_s + killedText(signal),
                     state.signal != 0 ? failurePlace(evidence, rank, &stopped)
                                       : failurePlace(evidence, rank, endNote(results, signal)),
                     findings);

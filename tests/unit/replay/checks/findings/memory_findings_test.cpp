@@ -7,6 +7,8 @@
 
 #include <random>
 
+#include <csignal>
+
 namespace stopline::replay {
 namespace {
 
@@ -153,15 +155,17 @@ TEST_F(MemoryFindings, CoverageAdmitsTheGapsOfAWholeHistory) {
 }
 
 TEST(MemoryOffer, OnlyForCrashesThatMemoryErrorsCause) {
-    const auto offers = [](const QString& how) {
-        return unexplainedCrash(
-                   {FindingList().add(FindingKind::Crash, u"Rank 0 was killed by "_s + how, {})}) != nullptr;
+    const auto offers = [](int signal, bool isDeliberate) {
+        Finding crash = FindingList().add(FindingKind::Crash, u"A crash."_s, {});
+        crash.signal = signal;
+        crash.isDeliberate = isDeliberate;
+        return unexplainedCrash({crash}) != nullptr;
     };
-    EXPECT_TRUE(offers(u"SIGSEGV (Segmentation fault) in abortRun."_s));
-    EXPECT_TRUE(offers(u"SIGABRT (Aborted) in free."_s));
-    EXPECT_FALSE(offers(u"SIGABRT (Aborted) in assert_fail."_s));
-    EXPECT_FALSE(offers(u"SIGABRT (Aborted) because of an uncaught C++ exception."_s));
-    EXPECT_FALSE(offers(u"SIGFPE (Floating point exception) in step."_s));
+    EXPECT_TRUE(offers(SIGSEGV, false));
+    EXPECT_TRUE(offers(SIGABRT, abortsOnPurpose(u"free"_s)));
+    EXPECT_FALSE(offers(SIGABRT, abortsOnPurpose(u"assert_fail"_s)));
+    EXPECT_FALSE(offers(SIGABRT, true));
+    EXPECT_FALSE(offers(SIGFPE, false));
 }
 
 const std::pair<const char*, const char*> kAllocatingLines[] = {
