@@ -208,7 +208,8 @@ void MainWindow::connectSession() {
     connect(m_session.events(), &SessionEvents::findingsChanged, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
-    connect(m_session.events(), &SessionEvents::message, this, &MainWindow::showMessage);
+    connect(m_session.events(), &SessionEvents::message, this,
+            [this](Severity severity, const QString& text, const QString& remedy) { m_bar->show(severity, text, remedy); });
     connect(m_session.events(), &SessionEvents::messageGone, m_bar, &MessageBar::withdraw);
     connect(m_look, &Look::commandWanted, this, [this](const QString& verb) {
         if (verb == u"goto-time-step" || verb == u"present") {
@@ -347,27 +348,6 @@ bool MainWindow::eventFilter(QObject* watched, QEvent* event) {
     return QMainWindow::eventFilter(watched, event);
 }
 
-void MainWindow::showMessage(Severity severity, const QString& text, const QString& remedy) {
-    m_bar->show(severity, text, remedy);
-    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
-        if (m_session.ranks().rank(RankId{rank}).silent && text.contains(tr("rank %1 does not answer").arg(rankText(RankId{rank})))) {
-            m_silenceSaid.insert(rank, text);
-        }
-    }
-}
-
-/// A debugger that was said not to answer and does so again is no trouble any more.
-void MainWindow::withdrawSilence() {
-    for (auto it = m_silenceSaid.begin(); it != m_silenceSaid.end();) {
-        if (m_session.ranks().rank(RankId{it.key()}).silent) {
-            ++it;
-        } else {
-            m_bar->withdraw(it.value());
-            it = m_silenceSaid.erase(it);
-        }
-    }
-}
-
 void MainWindow::scheduleStrip() {
     if (!m_stripDue) {
         m_stripDue = true;
@@ -377,7 +357,6 @@ void MainWindow::scheduleStrip() {
 
 void MainWindow::updateStrip() {
     m_stripDue = false;
-    withdrawSilence();
     RankStrip::Content content;
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
         content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), m_session.findings().deadlock());

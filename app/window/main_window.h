@@ -100,8 +100,6 @@ class MainWindow : public QMainWindow {
     void followPanelContents();
     void splitAsDefault();
     void showPalette();
-    void showMessage(replay::Severity severity, const QString& text, const QString& remedy);
-    void withdrawSilence();
     void scheduleStrip();
     void updateStrip();
     void updateTitle();
@@ -152,7 +150,6 @@ class MainWindow : public QMainWindow {
     bool m_closing = false;
     bool m_withoutSource = false; ///< no file is open, and the last stack had no line
     bool m_stripDue = false;
-    QHash<int, QString> m_silenceSaid; ///< by rank: the message of its debugger that does not answer
 };
 
 } // namespace stopline::app

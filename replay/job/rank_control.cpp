@@ -437,7 +437,7 @@ void RankProcess::stopByAgent() {
                 return;
             }
             setSilent(true);
-            emit fault(QStringLiteral("The %1 of rank %2 does not answer: the rank has been told to stop, and %3.")
+            emit fellSilent(QStringLiteral("The %1 of rank %2 does not answer: the rank has been told to stop, and %3.")
                            .arg(*heard ? QStringLiteral("gdb") : QStringLiteral("agent"))
                            .arg(rankText(m_rank))
                            .arg(*heard ? QStringLiteral("gdb has not said that it has") : QStringLiteral("nothing has been heard since")),

@@ -45,11 +45,20 @@ void RankRouter::onCurrentChanged(RankId rank) {
     emit m_events.verbsChanged();
 }
 
+void RankRouter::endSilence(const RankProcess* rank) {
+    for (const QString& text : m_silenceNotices.take(rank)) {
+        emit m_events.messageGone(text);
+    }
+}
+
 void RankRouter::watch(RankProcess* rank) {
     if (!m_watched.insert(rank).second) {
         return;
     }
-    connect(rank, &QObject::destroyed, this, [this, rank] { m_watched.erase(rank); });
+    connect(rank, &QObject::destroyed, this, [this, rank] {
+        m_watched.erase(rank);
+        endSilence(rank);
+    });
     // Ranks of a job that has been replaced still say that they end; nobody listens to them any more.
     auto listen = [this, rank](auto signal, auto what) {
         connect(rank, signal, this, [this, rank, what] {
@@ -62,6 +71,11 @@ void RankRouter::watch(RankProcess* rank) {
         emit m_events.rankChanged(rank->rank());
         emit m_events.verbsChanged();
         m_starter.onPhaseChanged();
+    });
+    connect(rank, &RankProcess::phaseChanged, this, [this, rank] {
+        if (!rank->view().silent) {
+            endSilence(rank);
+        }
     });
     listen(&RankProcess::joined, [this, rank] {
         if (rank->view().build == 0) {
@@ -96,11 +110,19 @@ void RankRouter::watch(RankProcess* rank) {
             m_notices.say(Severity::Error, text, remedy);
         }
     });
+    connect(rank, &RankProcess::fellSilent, this, [this, rank](const QString& text, const QString& remedy) {
+        if (m_ranks.current(rank->rank()) == rank && m_notices.firstTime(text)) {
+            m_notices.say(Severity::Error, text, remedy);
+            m_silenceNotices[rank] << text;
+        }
+    });
     connect(rank, &RankProcess::gdbSlow, this, [this, rank](const QString& why) {
         if (m_ranks.current(rank->rank()) == rank && m_notices.firstTime(QStringLiteral("slow gdb"))) {
-            m_notices.say(Severity::Info,
-                          tr("The gdb of rank %1 does not answer yet: %2.").arg(rankText(rank->rank()), why),
+            const QString text =
+                tr("The gdb of rank %1 does not answer yet: %2.").arg(rankText(rank->rank()), why);
+            m_notices.say(Severity::Info, text,
                           tr("It may be reading symbols. Kill ends the job if it stays so."));
+            m_silenceNotices[rank] << text;
         }
     });
     connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {

@@ -2,7 +2,9 @@
 
 #include "replay/job/rank_process.h"
 
+#include <QHash>
 #include <QObject>
+#include <QStringList>
 
 #include <set>
 
@@ -38,6 +40,8 @@ class RankRouter : public QObject {
   private:
     void watch(RankProcess* rank);
     void watchGdb(RankProcess* rank);
+    /// Withdraws the notices that its gdb or its agent does not answer.
+    void endSilence(const RankProcess* rank);
 
     SessionEvents& m_events;
     const RankTable& m_ranks;
@@ -50,6 +54,7 @@ class RankRouter : public QObject {
     StopHandler& m_stopHandler;
 
     std::set<const RankProcess*> m_watched;
+    QHash<const RankProcess*, QStringList> m_silenceNotices;
 };
 
 } // namespace stopline::replay

@@ -321,9 +321,10 @@ class RanksTest : public WindowFixture {
         s.ranks[1].silent = false;
         s.ranks[3].silent = false;
         emit m_session->rankChanged(RankId{1});
+        emit m_session->messageGone(QStringLiteral("The gdb of rank 1 does not answer: …."));
         QTRY_VERIFY(!m_window->messageBar()->isVisible());
         QCOMPARE(m_window->statusLine()->text(), well);
-        QCOMPARE(m_window->rankStrip()->grab().toImage(), before);
+        QTRY_COMPARE(m_window->rankStrip()->grab().toImage(), before);
     }
 };
 
