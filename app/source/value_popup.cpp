@@ -1,5 +1,6 @@
 #include "app/source/value_popup.h"
 
+#include "app/widgets/search_control.h"
 #include "app/widgets/short_values.h"
 
 #include <QApplication>
@@ -83,6 +84,7 @@ void ValuePopup::addButtons(const QString& expression, const Moment& moment) {
             action();
         });
         row->addWidget(button);
+        return button;
     };
     m_tree->setSelectionMode(QAbstractItemView::NoSelection); // the buttons take the whole expression
     const QString value = m_tree->topLevelItem(0)->data(0, kExactValueRole).toString();
@@ -92,11 +94,12 @@ void ValuePopup::addButtons(const QString& expression, const Moment& moment) {
     if (moment.visit) {
         add(tr("Go there"), moment.visit);
         add(tr("Copy"), copy);
-        add(tr("Origin"), moment.follow);
+        enableSearchControl(add(tr("Origin"), moment.follow));
     } else {
         add(tr("Watch"), [this, expression] { emit m_look->watchWanted(expression); });
         add(tr("Copy"), copy);
-        add(tr("Origin"), [this, expression] { emit m_look->viewWanted(u"origin"_s, expression); });
+        enableSearchControl(
+            add(tr("Origin"), [this, expression] { emit m_look->viewWanted(u"origin"_s, expression); }));
         add(tr("Picture"), [this, array] { emit m_look->viewWanted(u"picture"_s, array); });
     }
     row->addStretch();

@@ -2,10 +2,12 @@
 
 #include "app/views/growth_picture.h"
 #include "app/widgets/look.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
 #include "replay/explain/answer/presentation.h"
 #include "replay/explain/explainer.h"
 #include "replay/explain/results/printed_numbers.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/saving_api.h"
 
@@ -158,6 +160,11 @@ QString ExplanationDock::overview() const {
             u"origin"_s);
     } else if (const auto& saved = m_session.saving().savedChain(); !saved.empty()) {
         add(tr("Origin"), tr("The saved chain leads to %1.").arg(saved.back().where), u"origin"_s);
+    }
+    if (const QString why = noSeekerSentence(); !why.isEmpty()) {
+        return html +
+               tr("<p><a href='verb:explain'>Explain this run</a> lists its stacks and values.</p><p>%1</p>")
+                   .arg(why.toHtmlEscaped());
     }
     const QString good = m_session.comparison().options().reference.isEmpty()
                              ? tr("<a href='verb:keep-good'>Keep a run that is good</a>")

@@ -2,6 +2,7 @@
 
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
+#include "app/widgets/search_control.h"
 #include "replay/checks/findings/memory/memory_findings.h"
 #include "replay/explain/results/printed_numbers.h"
 #include "replay/history/describe/words.h"
@@ -13,6 +14,7 @@
 #include <QPushButton>
 
 #include <algorithm>
+#include <csignal>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -124,12 +126,14 @@ void FailureBanner::refresh() {
     const bool offered = m_session.memory().offer() != nullptr;
     const QString failure = crash ? crash->text : failureText();
     QString html = (failure.isEmpty() ? m_nan : failure).toHtmlEscaped();
-    if (crash) {
+    if (crash && !noSeekerSentence().isEmpty()) {
+        html += u' ' + noSeekerSentence().toHtmlEscaped();
+    } else if (crash) {
         html += offered ? tr(" <a href='memory'>Search for a memory error</a>.")
                         : tr(" The findings name a memory error.");
-    }
-    if (crash && (failure.contains(u"SIGSEGV") || failure.contains(u"SIGBUS"))) {
-        html += tr(" <a href='origin'>Follow the address</a>.");
+        if (crash->signal == SIGSEGV || crash->signal == SIGBUS) {
+            html += tr(" <a href='origin'>Follow the address</a>.");
+        }
     }
     m_text->setText(html);
     setMinor(crash && !offered);
