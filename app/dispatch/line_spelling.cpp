@@ -1,10 +1,9 @@
 #include "app/dispatch/line_spelling.h"
 
 #include "app/dispatch/gdb_words.h"
+#include "gdbmi/source/edit_distance.h"
 
 #include <QRegularExpression>
-
-#include <numeric>
 
 namespace stopline::app {
 
@@ -29,23 +28,6 @@ QString withoutTabsAndComment(QString text, bool comments) {
         }
     }
     return text;
-}
-
-/// Insertions, deletions, replacements and swaps of neighbours count one each.
-qsizetype editDistance(const QString& a, const QString& b) {
-    QVector<QVector<qsizetype>> cost(a.size() + 1, QVector<qsizetype>(b.size() + 1));
-    std::iota(cost[0].begin(), cost[0].end(), 0);
-    for (qsizetype i = 1; i <= a.size(); ++i) {
-        cost[i][0] = i;
-        for (qsizetype j = 1; j <= b.size(); ++j) {
-            cost[i][j] = std::min({cost[i - 1][j] + 1, cost[i][j - 1] + 1,
-                                   cost[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1)});
-            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
-                cost[i][j] = std::min(cost[i][j], cost[i - 2][j - 2] + 1);
-            }
-        }
-    }
-    return cost.last().last();
 }
 
 /// gdb's `info` as a verb, or else as a command for the console.
@@ -124,7 +106,9 @@ QString closestWord(const QString& word, const QStringList& candidates) {
     qsizetype least = word.size() > 5 ? 3 : 2;
     for (const QString& candidate : candidates) {
         const qsizetype distance =
-            word.size() > 2 && candidate.startsWith(word) ? 0 : editDistance(word.left(40), candidate);
+            word.size() > 2 && candidate.startsWith(word)
+                ? 0
+                : qsizetype(source::editDistance(word.left(40).toStdString(), candidate.toStdString()));
         if (distance < least) {
             least = distance;
             best = candidate;

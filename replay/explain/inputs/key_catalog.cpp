@@ -1,5 +1,6 @@
 #include "replay/explain/inputs/key_catalog.h"
 
+#include "gdbmi/source/edit_distance.h"
 #include "gdbmi/source/input_text.h"
 #include "gdbmi/source/source_file.h"
 
@@ -11,23 +12,6 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 namespace {
-
-/// A swap of neighbours counts as one edit.
-std::size_t editsBetween(const std::string& one, const std::string& other) {
-    std::vector table(one.size() + 1, std::vector<std::size_t>(other.size() + 1));
-    for (std::size_t i = 0; i <= one.size(); ++i) {
-        for (std::size_t j = 0; j <= other.size(); ++j) {
-            table[i][j] = i == 0 || j == 0
-                              ? i + j
-                              : std::min({table[i - 1][j] + 1, table[i][j - 1] + 1,
-                                          table[i - 1][j - 1] + (one[i - 1] != other[j - 1] ? 1 : 0)});
-            if (i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1]) {
-                table[i][j] = std::min(table[i][j], table[i - 2][j - 2] + 1);
-            }
-        }
-    }
-    return table.back().back();
-}
 
 bool isPlainName(std::string_view text) {
     return !text.empty() && !source::isDigit(text.front()) &&
@@ -220,7 +204,8 @@ std::optional<KeyCatalog::Key> KeyCatalog::similarTo(const std::string& name) co
     std::size_t fewest = name.size() < 3 || name.size() > kLongestKey ? 0 : 2 + name.size() / 7;
     std::optional<Key> best;
     for (const Key& key : m_unset) {
-        if (const std::size_t edits = fewest != 0 ? editsBetween(name, source::lowerCase(key.name)) : 0;
+        if (const std::size_t edits =
+                fewest != 0 ? source::editDistance(name, source::lowerCase(key.name)) : 0;
             edits < fewest) {
             fewest = edits;
             best = key;
