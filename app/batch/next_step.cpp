@@ -72,7 +72,8 @@ QString nextStepAfterRefusal(UsesAll session, const QString& verb, const Error& 
         return {};
     }
     const bool hasRun = session.recording().hasEvents() || session.ranks().anyoneLives();
-    if (verb == u"go" && hasRun && !session.ranks().isExternal() && !session.stoplines().stopline()) {
+    if (verb == u"go" && hasRun &&
+        session.control().refusalOf(Verb::Go).reason == CommandRefusal::Reason::NoStopline) {
         return u"note: `events RANK` lists the calls, `point RANK EVENT before` picks one, and "
                u"`stopline past` sets the stopline."_s;
     }

@@ -163,6 +163,10 @@ Session::Comparison Session::comparison() const {
     return api().executions.comparison();
 }
 
+CommandRefusal Session::refusalOf(Verb verb) const {
+    return api().control.refusalOf(verb);
+}
+
 QString Session::whyNot(Verb verb) const {
     return api().control.whyNot(verb);
 }

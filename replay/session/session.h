@@ -8,6 +8,7 @@
 #include "replay/history/message_races/races.h"
 #include "replay/history/order/replay_by.h"
 #include "replay/job/launch_spec.h"
+#include "replay/session/api/command_refusal.h"
 #include "replay/session/api/session_types.h"
 #include "replay/timeline/timeline.h"
 
@@ -91,6 +92,8 @@ class Session : public QObject {
     [[nodiscard]] Comparison comparison() const;
     /// Empty when the verb can be used now, else why not (for a disabled action's tooltip).
     [[nodiscard]] QString whyNot(Verb verb) const;
+    /// The same with its reason as a type.
+    [[nodiscard]] CommandRefusal refusalOf(Verb verb) const;
     /// What is under way and can be cancelled ("Going to the stopline: 3 of 4 ranks there"), or empty.
     [[nodiscard]] QString operation() const;
     void cancel(); ///< ends the operation; ranks stay where they are

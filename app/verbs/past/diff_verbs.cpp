@@ -96,6 +96,7 @@ Task<> diffOriginVerb(Context& c) {
     const int number = c.line.words.value(0, u"1"_s).toInt();
     co_await updateComparison(c);
     const std::vector<compare::Difference>& differences = comparison.report()->differences;
+    c.reply.set(u"coverage", comparison.report()->coverage.toJson());
     if (const auto paused = number == 1 ? comparison.pausedRank() : std::nullopt) {
         c.print(*paused, u"is paused outside MPI, and no call differs so far"_s);
     } else if (number < 1 || number > std::ssize(differences)) {

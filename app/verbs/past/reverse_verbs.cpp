@@ -4,6 +4,7 @@
 #include "app/verbs/past/history_pieces.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/past/saved_time.h"
+#include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/history/describe/words.h"
@@ -35,6 +36,14 @@ Task<> reverseVerb(Context& c) {
     return searchAndListRanks(c, c.session.searches().reverse(kVerb));
 }
 
+Task<> reverseContinueVerb(Context& c) {
+    const QVector<RankId> ranks = focusRanks(c.session);
+    const std::function<Coverage()> coverage = [&] { return coverageOfPast(c, ranks); };
+    co_await awaitCoveredSearch(c, c.session.searches().reverse(Verb::ReverseContinue), coverage);
+    listRanks(c, allRanks(c.session));
+    co_return Unit{};
+}
+
 Task<> originVerb(Context& c) {
     OriginApi& origin = c.session.origin();
     QString expression = u' ' + c.line.rest;
@@ -43,7 +52,8 @@ Task<> originVerb(Context& c) {
         rank = co_await readRank(c.session, suffix);
     }
     co_await requireReplayOf(c, rank);
-    co_await awaitSearch(c, origin.start(rank, expression));
+    const std::function<Coverage()> coverage = [&c] { return coverageOfChain(c); };
+    co_await awaitCoveredSearch(c, origin.start(rank, expression), coverage);
     printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
     co_await printSavedTimeOfChain(c, expression);
@@ -79,7 +89,8 @@ Task<> operandVerb(Context& c) {
                 printOriginChain(c, first);
             }
         });
-        co_await awaitSearch(c, origin.follow(choice, repeats));
+        const std::function<Coverage()> coverage = [&c] { return coverageOfChain(c); };
+        co_await awaitCoveredSearch(c, origin.follow(choice, repeats), coverage);
     }
     co_await printSavedTimeOfChain(c, QString());
     co_return co_await offerPieceForChain(c);
@@ -213,13 +224,20 @@ Task<> gotoOutputVerb(Context& c) {
     SearchApi& searches = c.session.searches();
     if (file) {
         const Status begun = searches.goToWritten(ranks, *file, words.first(), nth);
-        co_return co_await searchAndListRanks(c, begun);
+        const std::function<Coverage()> coverage = [&] { return coverageOfPast(c, ranks); };
+        co_await awaitCoveredSearch(c, begun, coverage);
+        listRanks(c, allRanks(c.session));
+        co_return Unit{};
     }
     const QVector<qint64> lines = searches.findOutput(ranks, words.value(0));
     if (nth > lines.size()) {
-        co_return failure(u"the output has %1 such lines"_s.arg(lines.size()));
+        const Coverage kept = searches.coverageOfOutput();
+        c.reply.set(u"coverage", kept.toJson());
+        co_return failure(negativeAnswer(u"the output has %1 such lines"_s.arg(lines.size()), kept));
     }
-    co_await searchAndListRanks(c, searches.goToOutput(lines[nth - 1]));
+    const std::function<Coverage()> coverage = [&searches] { return searches.coverageOfOutput(); };
+    co_await awaitCoveredSearch(c, searches.goToOutput(lines[nth - 1]), coverage);
+    listRanks(c, allRanks(c.session));
     // In a flight recording, only the search tells whose line it is.
     if (const RankId printer = c.session.ranks().shownRank(); !ranks.contains(printer)) {
         co_return failure(u"rank %1 has printed that line"_s.arg(rankText(printer)));
@@ -261,7 +279,7 @@ void addReverseVerbs(Registry& registry) {
                   .waits = true,
                   .repeatable = alwaysRepeatable,
                   .whyNot = whyNotReverse<Verb::ReverseContinue>,
-                  .handler = reverseVerb<Verb::ReverseContinue>});
+                  .handler = reverseContinueVerb});
     registry.add({.usage = u"origin [EXPRESSION] [rank RANK]",
                   .help = u"follow a value through messages and copies to the line that assigned it; by "
                           u"default the bad pointer or index of a crash; waits",

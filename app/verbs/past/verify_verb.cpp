@@ -1,13 +1,15 @@
 // Comparing replays with the live run.
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/search_coverage.h"
 #include "app/verbs/verbs.h"
 #include "replay/job/verdicts.h"
 #include "replay/session/api/saved_rank_api.h"
-#include "replay/session/api/scan_api.h"
 #include "replay/session/api/trust.h"
 
 #include <QScopeGuard>
+
+#include <ranges>
 
 namespace stopline::app {
 
@@ -60,16 +62,17 @@ void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> inte
 /// Without `whole`, only the intervals that the past processes have replayed were asked about.
 Coverage coverageOfVerdicts(const Context& c, const VerdictsByRank& verdicts, bool whole) {
     using Limit = Coverage::Limit;
-    std::map<RankId, seek::ScanRange> ranges;
-    for (const auto& one : verdicts) {
-        ranges.try_emplace(one.first);
-    }
-    Coverage coverage = c.session.pastValues().scans().coverage(ranges);
+    QVector<RankId> ranks;
+    std::ranges::copy(verdicts | std::views::keys, std::back_inserter(ranks));
+    Coverage coverage = coverageOfPast(c, ranks);
     const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
     const auto isUndecided = [](const Verdict& one) {
         return one.state == Verdict::State::Pending || one.state == Verdict::State::Impossible;
     };
     for (const auto& [rank, intervals] : verdicts) {
+        if (!c.session.searches().hasSeeker(rank)) {
+            continue; // the history has its gap
+        }
         if (std::ranges::all_of(intervals, isUndecided)) {
             coverage.dropRank(rank, Limit::Unfinished, u"no interval was compared"_s);
         } else if (std::ranges::any_of(intervals, isUndecided)) {

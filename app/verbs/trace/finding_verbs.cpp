@@ -4,6 +4,7 @@
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/trace/trace_report.h"
@@ -214,7 +215,15 @@ Task<> searchHistoryFor(Context& c, memory::Subject subject) {
         c.print(u"not checked: "_s + kinds);
     }
     std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);
-    c.reply.set(u"coverage", coverageOfCheck(ranks).toJson());
+    const Coverage coverage = coverageOfCheck(ranks, coverageOfPast(c, allRanks(c.session)));
+    c.reply.set(u"coverage", coverage.toJson());
+    // For a whole search, the released sentences above are the negative answer.
+    if (coverage.extent() != Coverage::Extent::Whole &&
+        std::ranges::all_of(ranks, [](const RankMemory& one) { return one.problems.empty(); })) {
+        c.print(negativeAnswer(subject == memory::Subject::Threads ? u"no data race was found"_s
+                                                                   : u"no memory error was found"_s,
+                               coverage));
+    }
     listFindings(c);
     co_return Unit{};
 }

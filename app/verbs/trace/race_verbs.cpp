@@ -62,6 +62,16 @@ Task<> racesVerb(Context& c) {
     co_return Unit{};
 }
 
+Coverage coverageOfRaces(const Context& c) {
+    const Timeline& timeline = c.session.recording().timeline();
+    if (timeline.usesAnySource() && timeline.rankCount() > kMostRacingRanks) {
+        return Coverage::none(
+            Coverage::Limit::Skipped,
+            u"races are not searched in a job of more than %1 ranks"_s.arg(kMostRacingRanks));
+    }
+    return coverageOfEvents(c);
+}
+
 /// Waits until the session's analysis has covered the whole recording.
 Task<> updateRaces(Context& c) {
     bool covered = false;
@@ -74,6 +84,13 @@ Task<> updateRaces(Context& c) {
         co_await c.until([&] { return covered; });
         c.progress({});
     }
+    co_return Unit{};
+}
+
+/// A refusal can be a negative answer too.
+Task<> prepareNextRace(Context& c) {
+    co_await updateRaces(c);
+    c.reply.set(u"coverage", coverageOfRaces(c).toJson());
     co_return Unit{};
 }
 
@@ -104,13 +121,16 @@ Task<> nextRaceVerb(Context& c) {
     if (operation.failed()) {
         co_return operation.result().error();
     }
+    const Coverage coverage = coverageOfRaces(c);
+    c.reply.set(u"coverage", coverage.toJson());
     if (!reached) {
         const auto stopped = [session](RankId rank) {
             return session.ranks().rank(rank).phase == RankPhase::Stopped;
         };
-        co_return failure(std::ranges::any_of(allRanks(session), stopped)
-                              ? u"the ranks have stopped, and nothing more raced up to there"_s
-                              : u"the job has ended, and nothing more raced"_s);
+        const QString claim = std::ranges::any_of(allRanks(session), stopped)
+                                  ? u"the ranks have stopped, and nothing more raced up to there"_s
+                                  : u"the job has ended, and nothing more raced"_s;
+        co_return failure(negativeAnswer(claim, coverage));
     }
     for (const Race& race : session.races().analysis().racesOf(*reached)) {
         c.print(raceLine(session.recording().timeline(), race));
@@ -207,7 +227,7 @@ void addRaceVerbs(Registry& registry) {
          .help = u"stop before the next race of the focused ranks, running on if none is recorded; waits",
          .example = u"nextrace",
          .waits = true,
-         .prepare = updateRaces,
+         .prepare = prepareNextRace,
          .whyNot = whyNotNextRace,
          .handler = nextRaceVerb});
     registry.add(

@@ -259,9 +259,16 @@ EventIndex RankSpread::affectedFrom() const {
     return firstSent.value() == 0 ? firstReceived->delivery : std::min(firstSent, firstReceived->delivery);
 }
 
+namespace {
+
+QString comparedCallsText(const Report& report) {
+    return u"%1 and %2"_s.arg(countText(report.messages, u"message"_s),
+                              countText(report.collectives, u"collective"_s));
+}
+
+} // namespace
+
 QString Report::totalsText() const {
-    const QString compared =
-        u"%1 and %2"_s.arg(countText(messages, u"message"_s), countText(collectives, u"collective"_s));
     QVector<int> affected;
     for (int rank = 0; rank < std::ssize(ranks); ++rank) {
         if (ranks[std::size_t(rank)].affectedFrom().value() != 0) {
@@ -271,8 +278,9 @@ QString Report::totalsText() const {
     if (!comparedAnything()) {
         return u"The runs have no data that could be compared."_s;
     }
+    const QString compared = comparedCallsText(*this);
     return differences.empty()
-               ? u"No difference in %1."_s.arg(compared)
+               ? replay::negativeAnswer(u"No difference in "_s + compared, coverage) + u'.'
                : u"Compared %1. The differences reach %2."_s.arg(compared, ranksText(affected));
 }
 
@@ -297,6 +305,10 @@ QStringList Report::lines() const {
     }
     if (differences.size() > kMostListed) {
         text << u"  and %1 more"_s.arg(differences.size() - kMostListed);
+    }
+    if (differences.empty() && comparedAnything()) {
+        return text + replay::negativeAnswerLines(u"No difference in "_s + comparedCallsText(*this), coverage,
+                                                  notes);
     }
     text << totalsText();
     for (const QString& note : notes) {

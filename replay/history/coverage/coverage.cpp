@@ -141,6 +141,19 @@ QString negativeAnswer(const QString& claim, const Coverage& coverage) {
                                    : u"nothing was examined: "_s + coverage.gapText();
 }
 
+QStringList negativeAnswerLines(const QString& claim, const Coverage& coverage, QStringList notes) {
+    for (const Coverage::Gap& gap : coverage.gaps()) {
+        if (!notes.contains(textOfGap(gap))) {
+            notes << textOfGap(gap);
+        }
+    }
+    QStringList lines{claim + u'.'};
+    for (const QString& note : std::as_const(notes)) {
+        lines << u"Note: %1."_s.arg(note);
+    }
+    return lines;
+}
+
 QString noteOnCoverage(const Coverage& coverage) {
     return coverage.gaps().empty() ? QString() : kPartlyExamined + coverage.gapText();
 }

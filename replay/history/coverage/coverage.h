@@ -66,6 +66,11 @@ class Coverage {
 /// "solver.c:80 did not run". It stands alone only if the coverage is whole.
 [[nodiscard]] QString negativeAnswer(const QString& claim, const Coverage& coverage);
 
+/// The same in the released layout of `diff`: the claim is a sentence of its own. `notes` follow it, with
+/// each gap that they lack.
+[[nodiscard]] QStringList negativeAnswerLines(const QString& claim, const Coverage& coverage,
+                                              QStringList notes);
+
 /// For a result that is not empty. Empty if the coverage is whole.
 [[nodiscard]] QString noteOnCoverage(const Coverage& coverage);
 

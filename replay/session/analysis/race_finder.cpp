@@ -4,6 +4,7 @@
 #include "replay/history/describe/call_words.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_view.h"
+#include "replay/session/api/race_api.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
@@ -22,7 +23,6 @@ namespace stopline::replay {
 namespace {
 
 constexpr std::uint64_t kEventsPerSlice = 50'000; ///< a few milliseconds of work
-constexpr int kMostRacingRanks = 16'384;          ///< the vector clocks of so many take 2 GB
 
 } // namespace
 

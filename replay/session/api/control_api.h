@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/session/api/command_refusal.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 
@@ -23,8 +24,9 @@ class ControlApi : public Interface {
     /// Ends the job and executes the recording again from its start.
     virtual void replay() = 0;
 
-    /// Empty if the verb can be used now.
-    [[nodiscard]] virtual QString whyNot(Verb verb) const = 0;
+    [[nodiscard]] virtual CommandRefusal refusalOf(Verb verb) const = 0;
+    /// Its text, which is empty if the verb can be used now.
+    [[nodiscard]] QString whyNot(Verb verb) const { return refusalOf(verb).text; }
     /// The progress of the operation that cancel() would end; empty if there is none.
     [[nodiscard]] virtual QString operation() const = 0;
     virtual void cancel() = 0;

@@ -4,7 +4,7 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-Coverage coverageOfCheck(std::span<const RankMemory> ranks) {
+Coverage coverageOfCheck(std::span<const RankMemory> ranks, const Coverage& history) {
     using Limit = Coverage::Limit;
     Coverage coverage;
     for (const RankMemory& one : ranks) {
@@ -25,6 +25,11 @@ Coverage coverageOfCheck(std::span<const RankMemory> ranks) {
         }
         for (const std::string& gap : one.summary->gaps) {
             coverage.addGap(Limit::Skipped, u"the rank "_s + QString::fromStdString(gap), {one.rank});
+        }
+    }
+    for (const Coverage::Gap& gap : history.gaps()) { // the search knows nothing of these
+        if (gap.limit == Limit::AbsentRank || gap.limit == Limit::LostEnd) {
+            coverage.addGap(gap.limit, gap.reason, gap.ranks);
         }
     }
     return coverage;

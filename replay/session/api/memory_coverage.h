@@ -5,7 +5,7 @@
 
 namespace stopline::replay {
 
-/// Of a search for memory errors or data races.
-[[nodiscard]] Coverage coverageOfCheck(std::span<const RankMemory> ranks);
+/// Of a search for memory errors or data races. `history` is that of the whole run on all ranks.
+[[nodiscard]] Coverage coverageOfCheck(std::span<const RankMemory> ranks, const Coverage& history);
 
 } // namespace stopline::replay

@@ -6,6 +6,8 @@
 
 namespace stopline::replay {
 
+inline constexpr int kMostRacingRanks = 16'384; ///< the vector clocks of so many take 2 GB
+
 /// The races of the recording. They are found in the background, and SessionEvents::racesChanged() follows.
 class RaceApi : public Interface {
   public:

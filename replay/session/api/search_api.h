@@ -1,6 +1,8 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/seek_protocol.h"
+#include "replay/history/coverage/coverage.h"
+#include "replay/session/api/command_refusal.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 
@@ -10,8 +12,9 @@ namespace stopline::replay {
 /// SessionEvents::operationFinished() ends.
 class SearchApi : public Interface {
   public:
-    /// Why the past cannot be searched now; empty if it can.
-    [[nodiscard]] virtual QString whyNotSearch() const = 0;
+    [[nodiscard]] virtual CommandRefusal refusalOfSearch() const = 0;
+    /// Its text, which is empty if the past can be searched now.
+    [[nodiscard]] QString whyNotSearch() const { return refusalOfSearch().text; }
     [[nodiscard]] virtual bool searching() const = 0;
     /// Of the last search.
     [[nodiscard]] virtual const Status& searchResult() const = 0;
@@ -26,6 +29,8 @@ class SearchApi : public Interface {
     /// SessionEvents::outputAdded() completes them.
     [[nodiscard]] virtual QVector<qint64> findOutput(const QVector<RankId>& ranks,
                                                      const QString& text) const = 0;
+    /// How much of the job's output those lines are chosen from.
+    [[nodiscard]] virtual Coverage coverageOfOutput() const = 0;
     /// Takes a rank to the statement that printed the line.
     virtual Status goToOutput(qint64 line) = 0;
     /// The same for the `nth` line with this text in a file that one of the ranks has written.

@@ -26,7 +26,7 @@ class ControlService final : public ControlApi {
     void kill() override { m_job.kill(); }
     void restart() override { m_job.restart(); }
     void replay() override { m_job.replay(); }
-    QString whyNot(Verb verb) const override { return m_rules.whyNot(verb); }
+    CommandRefusal refusalOf(Verb verb) const override { return m_rules.refusalOf(verb); }
     QString operation() const override {
         const QString reading = m_opener.progress();
         return reading.isEmpty() ? m_operation.progress() : reading;

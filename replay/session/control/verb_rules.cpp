@@ -24,7 +24,14 @@
 
 namespace stopline::replay {
 
+using namespace Qt::StringLiterals;
+using RefusalReason = CommandRefusal::Reason;
+
 namespace {
+
+CommandRefusal refusalUnless(bool isPossible, RefusalReason reason, const QString& text) {
+    return isPossible ? CommandRefusal() : CommandRefusal{reason, text};
+}
 
 /// Why a rank cannot go forward; what stood inside a call that has not ended is brought back there by Undo
 /// alone.
@@ -68,60 +75,27 @@ VerbRules::VerbRules(Core& core, RecordSystem& record, StopSystem& stops)
       m_recording(record.recording), m_opener(record.opener), m_history(record.history),
       m_selection(record.selection), m_order(record.order), m_planner(stops.planner) {}
 
-QString VerbRules::whyNot(Verb verb) const {
-    auto any = [this](auto condition) {
-        const auto all = m_focus.processes();
-        return std::any_of(all.begin(), all.end(), condition);
-    };
-    const auto nobody = [this](const QString& state) {
-        if (m_focus.get().rank) {
-            return QStringLiteral("rank %1 is not %2").arg(rankText(*m_focus.get().rank)).arg(state);
-        }
-        if (m_focus.get().all()) {
-            return QStringLiteral("no rank is %1").arg(state);
-        }
-        return QStringLiteral("none of the chosen ranks is %1").arg(state);
-    };
-    if (QString why = whyNotExternally(m_ranks.external(), verb); !why.isEmpty()) {
-        return why;
+CommandRefusal VerbRules::refusalOf(Verb verb) const {
+    using enum RefusalReason;
+    if (const QString why = whyNotExternally(m_ranks.external(), verb); !why.isEmpty()) {
+        return {ExternalJob, why};
     }
-    if (QString why = m_opener.whyNot(verb); !why.isEmpty()) {
-        return why;
+    if (const QString why = m_opener.whyNot(verb); !why.isEmpty()) {
+        return {m_opener.opened() != nullptr ? OpenedRecording : Busy, why};
     }
     if (busy() && verb != Verb::Kill && verb != Verb::Pause) {
-        return QStringLiteral("the ranks are being moved; wait or cancel");
+        return {Busy, u"the ranks are being moved; wait or cancel"_s};
     }
     switch (verb) {
     case Verb::Run:
-        if (m_ranks.alive()) {
-            return m_ranks.inPast() && m_ranks.retired()
-                       ? QStringLiteral("ranks of the ended job are in the past; Restart starts it again")
-                       : QStringLiteral("the job runs already; Restart starts it again");
-        }
-        return m_launch.next().program.isEmpty() && m_launch.next().command.isEmpty()
-                   ? QStringLiteral("no program is chosen")
-                   : QString();
     case Verb::Restart:
-        return m_launch.next().program.isEmpty() && m_launch.next().command.isEmpty()
-                   ? QStringLiteral("no program is chosen")
-                   : QString();
+        return refusalOfStart(verb);
     case Verb::Replay:
-        return m_recording.hasEvents() ? QString() : QStringLiteral("nothing is recorded yet");
+        return refusalUnless(m_recording.hasEvents(), NoJob, u"nothing is recorded yet"_s);
     case Verb::Kill:
-        return m_ranks.alive() || m_ranks.retired() ? QString() : QStringLiteral("there is no job");
+        return refusalUnless(m_ranks.alive() || m_ranks.retired(), NoJob, u"there is no job"_s);
     case Verb::Pause:
-        if (!m_ranks.alive()) {
-            return QStringLiteral("there is no job");
-        }
-        if (!m_ranks.complete() && m_focus.get().all()) {
-            return {}; // of ranks that are still to come, too
-        }
-        return any([](RankProcess* r) {
-            const RankPhase phase = r->view().phase;
-            return phase == RankPhase::Running || phase == RankPhase::Holding || phase == RankPhase::Starting;
-        })
-                   ? QString()
-                   : nobody(QStringLiteral("running"));
+        return refusalOfPause();
     case Verb::Origin:
     case Verb::Values:
     case Verb::When:
@@ -132,7 +106,9 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::ReverseNext:
     case Verb::ReverseFinish:
     case Verb::ReverseContinue:
-        if (any([](RankProcess* r) { return r->view().phase == RankPhase::Exited; })) {
+        if (std::ranges::any_of(m_focus.processes(), [](const RankProcess* one) {
+                return one->view().phase == RankPhase::Exited;
+            })) {
             return {};
         }
         [[fallthrough]];
@@ -140,47 +116,89 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::StepOver:
     case Verb::StepInto:
     case Verb::StepOut:
-    case Verb::RunTo: {
-        if (!m_ranks.alive()) {
-            return QStringLiteral("there is no job");
-        }
-        if (!any([](RankProcess* r) { return r->stopped(); })) {
-            return nobody(QStringLiteral("stopped"));
-        }
-        if (verb != Verb::StepOut ||
-            any([](RankProcess* r) { return r->stopped() && r->view().location.function != u"main"; })) {
-            return {};
-        }
-        QVector<RankId> inMain;
-        for (const RankProcess* rank : m_focus.processes()) {
-            if (rank->stopped()) {
-                inMain << rank->rank();
-            }
-        }
-        const Refusal why = outermost(QStringLiteral("main"));
-        return (inMain.size() == 1 ? why.first : why.second).arg(rankListText(inMain));
-    }
+    case Verb::RunTo:
+        return refusalOfResume(verb);
     case Verb::Go:
-        return m_selection.stopline() ? QString()
-                                      : QStringLiteral("no stopline is set: pick a point in the diagram");
+        return refusalUnless(bool(m_selection.stopline()), NoStopline,
+                             u"no stopline is set: pick a point in the diagram"_s);
     case Verb::Present:
-        return m_ranks.inPast() ? QString() : QStringLiteral("no rank is in the past");
+        return refusalUnless(m_ranks.inPast(), NoDestination, u"no rank is in the past"_s);
     case Verb::Undo:
-        return m_history.done().empty() ? QStringLiteral("there is nothing to undo") : QString();
+        return refusalUnless(!m_history.done().empty(), NoDestination, u"there is nothing to undo"_s);
     case Verb::Redo:
-        return m_history.undone().empty() ? QStringLiteral("there is nothing to redo") : QString();
+        return refusalUnless(!m_history.undone().empty(), NoDestination, u"there is nothing to redo"_s);
     case Verb::Rollback:
-        return m_planner.oneCall(Verb::Rollback, m_focus.subject()) ? QString() : whyNoEarlierCall();
-    case Verb::Forward: {
-        if (m_focus.shown().value() >= m_recording.timeline().rankCount()) {
-            return QStringLiteral("nothing is recorded");
+        if (!m_planner.oneCall(Verb::Rollback, m_focus.subject())) {
+            return {NoDestination, whyNoEarlierCall()};
         }
-        return m_planner.oneCall(Verb::Forward, m_focus.shown())
-                   ? QString()
-                   : noLaterCallText(m_recording.timeline(), m_focus.shown(), m_history.entries());
-    }
+        return {};
+    case Verb::Forward:
+        if (m_focus.shown().value() >= m_recording.timeline().rankCount()) {
+            return {NoJob, u"nothing is recorded"_s};
+        }
+        if (!m_planner.oneCall(Verb::Forward, m_focus.shown())) {
+            return {NoDestination,
+                    noLaterCallText(m_recording.timeline(), m_focus.shown(), m_history.entries())};
+        }
+        return {};
     }
     return {};
+}
+
+CommandRefusal VerbRules::refusalOfStart(Verb verb) const {
+    if (verb == Verb::Run && m_ranks.alive()) {
+        return {RefusalReason::JobExists,
+                m_ranks.inPast() && m_ranks.retired()
+                    ? u"ranks of the ended job are in the past; Restart starts it again"_s
+                    : u"the job runs already; Restart starts it again"_s};
+    }
+    const bool hasProgram = !m_launch.next().program.isEmpty() || !m_launch.next().command.isEmpty();
+    return refusalUnless(hasProgram, RefusalReason::NoProgram, u"no program is chosen"_s);
+}
+
+CommandRefusal VerbRules::refusalOfPause() const {
+    if (!m_ranks.alive()) {
+        return {RefusalReason::NoJob, u"there is no job"_s};
+    }
+    if (!m_ranks.complete() && m_focus.get().all()) {
+        return {}; // of ranks that are still to come, too
+    }
+    const auto runs = [](const RankProcess* one) {
+        const RankPhase phase = one->view().phase;
+        return phase == RankPhase::Running || phase == RankPhase::Holding || phase == RankPhase::Starting;
+    };
+    return std::ranges::any_of(m_focus.processes(), runs) ? CommandRefusal() : nobodyIs(u"running"_s);
+}
+
+CommandRefusal VerbRules::refusalOfResume(Verb verb) const {
+    if (!m_ranks.alive()) {
+        return {RefusalReason::NoJob, u"there is no job"_s};
+    }
+    QVector<RankId> inMain;
+    for (const RankProcess* rank : m_focus.processes()) {
+        if (!rank->stopped()) {
+            continue;
+        }
+        if (verb != Verb::StepOut || rank->view().location.function != u"main") {
+            return {};
+        }
+        inMain << rank->rank();
+    }
+    if (inMain.isEmpty()) {
+        return nobodyIs(u"stopped"_s);
+    }
+    const Refusal why = outermost(u"main"_s);
+    return {RefusalReason::NoDestination,
+            (inMain.size() == 1 ? why.first : why.second).arg(rankListText(inMain))};
+}
+
+CommandRefusal VerbRules::nobodyIs(const QString& state) const {
+    const Focus focus = m_focus.get();
+    if (focus.rank) {
+        return {RefusalReason::RankState, u"rank %1 is not %2"_s.arg(rankText(*focus.rank), state)};
+    }
+    return {RefusalReason::RankState,
+            (focus.all() ? u"no rank is %1"_s : u"none of the chosen ranks is %1"_s).arg(state)};
 }
 
 bool VerbRules::busy() const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/job/rank_view.h"
+#include "replay/session/api/command_refusal.h"
 #include "replay/session/api/session_types.h"
 
 #include <QString>
@@ -27,8 +28,8 @@ class VerbRules {
   public:
     VerbRules(Core& core, RecordSystem& record, StopSystem& stops);
 
-    /// Empty if the verb can be used now.
-    [[nodiscard]] QString whyNot(Verb verb) const;
+    [[nodiscard]] CommandRefusal refusalOf(Verb verb) const;
+    [[nodiscard]] QString whyNot(Verb verb) const { return refusalOf(verb).text; }
     /// A rewind or the preparation of a replay is under way.
     [[nodiscard]] bool busy() const;
     /// The verb is unavailable wherever the ranks are.
@@ -36,6 +37,11 @@ class VerbRules {
     [[nodiscard]] static Refusal outermost(const QString& function);
 
   private:
+    [[nodiscard]] CommandRefusal refusalOfStart(Verb verb) const;
+    [[nodiscard]] CommandRefusal refusalOfPause() const;
+    [[nodiscard]] CommandRefusal refusalOfResume(Verb verb) const;
+    /// No rank of the focus is in this state.
+    [[nodiscard]] CommandRefusal nobodyIs(const QString& state) const;
     [[nodiscard]] QString whyNoEarlierCall() const;
 
     const RankTable& m_ranks;

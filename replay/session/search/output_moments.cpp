@@ -50,6 +50,18 @@ QVector<qint64> OutputMoments::find(const QVector<RankId>& ranks, const QString&
     return found;
 }
 
+Coverage OutputMoments::coverage() const {
+    Coverage coverage = Coverage::whole();
+    if (m_dropped != 0) {
+        coverage.addGap(Coverage::Limit::LostStart,
+                        tr("the first %1 lines are no longer kept").arg(m_dropped));
+    }
+    if (m_ranks.restored()) {
+        coverage.addGap(Coverage::Limit::LostStart, tr("a restored run lacks its earlier output"));
+    }
+    return coverage;
+}
+
 Status OutputMoments::goTo(qint64 number) {
     if (number < m_dropped || number - m_dropped >= std::ssize(m_lines)) {
         return Error{ErrorCode::Unavailable, tr("that line is unfinished or no longer kept")};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/history/coverage/coverage.h"
 #include "replay/session/api/output_log.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/written_lines.h"
@@ -17,6 +18,7 @@ class OutputMoments final : public QObject, public OutputLog {
 
     /// The lines of these ranks that contain the text. Those of a flight recording can be any rank's.
     [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
+    [[nodiscard]] Coverage coverage() const;
     /// If it succeeds, the search operation has begun.
     Status goTo(qint64 number);
     Status goToWritten(const QVector<RankId>& ranks, const LineOfFile& line) {

@@ -64,7 +64,7 @@ QString ReferenceComparison::whyNot() const {
     if (!m_record.recording.hasEvents()) {
         return tr("the job has made no MPI call yet");
     }
-    return m_search.whyNoLogs();
+    return m_search.refusalOfLogs().text;
 }
 
 std::uint64_t ReferenceComparison::eventCount() const {

@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/job/launch/seeker_presence.h"
 #include "replay/queries/seek_client.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/stop_system.h"
@@ -174,7 +175,15 @@ void ReplayVerifier::refresh(RankId rank) {
 void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
     const RankProcess* past = wholeHistory ? nullptr : m_core.pasts.process(rank);
     const RankProcess* live = m_core.ranks.live(rank);
-    if (wholeHistory && live != nullptr && m_core.ranks.restored()) {
+    if (live == nullptr && m_core.ranks.restored()) {
+        const bool isSaved = SavedRankApi::of(m_core.events)->canRestore(rank);
+        done({impossibleVerdict(
+            isSaved ? "is saved, but not restored; select it to verify it"
+                    : "has no image in this session: it was not saved, or --rank has left it out",
+            0)});
+        return;
+    }
+    if (wholeHistory && m_core.ranks.restored()) {
         verifyBetweenImages(rank, *live, std::move(done));
         return;
     }

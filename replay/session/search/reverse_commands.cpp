@@ -2,7 +2,6 @@
 
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/job/launch/seeker_presence.h"
 #include "replay/session/control/control_system.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
@@ -46,8 +45,9 @@ ReverseCommands::ReverseCommands(Core& core, StopSystem& stops, ControlSystem& c
       m_search(search) {}
 
 QString ReverseCommands::whyNot(Verb verb) const {
-    const QString why = m_rules.whyNot(verb);
-    return why.isEmpty() || !whyNoSeeker().isEmpty() ? m_search.whyNot() : why;
+    const CommandRefusal ofVerb = m_rules.refusalOf(verb);
+    const CommandRefusal ofSearch = m_search.refusal();
+    return !ofVerb || ofSearch.reason == CommandRefusal::Reason::NoSeeker ? ofSearch.text : ofVerb.text;
 }
 
 Status ReverseCommands::run(Verb verb) {

@@ -73,28 +73,31 @@ bool SearchOperation::replaysAlone() const {
     return m_ranks.alone().has_value();
 }
 
-QString SearchOperation::whyNot() const {
+CommandRefusal SearchOperation::refusal() const {
     const QString why = whyNoSeeker();
-    return why.isEmpty() ? whyNoLogs() : why;
+    return why.isEmpty() ? refusalOfLogs() : CommandRefusal{CommandRefusal::Reason::NoSeeker, why};
 }
 
-QString SearchOperation::whyNoLogs() const {
+CommandRefusal SearchOperation::refusalOfLogs() const {
+    using enum CommandRefusal::Reason;
     if (m_rules.blocked(Verb::Go)) {
-        return m_rules.whyNot(Verb::Go);
+        return m_rules.refusalOf(Verb::Go);
     }
     if (m_pasts.settings().domino) {
-        return tr("searching the past needs every message, so run without --data=domino");
+        return {NoMessageData, tr("searching the past needs every message, so run without --data=domino")};
     }
-    const QString why = m_pasts.whyUnusable();
-    return why.isEmpty() ? why : tr("searching the past needs checkpoints, but %1").arg(why);
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
+        return {NoCheckpoints, tr("searching the past needs checkpoints, but %1").arg(why)};
+    }
+    return {};
 }
 
 Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole) {
-    const bool revives = whyNoSeeker().isEmpty() && !m_ranks.anyoneLives() &&
-                         !m_pasts.whyUnusable().isEmpty() && m_recording.hasEvents() &&
-                         !m_rules.blocked(Verb::Go) && m_pasts.settings().mode != RewindMode::Rerun;
-    if (const QString why = whyNot(); !why.isEmpty() && !revives) {
-        return Error{ErrorCode::Unavailable, why};
+    const CommandRefusal refused = refusal();
+    const bool revives = refused.reason == CommandRefusal::Reason::NoCheckpoints && !m_ranks.anyoneLives() &&
+                         m_recording.hasEvents() && m_pasts.settings().mode != RewindMode::Rerun;
+    if (refused && !revives) {
+        return Error{ErrorCode::Unavailable, refused.text};
     }
     m_verb = verb;
     m_title = verbName(verb);

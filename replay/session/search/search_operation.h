@@ -3,6 +3,7 @@
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "replay/job/task_group.h"
 #include "replay/queries/seek_client.h"
+#include "replay/session/api/command_refusal.h"
 #endif
 
 namespace stopline::replay {
@@ -39,10 +40,11 @@ class SearchOperation : public QObject {
 
     SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
 
+    [[nodiscard]] CommandRefusal refusal() const;
     /// Why the past cannot be searched now; empty if it can.
-    [[nodiscard]] QString whyNot() const;
-    /// The same for reading the data logs, which needs no seeker.
-    [[nodiscard]] QString whyNoLogs() const;
+    [[nodiscard]] QString whyNot() const { return refusal().text; }
+    /// For reading the data logs, which needs no seeker.
+    [[nodiscard]] CommandRefusal refusalOfLogs() const;
     /// The ranks replay the logs of a recording, without a job.
     [[nodiscard]] bool replaysAlone() const;
     /// Runs the search, and moves to its destinations. If the job has ended without checkpoints, it is

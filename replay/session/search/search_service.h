@@ -16,7 +16,7 @@ class SearchService final : public SearchApi {
                   OutputMoments& output, ReplayVerifier& verifier)
         : m_ranks(ranks), m_search(search), m_reverse(reverse), m_output(output), m_verifier(verifier) {}
 
-    QString whyNotSearch() const override { return m_search.whyNot(); }
+    CommandRefusal refusalOfSearch() const override { return m_search.refusal(); }
     bool searching() const override { return m_search.active(); }
     const Status& searchResult() const override { return m_search.result(); }
     Status revive() override { return m_search.begin(Verb::Replay, finishedTask(Destinations())); }
@@ -25,6 +25,7 @@ class SearchService final : public SearchApi {
     QVector<qint64> findOutput(const QVector<RankId>& ranks, const QString& text) const override {
         return m_output.find(ranks, text);
     }
+    Coverage coverageOfOutput() const override { return m_output.coverage(); }
     Status goToOutput(qint64 line) override { return m_output.goTo(line); }
     Status goToWritten(const QVector<RankId>& ranks, const QString& file, const QString& text,
                        int nth) override {

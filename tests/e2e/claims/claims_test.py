@@ -42,6 +42,29 @@ class Tests(ClaimsCase):
             self.assertIn(gap, text(got[verb]))
         self.assertIn(gap, error(got["first-nan"]))
 
+    def test_verbs_of_places(self):
+        self.build("many_faults.c", "-fopenmp")
+        got = self.ask(f"{self.to_last()}; break {self.at('FAULT')}; -goto-output absent; origin field rank 1; "
+                       "present; focus 1; reverse-continue; present; -nextrace", *job("./app", 1, 5, ranks=3))
+        extents = {verb: got[verb]["data"]["coverage"]["extent"]
+                   for verb in ("goto-output", "origin", "reverse-continue", "nextrace")}
+        self.assertEqual(extents, dict.fromkeys(extents, "whole"))
+        self.assertEqual(got["origin"]["data"]["coverage"]["ranks"], [1])
+        self.assertEqual(error(got["goto-output"]), "the output has 0 such lines")
+
+    def test_unsaved_rank(self):
+        self.build("many_faults.c", "-fopenmp")
+        self.stopline("record", "--last", "60s", "--save", 0, "-o", "run.stopline",
+                      *job("./app", 1, 5, "slow", ranks=3), code=None)
+        got = self.ask("-verify all 1; -goto-output absent; -check-memory", "open", "run.stopline")
+        self.assertIn("it has no image in this session: it was not saved", text(got["verify"]))
+        self.assertEqual(got["verify"]["data"]["coverage"]["gaps"],
+                         [{"limit": "absent-rank", "reason": "the rank was not saved", "ranks": [1]}])
+        self.assertEqual(error(got["goto-output"]), "the output has 0 such lines in the examined part "
+                                                    "(a restored run lacks its earlier output)")
+        self.assertRegex(text(got["check-memory"]),
+                         r"no memory error was found in the examined part \(.*on ranks 1,2, the rank was not saved")
+
     def test_opened_run(self):
         self.build("sums.c")
         self.record_good(1)
@@ -57,6 +80,7 @@ class Tests(ClaimsCase):
                        "-diff-origin 2", "--reference", "good.stopline", *job("./app", 2))
         self.assertRegex(self.output, "nothing was examined: the good run goes on beyond")
         self.assertEqual(got["diff"]["data"]["coverage"]["extent"], "partial")
+        self.assertEqual(got["diff-origin"]["data"]["coverage"], got["diff"]["data"]["coverage"])
         self.assertIn("does not differ from the good one in the examined part (the good run goes on",
                       error(got["diff-origin"]))
 

@@ -150,9 +150,10 @@ ReplayComparison ScriptedSession::comparison() const {
     return {};
 }
 
-QString ScriptedSession::whyNot(Verb verb) const {
+CommandRefusal ScriptedSession::refusalOf(Verb verb) const {
     const auto found = m_script.whyNot.find(verb);
-    return found == m_script.whyNot.end() ? QString() : found->second;
+    return found == m_script.whyNot.end() || found->second.isEmpty() ? CommandRefusal()
+                                                                     : CommandRefusal{CommandRefusal::Reason::RankState, found->second};
 }
 
 QString ScriptedSession::operation() const {

@@ -99,7 +99,7 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void restart() override;
     void replay() override;
     ReplayComparison comparison() const override;
-    QString whyNot(Verb verb) const override;
+    CommandRefusal refusalOf(Verb verb) const override;
     QString operation() const override;
     void cancel() override;
     void remove(int id) override;

@@ -78,9 +78,10 @@ QStringList SectionReport::summary() const {
     const QString place = siteText({line.file, line.line, line.function});
     QStringList text = restart.isEmpty() ? QStringList() : QStringList{restart};
     if (!difference) {
-        return text << u"No difference in %1 of %2, with %3 on %4 and %5."_s.arg(
-                   countText(agreeing, noun), place, countText(values, u"value"_s), QString::number(ranks),
-                   countText(quint64(goodRanks), u"rank"_s));
+        const QString claim = u"No difference in %1 of %2, with %3 on %4 and %5"_s.arg(
+            countText(agreeing, noun), place, countText(values, u"value"_s), QString::number(ranks),
+            countText(quint64(goodRanks), u"rank"_s));
+        return text + replay::negativeAnswerLines(claim, coverage, notes);
     }
     text << u"First difference: %1 %2 of %3"_s.arg(noun, QString::number(difference->number), place);
     if (const auto& mismatch = difference->values) {
@@ -113,7 +114,7 @@ QStringList SectionReport::lines() const {
 
 QStringList SectionReport::noteLines() const {
     QStringList text;
-    for (const QString& note : notes) {
+    for (const QString& note : difference ? notes : QStringList()) {
         text << u"Note: %1."_s.arg(note);
     }
     return text;

@@ -42,6 +42,7 @@ struct SectionReport {
     [[nodiscard]] std::span<const UnmatchedValues::Listed> elements() const;
     /// The verdict, and where the unmatched values lie.
     [[nodiscard]] QStringList summary() const;
+    /// Without a difference, they are part of the summary.
     [[nodiscard]] QStringList noteLines() const;
     [[nodiscard]] QStringList lines() const;
     [[nodiscard]] QJsonObject toJson() const;

@@ -95,6 +95,7 @@ TEST_F(ConnectedParts, RollbackOfASendTakesTheReceiverAlong) {
     EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({5, 4, 3}));
     EXPECT_EQ(parts.control.operation.progress(), u"Roll back: halfway"_s);
     EXPECT_EQ(parts.control.rules.whyNot(Verb::Undo), u"the ranks are being moved; wait or cancel"_s);
+    EXPECT_EQ(parts.api.control.refusalOf(Verb::Undo).reason, CommandRefusal::Reason::Busy);
     rewinder.succeed();
     EXPECT_EQ(parts.control.operation.progress(), u"Roll back: looking around"_s);
     ASSERT_TRUE(finished());
@@ -171,6 +172,30 @@ TEST_F(ConnectedParts, AnOpenedRecordingInheritsNothingFromTheLastJob) {
     parts.core.job.begin({true, {}, {}});
     parts.record.io.addOutput(RankId(0), 1, "of the recording");
     EXPECT_EQ(user.messages, QStringList());
+}
+
+TEST_F(ConnectedParts, RefusalsHaveReasons) {
+    using enum CommandRefusal::Reason;
+    const std::map<Verb, CommandRefusal::Reason> reasons{{Verb::Continue, NoJob},
+                                                         {Verb::Pause, NoJob},
+                                                         {Verb::Go, NoStopline},
+                                                         {Verb::Undo, NoDestination},
+                                                         {Verb::Replay, None}};
+    for (const auto& [verb, reason] : reasons) {
+        EXPECT_EQ(parts.api.control.refusalOf(verb).reason, reason) << int(verb);
+        EXPECT_EQ(parts.api.control.whyNot(verb).isEmpty(), reason == None) << int(verb);
+    }
+}
+
+TEST_F(ConnectedParts, ANoticeOfSilenceEndsWhenTheGdbAnswers) {
+    RankProcess* process = silentProcess(RankId(1));
+    ASSERT_TRUE(process);
+    parts.core.ranks.enterPast(process);
+    emit process->fault(u"another fault"_s, {});
+    emit process->gdb()->notResponding(u"no answer"_s);
+    EXPECT_EQ(user.messages.size(), 2);
+    emit process->link()->gdb()->received("(gdb)\n");
+    EXPECT_EQ(user.messages, QStringList{u"another fault"_s});
 }
 
 TEST_F(ConnectedParts, OnlyTheCurrentProcessOfARankIsHeard) {

@@ -1,0 +1,16 @@
+// The coverage of the verbs that go back to a place in the past.
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "replay/history/coverage/coverage.h"
+
+namespace stopline::app {
+
+/// How much of these ranks' past a replay can reach.
+[[nodiscard]] replay::Coverage coverageOfPast(const Context& c, const QVector<RankId>& ranks);
+/// Of the ranks that the chain has passed.
+[[nodiscard]] replay::Coverage coverageOfChain(const Context& c);
+/// As awaitSearch(). The reply has the coverage "none" until the search has a result.
+Task<> awaitCoveredSearch(Context& c, Status begun, std::function<replay::Coverage()> ofResult);
+
+} // namespace stopline::app
