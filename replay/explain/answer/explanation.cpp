@@ -35,8 +35,7 @@ void Step::setCallers(const replay::CallStack& stack) {
 
 void Verdict::add(const Step& step) {
     const auto same = std::ranges::find_if(steps, [&step](const Step& one) {
-        return one.role == step.role && one.location.known() && one.location.line == step.location.line &&
-               one.location.file == step.location.file &&
+        return one.role == step.role && isSameLine(one.location, step.location) &&
                (one.role != Step::Role::Cause || one.rank == step.rank);
     });
     if (same != steps.end()) {
@@ -82,8 +81,16 @@ QVector<Step> Explanation::steps() const {
     return all;
 }
 
+bool isSameLine(const replay::SourceLocation& one, const replay::SourceLocation& other) {
+    return one.known() && one.line == other.line && one.file == other.file;
+}
+
 QString elided(const QString& text, qsizetype width) {
     return text.size() > width ? text.left(width - 3) + u"..."_s : text;
+}
+
+QStringList firstLinesOf(const QStringList& lines, qsizetype most) {
+    return lines.size() <= most ? lines : lines.first(most) << u"... and %1 more"_s.arg(lines.size() - most);
 }
 
 } // namespace stopline::explain

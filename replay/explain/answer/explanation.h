@@ -67,9 +67,8 @@ struct Verdict {
     std::optional<RankId> contributor = {};      ///< to the first reduction that its inputs have passed
     std::shared_ptr<const GrowthPlot> plot = {}; ///< of a blow-up
     bool reachesSymptom = true; ///< otherwise it is shown as a fact with steps, and is no lead
-    /// For a finding: where the claim will say that nothing ties it to the symptom, if that stays so.
-    std::optional<qsizetype> caveatAt = {};
-    QStringList commands = {}; ///< as in Fact
+    QStringList commands = {};  ///< as in Fact
+    QString finding = {};       ///< the text of the finding that it states
 
     [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
     /// A step at the line of an earlier one with its role is folded into that.
@@ -108,6 +107,10 @@ struct Explanation {
     [[nodiscard]] QVector<Step> steps() const;
 };
 
+/// False if the line is unknown.
+[[nodiscard]] bool isSameLine(const replay::SourceLocation& one, const replay::SourceLocation& other);
 [[nodiscard]] QString elided(const QString& text, qsizetype width);
+/// The first lines, and the number of the others.
+[[nodiscard]] QStringList firstLinesOf(const QStringList& lines, qsizetype most);
 
 } // namespace stopline::explain

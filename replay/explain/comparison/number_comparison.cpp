@@ -19,10 +19,6 @@ constexpr std::uint64_t kMostNumbers = 16'000'000;
 constexpr std::uint64_t kFewOperations = 40'000'000;
 constexpr std::uint64_t kManyOperations = 800'000'000;
 
-OriginChoice choiceOfHeld(RankId rank, const numbers::Held& held) {
-    return {rank, {{}, u"real"_s, held.cell}, {seek::OriginRequest::Kind::Operand, held.moment, held.cell}};
-}
-
 /// The counterpart has nearly the same operands, as when a solver amplifies rounding errors.
 bool isDrift(const WrongNumber& wrong, double tolerance) {
     constexpr double kFloatDrift = 1e-5;
@@ -78,17 +74,17 @@ std::vector<RareStore> rareAmong(const parting::Both<std::vector<numbers::Stores
         };
         if (std::exchange(sum.isOpen, false) && sum.bytes.bad < sum.bytes.good &&
             std::ranges::none_of(linesAround(one), makesUp)) {
-            rare.push_back({{QString::fromStdString(one.spot.file),
-                             one.spot.line,
-                             QString::fromStdString(one.spot.function),
-                             {}},
-                            sum.bytes});
+            rare.push_back({sourceOfPlace(one.spot), sum.bytes});
         }
     }
     return rare;
 }
 
 } // namespace
+
+OriginChoice valueOfHeld(RankId rank, const numbers::Held& held) {
+    return valueAt(rank, held.moment, held.cell);
+}
 
 double realIn(const seek::Cell& cell) {
     const auto read = [&cell](auto value) {
@@ -106,7 +102,7 @@ QString RareStore::claim() const {
 
 parting::Both<OriginChoice> WrongNumber::results(std::size_t counterpart) const {
     const auto& [goodRank, good] = counterparts.at(counterpart);
-    return {choiceOfHeld(rank, root.execution.result), choiceOfHeld(goodRank, good.execution.result)};
+    return {valueOfHeld(rank, root.execution.result), valueOfHeld(goodRank, good.execution.result)};
 }
 
 int NumberComparison::rankCount(Run run) const {
@@ -120,22 +116,11 @@ numbers::Request NumberComparison::requestFor(NumberKind kind, Span span, Run ru
             .isCoarse = m_isCoarse};
 }
 
-template <typename T>
-Task<T> NumberComparison::ask(Run run, RankId rank, numbers::Request request) {
-    Task<seek::Answer> asked =
-        (m_inquest.*(run == Run::Good ? &Inquest::askGoodRun : &Inquest::ask))(rank, request);
-    const seek::Answer answer = co_await asked;
-    std::optional<T> data = answer.result.as<T>();
-    if (!data) {
-        co_return failure(rankSentence(rank, "sent an answer that cannot be read"));
-    }
-    co_return *std::move(data);
-}
-
 Task<> NumberComparison::open(bool isRestart) {
     m_inquest.setActivity(u"comparing the numbers of both runs"_s);
     const numbers::Request nothing{.kind = NumberKind::Stores, .fromEvent = 1, .toEvent = 1};
-    co_await ask<std::vector<numbers::Stores>>(Run::Good, RankId(0), nothing); // this opens the good run
+    co_await m_inquest.get<std::vector<numbers::Stores>>(RankId(0), nothing,
+                                                         Run::Good); // this opens the good run
     if (rankCount(Run::Good) > kMostComparedRanks) {
         co_return failure(u"computed numbers are compared only with a good run of up to %1 ranks"_s.arg(
             kMostComparedRanks));
@@ -191,7 +176,7 @@ Task<std::size_t> NumberComparison::summarise(Span span, std::uint64_t mostOpera
         numbers::Request request = requestFor(NumberKind::Summary, span, Run::Good, rank);
         request.mostOperations = mostOperations / ranks;
         request.mostNumbers = kMostNumbers / ranks;
-        numbers::Summary summary = co_await ask<numbers::Summary>(Run::Good, rank, request);
+        numbers::Summary summary = co_await m_inquest.get<numbers::Summary>(rank, request, Run::Good);
         numbers::unite(m_known, std::move(summary.numbers));
         if (summary.cutAt != 0) {
             reached = std::min(reached, m_meetings.firstAfter(Run::Good, rank, summary.cutAt) - 1);
@@ -240,7 +225,7 @@ Task<WrongNumber> NumberComparison::strongestRoot(std::vector<SuspectNumber> sus
             request.mostOperations = m_cutAfter.value_or(UINT64_MAX) / 2 / std::uint64_t(rankCount(Run::Bad));
             request.known = m_known;
             request.wanted = one.value;
-            tasks.push_back(ask<numbers::Root>(Run::Bad, one.rank, std::move(request)));
+            tasks.push_back(m_inquest.get<numbers::Root>(one.rank, request));
         }
         const std::vector<Result<numbers::Root>> roots = co_await allOf(tasks);
         for (std::size_t i = 0; i < roots.size(); ++i) {
@@ -286,8 +271,7 @@ Task<WrongNumber> NumberComparison::findRoot(std::vector<SuspectNumber> suspects
     }
     WrongNumber wrong = co_await strongestRoot(suspects, true);
     for (int hops = 0; hops < kMostHops && !wrong.root.foreignOperand.cell.bytes.empty(); ++hops) {
-        const OriginChoice operand = choiceOfHeld(wrong.rank, wrong.root.foreignOperand);
-        suspects = co_await sourcesOf(operand);
+        suspects = co_await sourcesOf(valueOfHeld(wrong.rank, wrong.root.foreignOperand));
         if (suspects.empty()) {
             break;
         }
@@ -311,7 +295,7 @@ Task<> NumberComparison::findCounterpart(WrongNumber& wrong) {
         request.pattern = wrong.root.pattern;
         request.mostOperations = m_cutAfter.value_or(UINT64_MAX);
         const std::vector<numbers::Counterpart> found =
-            co_await ask<std::vector<numbers::Counterpart>>(Run::Good, RankId(number), request);
+            co_await m_inquest.get<std::vector<numbers::Counterpart>>(RankId(number), request, Run::Good);
         for (const numbers::Counterpart& one : found) {
             const numbers::Operation& good = one.execution.operation;
             STOPLINE_LOG("counterpart with score ", one.score, " at ", one.execution.spot.place(), ": ",
@@ -351,7 +335,7 @@ Task<std::vector<RareStore>> NumberComparison::findRareStores(Run run, RankId ra
         for (int number = 0; number < rankCount(each); ++number) {
             const numbers::Request request = requestFor(NumberKind::Stores, span, each, RankId(number));
             const std::vector<numbers::Stores> own =
-                co_await ask<std::vector<numbers::Stores>>(each, RankId(number), request);
+                co_await m_inquest.get<std::vector<numbers::Stores>>(RankId(number), request, each);
             all[each].insert(all[each].end(), own.begin(), own.end());
         }
     }

@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+[[nodiscard]] OriginChoice valueOfHeld(RankId rank, const numbers::Held& held);
 /// The value of a float or a double.
 [[nodiscard]] double realIn(const seek::Cell& cell);
 
@@ -58,8 +59,6 @@ class NumberComparison {
     [[nodiscard]] int rankCount(parting::Run run) const;
     [[nodiscard]] numbers::Request requestFor(numbers::Request::Kind kind, Span span, parting::Run run,
                                               RankId rank) const;
-    template <typename T>
-    Task<T> ask(parting::Run run, RankId rank, numbers::Request request);
     /// Returns the last meeting that it has reached.
     Task<std::size_t> summarise(Span span, std::uint64_t mostOperations);
     Task<> learnUpTo(std::size_t meeting);

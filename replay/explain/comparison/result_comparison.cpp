@@ -78,6 +78,17 @@ bool hasFinishedNormally(const Inquest& inquest) {
     return true;
 }
 
+bool hasSameExecutable(const Inquest& inquest, const RecordingFile& good) {
+    const agent::Hello* hello = inquest.session.run.helloOf(RankId(0));
+    if (hello == nullptr || good.ranks.empty()) {
+        return false;
+    }
+    const std::string build =
+        debuginfo::ElfFile(toNative(QDir(hello->directory).filePath(hello->program))).buildId();
+    return build.empty() ? toNative(hello->program) == good.ranks.front().program
+                         : std::ranges::count(good.ranks.front().modules, build, &CodeModule::build) != 0;
+}
+
 compare::Tolerance withRounding(compare::Tolerance given) {
     constexpr double kRounding = 1e-9;
     return given.exact() ? compare::Tolerance{kRounding} : given;
@@ -117,6 +128,7 @@ ResultComparison::ResultComparison(Inquest& inquest, compare::Report messages, c
 
 Task<> ResultComparison::open() {
     co_await m_good.open(m_inquest.session.comparison.options().reference);
+    m_hasSameProgram = hasSameExecutable(m_inquest, m_good.file());
     bool sameThreads = true;
     for (int rank = 0; rank < std::min(m_good.file().rankCount(), m_inquest.timeline().rankCount()); ++rank) {
         const RecordedRank& good = m_good.file().ranks[std::size_t(rank)];
@@ -124,13 +136,6 @@ Task<> ResultComparison::open() {
             const agent::Hello& own = *hello;
             m_directory = rank == 0 ? own.directory : m_directory;
             sameThreads = sameThreads && own.threads == good.threads;
-            if (rank == 0) {
-                const std::string build =
-                    debuginfo::ElfFile(toNative(QDir(own.directory).filePath(own.program))).buildId();
-                m_hasSameProgram = build.empty()
-                                       ? toNative(own.program) == good.program
-                                       : std::ranges::count(good.modules, build, &CodeModule::build) != 0;
-            }
             m_rules.names << own.program << fromNative(good.program) << own.directory
                           << fromNative(good.directory) << own.host << fromNative(good.host)
                           << fromNative(own.command.substr(0, own.command.find('\0')))

@@ -22,6 +22,7 @@ struct DifferingResult {
 
 /// All ranks have exited with code 0, so their results are final.
 [[nodiscard]] bool hasFinishedNormally(const Inquest& inquest);
+[[nodiscard]] bool hasSameExecutable(const Inquest& inquest, const RecordingFile& good);
 /// The user's tolerance, or else one for rounding errors.
 [[nodiscard]] compare::Tolerance withRounding(compare::Tolerance given);
 

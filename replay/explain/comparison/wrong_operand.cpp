@@ -36,19 +36,15 @@ class WrongOperand {
     }
 
     void addWriters() {
-        const auto isShown = [this](const OriginLink& link) {
-            return std::ranges::any_of(m_verdict.steps, [&link](const Step& one) {
-                return link.location.known() && one.location.line == link.location.line &&
-                       one.location.file == link.location.file;
-            });
-        };
+        const auto isAtWriter = std::bind_front(isSameLine, m_bad.first().location);
         const auto writerOf = [](const OriginLink& link) {
             return u"%1, %2%3"_s.arg(link.value, link.what.section(u": "_s, 0, 0),
                                      link.location.known() ? u" at "_s + link.placeText() : QString());
         };
         m_verdict.claim += u" The statement at %1 reads %2. In the good run it reads %3."_s.arg(
             m_links.last().placeText(), writerOf(m_bad.first()), writerOf(m_good.first()));
-        if (!isShown(m_bad.first()) && m_bad.first().location.known()) {
+        if (m_bad.first().location.known() &&
+            std::ranges::none_of(m_verdict.steps, isAtWriter, &Step::location)) {
             m_verdict.add(Step::of(m_bad.first(), Step::Role::Input));
         }
     }

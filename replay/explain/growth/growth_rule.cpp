@@ -1,6 +1,7 @@
 #include "replay/explain/growth/growth_rule.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/explain/comparison/number_comparison.h"
 #include "replay/explain/growth/growth_report.h"
 #include "replay/explain/growth/large_values.h"
 #include "replay/explain/growth/parameters.h"
@@ -9,7 +10,6 @@
 #include "replay/explain/plans/nan_signs.h"
 
 #include <algorithm>
-#include <memory>
 #include <ranges>
 
 namespace stopline::replay {
@@ -46,14 +46,14 @@ class GrowthRule {
     explicit GrowthRule(Inquest& inquest) : m_inquest(inquest) {}
 
     /// The notes of chains that have led nowhere are dropped.
-    Task<explain::Verdict*> apply(std::function<Task<>()> search) {
+    Task<explain::Verdict*> apply(Task<> search) {
         constexpr double kShareOfBudget = 0.8;
         if (growthIn(m_inquest) != m_inquest.verdicts.end()) {
             co_return m_verdict;
         }
         const QStringList notes = m_inquest.result.notes;
         m_inquest.setActivity(u"looking for the start of a blow-up"_s);
-        const Status status = co_await m_inquest.within(kShareOfBudget, search());
+        const Status status = co_await attempt(m_inquest.within(kShareOfBudget, std::move(search)));
         STOPLINE_LOG("search for a blow-up: ",
                      status ? std::string("found") : status.error().text.toStdString());
         if (m_verdict == nullptr) {
@@ -92,9 +92,7 @@ class GrowthRule {
             co_return failure(u"there is no NaN"_s);
         }
         m_startsAtSymptom = false;
-        const OriginChoice operation = choiceOfNan(nans.operations.first());
-        Trail trail;
-        co_await extend(m_inquest, trail, operation);
+        const Trail trail = co_await trailOf(m_inquest, choiceOfNan(nans.operations.first()));
         co_return co_await fromOperation(trail);
     }
 
@@ -109,9 +107,7 @@ class GrowthRule {
         }
         m_startsAtSymptom = false;
         const growth::Element element = co_await locate(found, peak);
-        const OriginChoice received = choiceOf(rank, element);
-        Trail trail;
-        co_await extend(m_inquest, trail, received);
+        Trail trail = co_await trailOf(m_inquest, valueOfHeld(rank, element.held));
         const Result<BlowUp> inArray = co_await attempt(findBehind(trail));
         if (inArray) {
             co_return co_await examine(inArray.value());
@@ -124,12 +120,6 @@ class GrowthRule {
     }
 
   private:
-    static OriginChoice choiceOf(RankId rank, const growth::Element& element) {
-        const numbers::Held& held = element.held;
-        return {
-            rank, {{}, u"real"_s, held.cell}, {seek::OriginRequest::Kind::Operand, held.moment, held.cell}};
-    }
-
     Task<growth::Element> locate(const BlowUp& found, const growth::Sample& sample) {
         const growth::Request request{
             .kind = growth::Request::Kind::Element, .arrays = {found.array}, .sample = sample};
@@ -167,9 +157,7 @@ class GrowthRule {
 
     Task<> blameMessage(const BlowUp& found) {
         const growth::Element element = co_await locate(found, found.samples.at(found.clear));
-        const OriginChoice received = choiceOf(found.rank, element);
-        Trail trail;
-        co_await extend(m_inquest, trail, received);
+        Trail trail = co_await trailOf(m_inquest, valueOfHeld(found.rank, element.held));
         if (const auto largest = largestOperand(trail); largest && trail.end().isReduction) {
             co_await extend(m_inquest, trail, *largest);
         }
@@ -189,11 +177,10 @@ class GrowthRule {
         if (found.outerStep != 0 || found.isFromFirst || store.kind != seek::Link::Kind::Assigned) {
             co_return 0;
         }
-        const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, store.moment);
-        const seek::ExecutedPlace place = co_await m_inquest.get<seek::ExecutedPlace>(store.rank, query);
+        const seek::ExecutedPlace place = co_await placeAt(m_inquest, store.rank, store.moment);
         QVector<SourceLocation> stack;
         for (const seek::SourceFrame& frame : place.stack) {
-            stack.prepend({QString::fromStdString(frame.file), frame.line, {}, {}});
+            stack.prepend(sourceOfPlace(frame));
         }
         const TimeSteps& steps = TimeSteps::of(StepSearch::Access(m_inquest.session));
         co_return steps.stepAt(store.rank, store.event, stack) > found.clear ? 1 : 0;
@@ -202,9 +189,7 @@ class GrowthRule {
     /// States the blow-up, and returns the store to its cell.
     Task<Trail> findStore(const BlowUp& found) {
         const growth::Element element = co_await locate(found, found.samples.at(found.clear));
-        const OriginChoice cell = choiceOf(found.rank, element);
-        Trail trail;
-        co_await extend(m_inquest, trail, cell);
+        const Trail trail = co_await trailOf(m_inquest, valueOfHeld(found.rank, element.held));
         const OriginLink store = trail.chain.links.first();
         if (store.kind == seek::Link::Kind::Unknown) {
             co_return failure(store.what);
@@ -227,8 +212,7 @@ class GrowthRule {
         quiet.value = quiet.before;
         quiet.call = found.callBefore;
         const growth::Element element = co_await locate(found, quiet);
-        const OriginChoice before = choiceOf(found.rank, element);
-        co_return co_await followJump(m_inquest, trail, before);
+        co_return co_await followJump(m_inquest, trail, valueOfHeld(found.rank, element.held));
     }
 
     Task<> examine(BlowUp found) {
@@ -311,8 +295,7 @@ class GrowthRule {
 template <typename Start>
 Task<explain::Verdict*> applyGrowthRule(Inquest& inquest, Task<> (GrowthRule::*from)(Start), Start start) {
     GrowthRule rule(inquest);
-    const std::function<Task<>()> search = std::bind_front(from, &rule, start);
-    co_return co_await rule.apply(search);
+    co_return co_await rule.apply((rule.*from)(start));
 }
 
 } // namespace

@@ -86,8 +86,8 @@ Task<Field> findField(Inquest& inquest, Trail& trail) {
         const OriginLink end = trail.end();
         if (end.kind >= seek::Link::Kind::Assigned && end.kind <= seek::Link::Kind::Computed &&
             (field.arrays.empty() || end.rank == field.rank)) {
-            const seek::Query query = arraysQuery(trail);
-            const auto arrays = co_await inquest.get<std::vector<growth::Array>>(end.rank, query);
+            const auto arrays =
+                co_await inquest.get<std::vector<growth::Array>>(end.rank, arraysQuery(trail));
             field = field.arrays.empty() ? Field{end.rank, end.event} : field;
             links += arrays.empty() ? 0 : 1;
             for (const growth::Array& one : arrays) {
@@ -108,8 +108,7 @@ Task<Field> findField(Inquest& inquest, Trail& trail) {
 
 Task<JumpEnd> followJump(Inquest& inquest, Trail& trail, OriginChoice before) {
     constexpr double kLeastJump = 0.2;
-    Trail quiet;
-    co_await extend(inquest, quiet, before);
+    Trail quiet = co_await trailOf(inquest, before);
     while (isSamePlace(trail.end(), quiet.end())) {
         const QVector<OriginChoice> now = realOperands(trail);
         const QVector<OriginChoice> then = realOperands(quiet);

@@ -92,8 +92,7 @@ class OnsetSearch {
         for (std::uint32_t step = range.first; step < range.last + m_stride; step += m_stride) {
             request.events.push_back(eventAfter(m_steps.emplace_back(std::min(step, range.last))));
         }
-        const seek::Query query = request;
-        m_survey = co_await m_inquest.get<growth::Survey>(steps().rank(), query);
+        m_survey = co_await m_inquest.get<growth::Survey>(steps().rank(), request);
         co_return Unit{};
     }
 

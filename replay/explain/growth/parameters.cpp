@@ -186,11 +186,8 @@ Task<std::vector<Parameter>> findParameters(Inquest& inquest, const Trail& state
     constexpr double kShareOfBudget = 0.6;
     inquest.setActivity(u"looking for the inputs of the computation"_s);
     ParameterSearch search(inquest);
-    const Status searched = co_await inquest.within(kShareOfBudget, search.run(statement, scope));
-    if (!searched) {
-        inquest.note(u"The search for the inputs of the computation is incomplete: "_s +
-                     searched.error().text);
-    }
+    co_await inquest.orNote(inquest.within(kShareOfBudget, search.run(statement, scope)),
+                            u"The search for the inputs of the computation is incomplete: ");
     std::vector<Parameter> found = search.found();
     // A factor of 1 is seldom what makes a value grow.
     std::ranges::stable_sort(found, {}, [](const Parameter& one) {

@@ -36,6 +36,21 @@ explain::Step InputFile::stepAt(int line, const QString& text) const {
     return step;
 }
 
+QStringList settingsWhere(const std::vector<InputFile>& files,
+                          const std::function<bool(std::string_view line)>& matches) {
+    constexpr qsizetype kEnoughLines = 3; // each text takes a pass through its file
+    QStringList found;
+    for (const InputFile& file : files) {
+        const auto lines = source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "");
+        for (std::size_t i = 0; i < lines.size() && found.size() < kEnoughLines; ++i) {
+            if (matches(lines[i])) {
+                found << file.lineText(int(i) + 1);
+            }
+        }
+    }
+    return found;
+}
+
 std::vector<InputFile> readInputFiles(const files::Store& store, const QString& directory,
                                       const std::string& standardInput, const files::Store& examined) {
     constexpr std::uint64_t kMostBytes = 64 << 20;

@@ -3,6 +3,7 @@
 
 #include "replay/explain/answer/explanation.h"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,10 @@ struct InputFile {
     [[nodiscard]] QString lineText(int line) const;
     [[nodiscard]] explain::Step stepAt(int line, const QString& text) const;
 };
+
+/// InputFile::lineText() of the first three matching lines in the files with settings.
+[[nodiscard]] QStringList settingsWhere(const std::vector<InputFile>& files,
+                                        const std::function<bool(std::string_view line)>& matches);
 
 /// Reads the disk: keep it off the window's thread. Names are relative to `directory`.
 [[nodiscard]] std::vector<InputFile> readInputFiles(const files::Store& store, const QString& directory,

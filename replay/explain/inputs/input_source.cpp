@@ -53,19 +53,6 @@ Task<growth::Element> staticVariableOf(Inquest& inquest, const OriginChoice& cho
     return inquest.get<growth::Element>(choice.rank, request);
 }
 
-InputSource::Kind inputKindOf(const inputs::Source& input) {
-    switch (input.kind) {
-    case inputs::Source::Kind::Element:
-        return InputSource::Kind::Element;
-    case inputs::Source::Kind::Argument:
-        return InputSource::Kind::Argument;
-    case inputs::Source::Kind::Variable:
-        return InputSource::Kind::Variable;
-    default:
-        return InputSource::Kind::Line;
-    }
-}
-
 /// Searches breadth first from some operands to the inputs.
 class InputWalk {
   public:
@@ -102,7 +89,7 @@ class InputWalk {
         });
         // Settings are scalars. Of the elements, a zero or the largest one is the most telling.
         std::ranges::stable_sort(operands, {}, [&trail](const OriginChoice& one) {
-            const double size = one.scalar.isFinite() ? std::abs(one.scalar.text().toDouble()) : HUGE_VAL;
+            const double size = magnitudeOf(one);
             const QString name = variableOf(one);
             return std::tuple(name.isEmpty() || name.endsWith(u')') || name.endsWith(u']'),
                               size != 0 || trail.end().isReduction, -size);
@@ -192,7 +179,8 @@ class InputWalk {
                      " is from ", trail.end().placeText().toStdString(), ": ",
                      trail.end().what.toStdString());
         if (const auto input = inputOf(trail.chain)) {
-            addInput(node, trail, *input);
+            addSource(node, trail, inputText(*input),
+                      (input->isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(*input));
         } else if (trail.end().kind == seek::Link::Kind::Unknown) {
             addEqualNumber(node, trail);
         } else if (trail.values().isEmpty() && trail.chain.listsAll &&
@@ -217,8 +205,7 @@ class InputWalk {
         return !trail.end().isReduction && (!trail.chain.listsAll || std::ranges::none_of(values, isPlain));
     }
 
-    void addSource(const Node& node, const Trail& trail, InputSource::Kind kind, const QString& place,
-                   const QString& predicate) {
+    void addSource(const Node& node, const Trail& trail, const QString& place, const QString& predicate) {
         const QString value = trail.chain.links.first().value;
         if (!m_shown.emplace(place, value).second) {
             return;
@@ -228,12 +215,7 @@ class InputWalk {
                                      : u"`%1` = %2 %3"_s.arg(node.names.first(), value, predicate);
         Step step = earliestStepOf(trail);
         step.text = sentence;
-        m_found.push_back({kind, place, sentence, step, node.distance});
-    }
-
-    void addInput(const Node& node, const Trail& trail, const inputs::Source& input) {
-        addSource(node, trail, inputKindOf(input), inputText(input),
-                  (input.isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(input));
+        m_found.push_back({place, sentence, step, node.distance});
     }
 
     /// For a history that lacks the read. A round number could be equal by chance.
@@ -243,22 +225,14 @@ class InputWalk {
         if (!value.contains(kThreeDigits)) {
             return;
         }
-        QStringList places;
-        for (const InputFile& file : m_inputs->files()) {
-            int number = 0;
-            for (const std::string_view line :
-                 source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "")) {
-                ++number;
-                const auto isEqual = [&value](const source::InputNumber& one) {
-                    return source::valueOfNumber(one.text) == value.toDouble();
-                };
-                if (std::ranges::any_of(source::inputNumbers(source::withoutComment(line)), isEqual)) {
-                    places << file.lineText(number);
-                }
-            }
-        }
+        const QStringList places = settingsWhere(m_inputs->files(), [&value](std::string_view line) {
+            return std::ranges::any_of(source::inputNumbers(source::withoutComment(line)),
+                                       [&value](const source::InputNumber& one) {
+                                           return source::valueOfNumber(one.text) == value.toDouble();
+                                       });
+        });
         if (places.size() == 1) {
-            addSource(node, trail, InputSource::Kind::Line, places.first(),
+            addSource(node, trail, places.first(),
                       u"was not followed to its read, but equals the number in "_s + places.first());
         }
     }
@@ -279,7 +253,7 @@ class InputWalk {
             const std::vector<InputFile>& files = m_inputs->files();
             const QString predicate = u"is a default: %1 does not set `%2` (%3)"_s.arg(
                 files.size() == 1 ? files.front().name : u"the input"_s, name, lineText(key->location));
-            addSource(node, trail, InputSource::Kind::Default, u"the default of `%1`"_s.arg(name), predicate);
+            addSource(node, trail, u"the default of `%1`"_s.arg(name), predicate);
         }
         co_return Unit{};
     }
@@ -300,15 +274,12 @@ class InputWalk {
 /// No chain of values leads from an index to the bound of its loop, or from an error code to its test.
 Task<> addGuards(Inquest& inquest, InputWalk& walk, Step step) {
     constexpr std::size_t kMostBranches = 3;
-    const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, step.moment.value());
-    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(step.rank, query);
-    const std::vector<Guard> guards = co_await guardsOf(inquest, place, step.rank, place.stretch.event, true);
-    for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
-        const seek::Mark moment = co_await momentOf(inquest, guards[i]);
-        const OriginChoice jump{
-            step.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
+    const std::vector<Guard> guards =
+        co_await guardsBefore(inquest, step.rank, step.moment.value(), kMostBranches);
+    for (const Guard& guard : guards) {
+        const seek::Mark moment = co_await momentOf(inquest, guard);
         Trail branch;
-        co_await extendQuietly(inquest, branch, jump);
+        co_await extendQuietly(inquest, branch, instructionAt(step.rank, moment));
         walk.addOperandsOf(branch, 1);
     }
     co_return Unit{};
@@ -377,23 +348,15 @@ Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
     co_return Unit{};
 }
 
-template <typename Start>
-Task<std::vector<InputSource>> walkFromValue(Inquest& inquest, Start start, int computations) {
+} // namespace
+
+Task<std::vector<InputSource>> findInputSources(Inquest& inquest, std::variant<OriginChoice, Trail> start,
+                                                int computations) {
     InputWalk walk(inquest, computations);
-    walk.add(std::move(start));
+    std::visit([&walk](const auto& one) { walk.add(one); }, start);
     co_await attempt(walk.run());
     inquest.hasNamedInputs = inquest.hasNamedInputs || !walk.found().empty();
     co_return walk.found();
-}
-
-} // namespace
-
-Task<std::vector<InputSource>> findInputSources(Inquest& inquest, OriginChoice operand, int computations) {
-    return walkFromValue(inquest, std::move(operand), computations);
-}
-
-Task<std::vector<InputSource>> findInputSources(Inquest& inquest, Trail searched, int computations) {
-    return walkFromValue(inquest, std::move(searched), computations);
 }
 
 Task<> nameInputsOfLead(Inquest& inquest) {
@@ -414,7 +377,8 @@ Task<> nameInputsOfLead(Inquest& inquest) {
     }
     inquest.setActivity(u"following the values to the input"_s);
     InputWalk walk(inquest, kMostComputations);
-    const Status status = co_await inquest.within(kShareOfBudget, walkFromLead(inquest, walk));
+    co_await inquest.orNote(inquest.within(kShareOfBudget, walkFromLead(inquest, walk)),
+                            u"The search for input lines is incomplete: ");
     QStringList lines;
     std::ranges::transform(walk.found(), std::back_inserter(lines), &InputSource::sentence);
     if (!lines.isEmpty()) {
@@ -423,9 +387,6 @@ Task<> nameInputsOfLead(Inquest& inquest) {
                          lineText(inquest.verdicts.front().steps.first().location),
                          lines.size() > 1 ? u"these inputs, the nearest first:"_s : u"this input:"_s),
                      lines, {u"origin EXPRESSION"_s});
-    }
-    if (!status) {
-        inquest.note(u"The search for input lines is incomplete: "_s + status.error().text);
     }
     co_return Unit{};
 }

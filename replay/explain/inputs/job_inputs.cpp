@@ -46,28 +46,28 @@ Task<const KeyCatalog*> JobInputs::keys(Inquest& inquest) {
     co_return &*m_keys;
 }
 
+QStringList commandOfRecordedRank(const RecordingFile& file) {
+    QStringList words;
+    for (const std::string& word : file.ranks.front().command) {
+        words << fromNative(word);
+    }
+    return words;
+}
+
 QStringList commandOfRank(const Inquest& inquest) {
     if (inquest.session.run.isRestored()) { // their processes were not started by that command
-        QStringList recorded;
-        if (const RecordingFile* file = inquest.session.run.recordingFile();
-            file != nullptr && !file->ranks.empty()) {
-            for (const std::string& word : file->ranks.front().command) {
-                recorded << fromNative(word);
-            }
-        }
-        return recorded;
+        const RecordingFile* file = inquest.session.run.recordingFile();
+        return file != nullptr && !file->ranks.empty() ? commandOfRecordedRank(*file) : QStringList();
     }
     const agent::Hello* hello = inquest.session.run.helloOf(RankId(0));
     return hello != nullptr ? fromNative(hello->command).split(QChar(0), Qt::SkipEmptyParts) : QStringList();
 }
 
-void addInputFact(Inquest& inquest, const QString& text, QStringList lines, const QStringList& commands) {
+void addInputFact(Inquest& inquest, const QString& text, const QStringList& lines,
+                  const QStringList& commands) {
     constexpr qsizetype kMostLines = 16;
-    if (const qsizetype more = lines.size() - kMostLines; more > 1) {
-        lines.resize(kMostLines);
-        lines << u"and %1 more"_s.arg(more);
-    }
-    inquest.addFact({explain::Fact::Kind::Input, text, {}, lines, commands});
+    inquest.addFact(
+        {explain::Fact::Kind::Input, text, {}, explain::firstLinesOf(lines, kMostLines), commands});
 }
 
 } // namespace stopline::replay

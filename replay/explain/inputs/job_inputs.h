@@ -22,8 +22,9 @@ class JobInputs {
 
 /// The program and the arguments of rank 0.
 [[nodiscard]] QStringList commandOfRank(const Inquest& inquest);
+[[nodiscard]] QStringList commandOfRecordedRank(const RecordingFile& file);
 /// Shows only the first lines of a long list.
-void addInputFact(Inquest& inquest, const QString& text, QStringList lines = {},
+void addInputFact(Inquest& inquest, const QString& text, const QStringList& lines = {},
                   const QStringList& commands = {});
 
 } // namespace stopline::replay

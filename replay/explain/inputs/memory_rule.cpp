@@ -73,7 +73,7 @@ Task<> blameGrowingAllocation(Inquest& inquest, RankId rank, std::uint64_t growt
     Step step = inquest.stepAt(rank, kept.stack.front(), Step::Role::Cause, u"allocation"_s);
     step.callers.emplace();
     for (const seek::Spot& caller : std::span(kept.stack).subspan(1)) {
-        step.callers->append(inquest.stepAt(rank, caller, {}, {}).location);
+        step.callers->append(sourceOfPlace(caller));
     }
     inquest
         .addLead(
@@ -146,12 +146,8 @@ Task<> explainFailedAllocation(Inquest& inquest, RankId rank, const inputs::Fail
         co_await blameGrowingAllocation(inquest, rank, growth);
         inquest.verdicts.reverse();
     }
-    const OriginChoice size =
-        isRefused ? OriginChoice{rank,
-                                 {u"the size"_s, u"signed"_s, failed.size},
-                                 {seek::OriginRequest::Kind::Operand, failed.moment, failed.size}}
-                  : OriginChoice{
-                        rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, failed.moment}};
+    const OriginChoice size = isRefused ? valueAt(rank, failed.moment, failed.size, false, u"the size"_s)
+                                        : instructionAt(rank, failed.moment);
     if (inquest.verdicts.size() == 1) {
         co_await followSize(inquest, verdict, size);
     }
@@ -170,7 +166,7 @@ Task<> explainLackOfMemory(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.2;
     const Ending& ending = inquest.ending;
     if (!ending.failed || ending.failed->why == StopWhy::MpiError ||
-        languageOfFile(ending.failed->location.file) == LanguageId::Python) {
+        Inquest::isScript(ending.failed->location)) {
         co_return Unit{};
     }
     const RankId rank = ending.failed->rank;
@@ -185,7 +181,7 @@ Task<> explainLackOfMemory(Inquest& inquest) {
     } else if (ending.kind == explain::Symptom::Failure) {
         inputs::FailedAllocation failed;
         // The next plan reports a rank that cannot be searched.
-        co_await inquest.within(kShareOfBudget, findAllocation(inquest, rank, failed));
+        co_await attempt(inquest.within(kShareOfBudget, findAllocation(inquest, rank, failed)));
         if (failed.kind != inputs::FailedAllocation::Kind::None) {
             co_await explainFailedAllocation(inquest, rank, failed);
         }

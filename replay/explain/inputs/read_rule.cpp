@@ -13,18 +13,10 @@ namespace {
 /// Empty if more than a few lines have these words in a row.
 QStringList linesWithWords(const std::vector<InputFile>& files, const std::vector<std::string>& words) {
     constexpr qsizetype kMostLines = 2;
-    QStringList lines;
-    for (const InputFile& file : files) {
-        int number = 0;
-        for (const std::string_view line :
-             source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "")) {
-            ++number;
-            if (const auto own = source::inputWords(line);
-                lines.size() <= kMostLines && !std::ranges::search(own, words).empty()) {
-                lines << file.lineText(number);
-            }
-        }
-    }
+    const QStringList lines = settingsWhere(files, [&words](std::string_view line) {
+        const auto own = source::inputWords(line);
+        return !std::ranges::search(own, words).empty();
+    });
     return lines.size() <= kMostLines ? lines : QStringList();
 }
 
@@ -86,14 +78,13 @@ Task<> examineLastRead(Inquest& inquest, const JobInputs& known) {
 Task<> explainFailedRead(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.25;
     if (inquest.ending.kind != explain::Symptom::Failure || hasFailedInMpi(inquest.ending.failed.value()) ||
-        !inquest.failedAllocator.isEmpty() ||
-        languageOfFile(inquest.ending.failed->location.file) == LanguageId::Python) {
+        !inquest.failedAllocator.isEmpty() || Inquest::isScript(inquest.ending.failed->location)) {
         co_return Unit{};
     }
     inquest.setActivity(u"looking for a failed read"_s);
     JobInputs* known = co_await JobInputs::of(inquest);
     // The next plan reports a rank that cannot be searched.
-    co_await inquest.within(kShareOfBudget, examineLastRead(inquest, *known));
+    co_await attempt(inquest.within(kShareOfBudget, examineLastRead(inquest, *known)));
     co_return Unit{};
 }
 

@@ -13,8 +13,7 @@ namespace {
 
 Task<CallStack> stackOfStep(Inquest& inquest, const explain::Step& step) {
     if (step.moment) {
-        const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, *step.moment);
-        const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(step.rank, query);
+        const seek::ExecutedPlace place = co_await placeAt(inquest, step.rank, *step.moment);
         CallStack stack;
         for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
             stack.push_back(
@@ -54,11 +53,8 @@ Task<> readCallers(Inquest& inquest) {
 Task<> nameCallers(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.2;
     inquest.setActivity(u"naming the callers"_s);
-    const Status read = co_await inquest.within(kShareOfBudget, readCallers(inquest));
-    if (!read) {
-        inquest.note(u"The search for the steps' callers is incomplete: "_s + read.error().text);
-    }
-    co_return Unit{};
+    return inquest.orNote(inquest.within(kShareOfBudget, readCallers(inquest)),
+                          u"The search for the steps' callers is incomplete: ");
 }
 
 } // namespace stopline::replay

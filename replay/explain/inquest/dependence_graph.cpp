@@ -1,6 +1,7 @@
 #include "replay/explain/inquest/dependence_graph.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/explain/growth/large_values.h"
 #include "replay/explain/plans/abnormal_values.h"
 
 #include <QDir>
@@ -88,9 +89,7 @@ void DependenceGraph::openOperands(const End& end) {
     QVector<OriginChoice> operands = end.trail.values();
     const OriginLink& link = end.trail.end();
     if (link.isReduction) {
-        std::ranges::stable_sort(operands, std::greater(), [](const OriginChoice& one) {
-            return std::abs(one.scalar.text().toDouble());
-        });
+        std::ranges::stable_sort(operands, std::greater(), magnitudeOf);
     }
     for (const OriginChoice& one : operands.mid(0, kMostOperands)) {
         m_open.push_back(
@@ -102,9 +101,7 @@ Task<OriginChoice> DependenceGraph::choiceAt(RankId rank, dependences::Place pla
     const seek::Query query = dependences::Request{.read = place};
     const seek::Answer answer = co_await m_inquest.ask(rank, query);
     const seek::Cell cell{place.address, answer.result.as<std::string>().value_or(std::string())};
-    co_return OriginChoice{rank,
-                           {u"*"_s, place.real ? u"real"_s : u"signed"_s, cell},
-                           {seek::OriginRequest::Kind::Operand, place.moment, cell}};
+    co_return valueAt(rank, place.moment, cell, place.real, u"*"_s);
 }
 
 Task<> DependenceGraph::follow(Open value) {
@@ -175,9 +172,8 @@ Task<> DependenceGraph::sweep(RankId rank, std::vector<End> ends) {
             end.path.distance > 0 ? 1 : 0; // the record has the link's line again
         numbers.push_back(end.path.reader);
     }
-    const seek::Query query = request;
     const Result<dependences::Graph> answer =
-        co_await attempt(m_inquest.get<dependences::Graph>(rank, query));
+        co_await attempt(m_inquest.get<dependences::Graph>(rank, request));
     if (!answer || answer.value().unswept.size() == ends.size()) {
         m_unrecordable.insert(rank);
         std::ranges::for_each(ends, [this](const End& one) { openOperands(one); });
@@ -241,10 +237,7 @@ Task<> DependenceGraph::build() {
             });
             const Open value = std::move(*next);
             m_open.erase(next);
-            const Status followed = co_await attempt(follow(value));
-            if (!followed) {
-                m_inquest.note(u"A dependence was not followed: "_s + followed.error().text);
-            }
+            co_await m_inquest.orNote(follow(value), u"A dependence was not followed: ");
         }
         while (goesOn() && !m_ends.empty()) {
             const auto next = m_ends.extract(m_ends.begin());

@@ -36,9 +36,7 @@ int fatalSignalOf(const RankView& view, const RankEnd* end) {
 }
 
 bool hasFinalized(const Timeline& timeline, RankId rank) {
-    const auto last = rank.value() < timeline.rankCount() && timeline.callCount(rank) > 0
-                          ? timeline.callAt(rank, timeline.lastEvent(rank))
-                          : std::nullopt;
+    const auto last = lastCallOf(timeline, rank);
     return last && detailsOf(timeline, *last).function == trace::FunctionId::Finalize;
 }
 

@@ -84,10 +84,7 @@ QString allocatorAmong(const QVector<mi::Frame>& frames) {
 
 Task<> addFailedStack(Inquest& inquest, RankId rank) {
     constexpr qsizetype kMostFrames = 24;
-    Future<Result<QVector<mi::Frame>>> reply;
-    inquest.session.inspector.stack(rank, reply.handler());
-    const Result<QVector<mi::Frame>> unwound = co_await reply;
-    QVector<mi::Frame> frames = co_await unwound;
+    QVector<mi::Frame> frames = co_await framesOfRank(inquest, rank);
     inquest.failedAllocator = inquest.ending.signal != 0 ? allocatorAmong(frames) : QString();
     const auto isForeign = [isLibrary = LibraryFrames(frames)](const mi::Frame& one) {
         return !one.interpreted && isLibrary(one);
@@ -144,10 +141,8 @@ Task<> gatherFacts(Inquest& inquest) {
         co_return Unit{};
     }
     inquest.setActivity(u"reading the stacks"_s);
-    const Status read = co_await inquest.within(kShareOfBudget, addStacks(inquest));
-    if (!read) {
-        inquest.note(u"The stacks and their values are incomplete: "_s + read.error().text);
-    }
+    co_await inquest.orNote(inquest.within(kShareOfBudget, addStacks(inquest)),
+                            u"The stacks and their values are incomplete: ");
     // Output can arrive after the stop, so it is read last.
     std::vector<Fact>& facts = inquest.result.facts;
     const std::vector<Fact> messages = lastMessages(inquest);

@@ -56,6 +56,12 @@ Task<FrameValues> evaluateInPython(Inquest& inquest, RankFrame at, FrameValues n
 
 } // namespace
 
+Task<QVector<mi::Frame>> framesOfRank(Inquest& inquest, RankId rank) {
+    Future<Result<QVector<mi::Frame>>> reply;
+    inquest.session.inspector.stack(rank, reply.handler());
+    co_return co_await reply;
+}
+
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at) {
     if (!at.frame.interpreted()) {
         co_return co_await askForValues(inquest, at, "line_values.of_line");

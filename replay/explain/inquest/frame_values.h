@@ -14,6 +14,8 @@ struct RankFrame {
     SourceLocation location;
 };
 
+/// Innermost first.
+Task<QVector<mi::Frame>> framesOfRank(Inquest& inquest, RankId rank);
 /// Those that the statement at the location names, and the function's arguments.
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at);
 /// Those that the last conditions up to the location name, the nearest first.

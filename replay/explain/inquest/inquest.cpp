@@ -71,12 +71,10 @@ void Inquest::leaveUndecided(const QString& reason) {
 }
 
 void Inquest::noteDoubts(RankId rank, const seek::Doubts& doubts) {
-    const QString prefix = u"The steps may not be exact: "_s;
     sawThreads = sawThreads || doubts.hasThreads();
-    for (const std::string& doubt : doubts.texts()) {
-        if (result.notes.filter(prefix).isEmpty()) {
-            note(prefix + rankSentence(rank, doubt));
-        }
+    if (const auto texts = doubts.texts(); !texts.empty() && !result.notes.contains(m_doubt)) {
+        m_doubt = sentence(u"The steps may not be exact: "_s + rankSentence(rank, texts.front()));
+        note(m_doubt);
     }
 }
 
@@ -103,8 +101,9 @@ explain::Explanation Inquest::conclude() {
     hasFacts = false; // the end announces the rest
     setSymptom(ending.kind, ending.text);
     for (explain::Verdict& verdict : verdicts) {
-        if (verdict.caveatAt && !verdict.reachesSymptom) {
-            verdict.claim.insert(*verdict.caveatAt, u" No chain or experiment ties this to the symptom."_s);
+        if (!verdict.finding.isEmpty() && !verdict.reachesSymptom) {
+            verdict.claim.insert(verdict.finding.size(),
+                                 u" No chain or experiment ties this to the symptom."_s);
         }
     }
     std::ranges::stable_partition(verdicts, &explain::Verdict::isConfirmed);
@@ -165,7 +164,7 @@ void Inquest::endQueries() {
     }
 }
 
-Task<Status> Inquest::within(double share, Task<> task) {
+Task<> Inquest::within(double share, Task<> task) {
     const QDeadlineTimer limit(qint64(double(deadline.remainingTime()) * share));
     std::optional<Status> status;
     TaskGroup group;
@@ -177,19 +176,25 @@ Task<Status> Inquest::within(double share, Task<> task) {
         status = Status(failure(u"its part of the time budget is used up"_s));
         endQueries(); // the next operation cancels those that are under way
     }
-    co_return Result<Status>(*status);
+    co_return *status;
 }
 
-Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query) {
+Task<> Inquest::orNote(Task<> task, QStringView prefix) {
+    const Status status = co_await attempt(std::move(task));
+    if (!status) {
+        note(prefix.toString() + status.error().text);
+    }
+    co_return Unit{};
+}
+
+Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query, parting::Run run) {
     co_await beginQueries();
+    if (run == parting::Run::Good) {
+        co_return co_await goodRun->ask(rank, query);
+    }
     seek::Answer answer = co_await session.queries.ask(rank, query);
     noteDoubts(rank, answer.doubts);
     co_return std::move(answer);
-}
-
-Task<seek::Answer> Inquest::askGoodRun(RankId rank, seek::Query query) {
-    co_await beginQueries();
-    co_return co_await goodRun->ask(rank, query);
 }
 
 Task<experiment::Trial> Inquest::test(RankId rank, const experiment::Request& experiment) {
@@ -228,14 +233,11 @@ Coverage Inquest::history() const {
 }
 
 Step Inquest::stepAt(RankId rank, const seek::Spot& spot, Step::Role role, const QString& text) const {
-    Step step{role,
-              rank,
-              EventIndex(spot.event),
-              SourceLocation{
-                  QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
-              text,
-              spot.pc != 0 ? std::optional(session.queries.targetOf(spot)) : std::nullopt};
-    step.moment = spot.pc != 0 ? std::optional(spot.moment) : std::nullopt;
+    Step step{role, rank, EventIndex(spot.event), sourceOfPlace(spot), text};
+    if (spot.pc != 0) {
+        step.target = session.queries.targetOf(spot);
+        step.moment = spot.moment;
+    }
     return step;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/causes/differences/source_text.h"
+#include "replay/causes/differences/source_versions.h"
 #include "replay/explain/explain_request.h"
 #include "replay/explain/inquest/ending.h"
 #include "replay/history/describe/words.h"
@@ -26,6 +26,13 @@ struct Trail;
 
 using Command = std::function<Status()>;
 using Blame = explain::Verdict::Blame;
+using explain::isSameLine;
+
+/// Of a seek::Spot or a seek::SourceFrame.
+template <typename Place>
+[[nodiscard]] SourceLocation sourceOfPlace(const Place& place) {
+    return {QString::fromStdString(place.file), place.line, QString::fromStdString(place.function), {}};
+}
 
 /// One run of the plans: what they have found so far, and their access to the searches. Results count as soon
 /// as they are added, since a plan can be cancelled at any wait.
@@ -105,14 +112,15 @@ class Inquest {
     /// Queries share one search operation, which keeps other commands out. It ends before a command().
     Task<> beginQueries();
     void endQueries();
-    /// Cancels the task after this share of the remaining budget. Returns its error instead of failing.
-    Task<Status> within(double share, Task<> task);
+    /// It fails after this share of the remaining budget.
+    Task<> within(double share, Task<> task);
+    /// The task's error becomes a note after this prefix, and the plan goes on.
+    Task<> orNote(Task<> task, QStringView prefix = {});
     /// The answer's error ends the task.
-    Task<seek::Answer> ask(RankId rank, seek::Query query);
-    Task<seek::Answer> askGoodRun(RankId rank, seek::Query query);
+    Task<seek::Answer> ask(RankId rank, seek::Query query, parting::Run run = parting::Run::Bad);
     template <typename T>
-    Task<T> get(RankId rank, seek::Query query) {
-        const seek::Answer answer = co_await ask(rank, query);
+    Task<T> get(RankId rank, seek::Query query, parting::Run run = parting::Run::Bad) {
+        const seek::Answer answer = co_await ask(rank, std::move(query), run);
         std::optional<T> data = answer.result.as<T>();
         co_return data ? Result<T>(*std::move(data))
                        : failure(rankSentence(rank, "sent an answer that cannot be read"));
@@ -161,6 +169,7 @@ class Inquest {
     std::function<void()> m_onFact;
     QString m_activity;
     QString m_undecided;
+    QString m_doubt;                           ///< the note on the first one
     std::map<QString, QStringList> m_subjects; ///< of merged notes, by their form
     std::function<void()> m_release;
     std::map<QString, parting::SourceText> m_sources;

@@ -104,10 +104,6 @@ QStringList differingValues(const QVector<RankId>& ranks, const std::vector<Resu
     return lines;
 }
 
-QStringList firstLinesOf(const QStringList& lines, qsizetype most) {
-    return lines.size() <= most ? lines : lines.first(most) << u"... and %1 more"_s.arg(lines.size() - most);
-}
-
 } // namespace
 
 Task<> addPartedStacks(Inquest& inquest) {
@@ -123,7 +119,7 @@ Task<> addPartedStacks(Inquest& inquest) {
     facts.push_back({Fact::Kind::Stacks,
                      u"The stacks of all ranks:"_s,
                      {},
-                     firstLinesOf(stackTreeLines(tree), kMostTreeLines),
+                     explain::firstLinesOf(stackTreeLines(tree), kMostTreeLines),
                      {u"stacks"_s}});
 
     const std::vector<const StackNode*> nodes = partingNodes(tree);
@@ -156,7 +152,7 @@ Task<> addPartedStacks(Inquest& inquest) {
         facts.push_back({Fact::Kind::Variables,
                          u"In %1, these values differ now between %2:"_s.arg(function, ranksPhrase(ranks)),
                          {},
-                         firstLinesOf(lines, kMostVariables),
+                         explain::firstLinesOf(lines, kMostVariables),
                          {u"across EXPRESSION"_s}});
     }
     co_return Unit{};

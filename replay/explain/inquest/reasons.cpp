@@ -24,8 +24,7 @@ Task<seek::LineReasons> askWhy(Inquest& inquest, RankId rank, seek::SourceFrame 
 }
 
 QString whyCommand(const seek::SourceFrame& line, const QVector<RankId>& ranks) {
-    return u"why %1 rank %2"_s.arg(lineText({QString::fromStdString(line.file), line.line, {}, {}}),
-                                   ranksText(ranks));
+    return u"why %1 rank %2"_s.arg(lineText(sourceOfPlace(line)), ranksText(ranks));
 }
 
 explain::Step stepOfOutcome(const Inquest& inquest, RankId rank, const seek::BranchOutcome& outcome,

@@ -1,7 +1,6 @@
 #include "replay/explain/inquest/replay_judge.h"
 
 #include "replay/explain/inquest/inquest.h"
-#include "replay/explain/plans/suspicions.h"
 
 namespace stopline::replay {
 

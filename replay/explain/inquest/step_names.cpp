@@ -5,7 +5,6 @@
 #include <QDeadlineTimer>
 
 #include <algorithm>
-#include <iterator>
 
 namespace stopline::replay {
 
@@ -13,8 +12,9 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// Empty if the steps are not known in time, or are plain.
-Task<QString> nestedStepText(Inquest& inquest, RankId rank, EventIndex event, QVector<SourceLocation> stack) {
+/// It adds nothing if the steps are not known in time, or are plain.
+Task<> addStepFact(Inquest& inquest, QString subject, RankId rank, EventIndex event,
+                   QVector<SourceLocation> stack) {
     constexpr int kPartOfBudget = 10;
     TimeSteps& steps = TimeSteps::of(StepSearch::Access(inquest.session));
     // Finding the loops can take a whole replay, and the chain of a NaN tells its own way.
@@ -27,43 +27,38 @@ Task<QString> nestedStepText(Inquest& inquest, RankId rank, EventIndex event, QV
     const StepLoop* loop = steps.chosen(rank);
     const bool isNested = !steps.busy(rank) && loop != nullptr && loop->hasInner && loop->steps->count() > 1;
     if (!isNested) {
-        co_return QString();
+        co_return Unit{};
     }
     const std::uint32_t step = steps.stepAt(rank, event, stack);
     const bool isInLoop = std::ranges::any_of(
         stack, [loop](const SourceLocation& frame) { return loop->holds(frame.file, frame.line); });
-    if (step > loop->steps->count() && isInLoop) { // that step has made no call
-        co_return u"time step %1"_s.arg(step);
-    }
+    const bool hasNoCall = step > loop->steps->count() && isInLoop;
+    const QString text = hasNoCall ? u"time step %1"_s.arg(step) : steps.text(rank, step);
     // After the loop's last call, only the stack tells whether the loop has ended.
     const bool mayHaveEnded = !isInLoop && event >= loop->steps->bounds(loop->steps->count()).second;
-    co_return mayHaveEnded ? QString() : steps.text(rank, step);
-}
-
-void addStepFact(Inquest& inquest, const QString& subject, const QString& step) {
-    if (!step.isEmpty()) {
+    if (!text.isEmpty() && !mayHaveEnded) {
         inquest.addFact({.kind = explain::Fact::Kind::Step,
-                         .text = u"%1 in %2."_s.arg(subject, step),
+                         .text = u"%1 in %2."_s.arg(subject, text),
+                         .lines = {u"The steps are those of the loop at %1."_s.arg(lineText(loop->place))},
                          .commands = {u"time-steps"_s}});
     }
+    co_return Unit{};
 }
 
 } // namespace
 
 Task<> nameTimeSteps(Inquest& inquest) {
     if (const std::optional<RankView> failed = inquest.ending.failed) {
-        const QVector<SourceLocation> stack = inquest.failedStack();
-        const QString text = co_await nestedStepText(inquest, failed->rank, failed->place.event, stack);
-        addStepFact(inquest, u"Rank %1 has failed"_s.arg(rankText(failed->rank)), text);
+        const QString subject = u"Rank %1 has failed"_s.arg(rankText(failed->rank));
+        co_await addStepFact(inquest, subject, failed->rank, failed->place.event, inquest.failedStack());
     }
-    if (!inquest.verdicts.empty() && !inquest.verdicts.front().steps.isEmpty()) {
-        const explain::Step first = inquest.verdicts.front().steps.first();
+    const explain::Step first =
+        inquest.verdicts.empty() ? explain::Step() : inquest.verdicts.front().steps.value(0);
+    if (first.location.known()) {
         QVector<SourceLocation> stack;
         stack << first.location << first.callers.value_or(QVector<SourceLocation>());
-        const QString text = co_await nestedStepText(inquest, first.rank, first.event, stack);
-        if (first.location.known()) {
-            addStepFact(inquest, u"The place at %1 lies"_s.arg(lineText(first.location)), text);
-        }
+        const QString subject = u"The place at %1 lies"_s.arg(lineText(first.location));
+        co_await addStepFact(inquest, subject, first.rank, first.event, stack);
     }
     co_return Unit{};
 }

@@ -2,6 +2,7 @@
 
 #include "replay/causes/chains/chain_input.h"
 #include "replay/causes/chains/operand_choices.h"
+#include "replay/explain/growth/large_values.h"
 #include "replay/explain/plans/abnormal_values.h"
 
 namespace stopline::replay {
@@ -18,6 +19,17 @@ void rememberTrail(Inquest& inquest, Trail trail) {
 
 } // namespace
 
+OriginChoice instructionAt(RankId rank, const seek::Mark& moment) {
+    return {rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
+}
+
+OriginChoice valueAt(RankId rank, const seek::Mark& moment, const seek::Cell& cell, bool isReal,
+                     const QString& name) {
+    return {rank,
+            {name, isReal ? u"real"_s : u"signed"_s, cell},
+            {seek::OriginRequest::Kind::Operand, moment, cell}};
+}
+
 QVector<OriginChoice> Trail::values() const {
     QVector<OriginChoice> found = chain.choices;
     found.removeIf([](const OriginChoice& one) { return one.isIndex || one.isFinal; });
@@ -32,10 +44,9 @@ std::optional<OriginChoice> Trail::suspect() const {
     // Integers are seldom what makes a real number wrong.
     all.removeIf(
         [this](const OriginChoice& one) { return chain.kind == u"real" && one.scalar.kind != u"real"; });
-    const auto weight = [](const OriginChoice& one) { return std::abs(one.scalar.text().toDouble()); };
     const bool madeHere = !Scalar{{}, chain.kind, end().cell}.isFinite();
     return all.isEmpty() || madeHere ? std::nullopt
-                                     : std::optional(*std::ranges::max_element(all, {}, weight));
+                                     : std::optional(*std::ranges::max_element(all, {}, magnitudeOf));
 }
 
 QString Trail::operandsText() const {
@@ -91,6 +102,12 @@ Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
     co_return Unit{};
 }
 
+Task<Trail> trailOf(Inquest& inquest, OriginChoice choice) {
+    Trail trail;
+    co_await extend(inquest, trail, choice);
+    co_return trail;
+}
+
 Task<> extendFurther(Inquest& inquest, Trail& trail, int searches) {
     for (int count = 0; count < searches; ++count) {
         const std::optional<OriginChoice> next = trail.suspect();
@@ -115,9 +132,7 @@ Task<> nameOperands(Inquest& inquest, Trail& trail) {
 }
 
 Task<Trail> examineInstruction(Inquest& inquest, RankId rank, const seek::Mark& moment) {
-    const OriginChoice choice{rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
-    Trail trail;
-    co_await extend(inquest, trail, choice);
+    Trail trail = co_await trailOf(inquest, instructionAt(rank, moment));
     co_await nameOperands(inquest, trail);
     co_return trail;
 }
@@ -127,8 +142,7 @@ Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoi
     choices.resize(std::min(choices.size(), kMostChoices));
     inquest.setActivity(u"following the operands"_s);
     for (const OriginChoice& choice : choices) {
-        Trail trail;
-        co_await extend(inquest, trail, choice);
+        Trail trail = co_await trailOf(inquest, choice);
         co_await extendFurther(inquest, trail, searches - 1);
         if (const QString fault = abnormalityAt(trail); !fault.isEmpty() && !choice.isNameless) {
             verdict.claim += u" On rank %1, `%2` comes from %3."_s.arg(rankText(choice.rank),
@@ -175,14 +189,13 @@ QStringList commandsForOutput(const QString& text, const QString& where) {
 }
 
 Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequest line, QString number,
-                                 bool inGoodRun) {
-    const auto ask = std::bind_front(inGoodRun ? &Inquest::askGoodRun : &Inquest::ask, &inquest, rank);
-    const seek::Answer statement = co_await ask(line);
+                                 parting::Run run) {
+    const seek::Answer statement = co_await inquest.ask(rank, line, run);
     const seek::Query query = experiment::Request{experiment::Request::Kind::Printed,
                                                   {.value = number.toStdString()},
                                                   {statement.spot.moment},
                                                   seek::Address(line.stream)};
-    const seek::Answer answer = co_await ask(query);
+    const seek::Answer answer = co_await inquest.ask(rank, query, run);
     PrintedValue printed =
         PrintedValue::of(inquest, rank, answer.computation.operands.at(0), statement.spot, number);
     const QString nth = line.occurrence != 0 ? u"%1 "_s.arg(line.occurrence) : QString();
@@ -193,11 +206,8 @@ Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequ
 
 PrintedValue PrintedValue::of(const Inquest& inquest, RankId rank, const seek::Operand& argument,
                               const seek::Spot& statement, const QString& number) {
-    return {
-        OriginChoice{rank,
-                     Scalar{u"the printed number"_s, argument.real ? u"real"_s : u"signed"_s, argument.cell},
-                     {seek::OriginRequest::Kind::Operand, argument.moment, argument.cell}},
-        inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
+    return {valueAt(rank, argument.moment, argument.cell, argument.real, u"the printed number"_s),
+            inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
 }
 
 } // namespace stopline::replay

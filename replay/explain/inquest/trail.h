@@ -26,9 +26,17 @@ struct Trail {
     [[nodiscard]] experiment::Change changeOfStore(const std::string& value) const;
 };
 
+/// For the operands of the instruction at a moment.
+[[nodiscard]] OriginChoice instructionAt(RankId rank, const seek::Mark& moment);
+/// For the origin of the value that a cell has at a moment.
+[[nodiscard]] OriginChoice valueAt(RankId rank, const seek::Mark& moment, const seek::Cell& cell,
+                                   bool isReal = true, const QString& name = {});
+
 /// Adds the links of one choice. No rank moves, so the operands have only the names that the seeker knows.
 Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice);
-/// The same without notes, for a search whose dead ends are of no interest.
+/// Begins a trail with them.
+Task<Trail> trailOf(Inquest& inquest, OriginChoice choice);
+/// As extend(), but without notes, for a search whose dead ends are of no interest.
 Task<> extendQuietly(Inquest& inquest, Trail& trail, OriginChoice choice);
 /// Follows the suspects for at most so many searches.
 Task<> extendFurther(Inquest& inquest, Trail& trail, int searches);
@@ -57,6 +65,6 @@ struct PrintedValue {
 [[nodiscard]] QStringList commandsForOutput(const QString& text, const QString& where);
 /// `line` is a query for a line of output.
 Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequest line, QString number,
-                                 bool inGoodRun = false);
+                                 parting::Run run = parting::Run::Bad);
 
 } // namespace stopline::replay

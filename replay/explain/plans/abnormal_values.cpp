@@ -1,5 +1,7 @@
 #include "replay/explain/plans/abnormal_values.h"
 
+#include "replay/explain/inquest/frame_values.h"
+
 #include <ranges>
 
 namespace stopline::replay {
@@ -89,10 +91,7 @@ QString abnormalityAt(const Trail& trail) {
 
 Task<bool> blameBadOperand(Inquest& inquest, RankId rank) {
     const SourceLocation place = inquest.failedStack().value(0);
-    Future<Result<QVector<mi::Frame>>> reply;
-    inquest.session.inspector.stack(rank, reply.handler());
-    const Result<QVector<mi::Frame>> unwound = co_await reply;
-    const QVector<mi::Frame> frames = co_await unwound;
+    const QVector<mi::Frame> frames = co_await framesOfRank(inquest, rank);
     const auto frame = std::ranges::find(frames, place.function, &mi::Frame::function);
     if (frame == frames.end() || frame->interpreted || !place.known()) {
         co_return false;
@@ -108,10 +107,7 @@ Task<bool> blameBadOperand(Inquest& inquest, RankId rank) {
     if (found[u"absent"].isString()) {
         blameAbsentArgument(inquest, found, crash);
     } else if (found[u"index"].isString()) {
-        const Status followed = co_await attempt(blameIndex(inquest, found, crash));
-        if (!followed) {
-            inquest.note(u"The index was not followed: "_s + followed.error().text);
-        }
+        co_await inquest.orNote(blameIndex(inquest, found, crash), u"The index was not followed: ");
     }
     co_return !found.toObject().isEmpty();
 }

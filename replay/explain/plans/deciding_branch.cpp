@@ -235,10 +235,7 @@ Task<bool> addDecidingBranch(Inquest& inquest, std::vector<Omission> omissions) 
     const std::size_t earlier = inquest.verdicts.size();
     for (std::size_t i = 0; i < std::min(omissions.size(), kMostOmissions); ++i) {
         BranchSearch search(inquest, omissions[i]);
-        const Status searched = co_await attempt(search.run());
-        if (!searched) {
-            inquest.note(searched.error().text);
-        }
+        co_await inquest.orNote(search.run());
         if (inquest.verdicts.size() > earlier) {
             co_return true;
         }

@@ -9,7 +9,6 @@
 #include "replay/session/api/section_api.h"
 
 #include <QFileInfo>
-#include <QRegularExpression>
 
 namespace stopline::replay {
 
@@ -29,14 +28,13 @@ bool areResidues(const compare::ValuePair& value) {
 
 /// Why another rank count gives another value there; empty if it should not.
 QString excuseOfLayout(const compare::Difference& difference) {
-
     const compare::ValuePair& value = difference.values.value().first;
     if (!value.isReal()) {
         return difference.call.function == trace::FunctionId::Bcast ? u"a setting of the layout"_s
                                                                     : QString();
     }
-    const double bad = Scalar{{}, u"real"_s, {0, value.bad}}.text().toDouble();
-    const double good = Scalar{{}, u"real"_s, {0, value.good}}.text().toDouble();
+    const double bad = realIn({0, value.bad});
+    const double good = realIn({0, value.good});
     const bool cancels = bad == 0 || good == 0 || (bad < 0) != (good < 0);
     return cancels && std::abs(bad) < kZeroSumResidue && std::abs(good) < kZeroSumResidue &&
                    difference.values->count == 1
@@ -70,12 +68,10 @@ void describeChain(const OriginChain& chain, bool isRestart, explain::Verdict& v
         for (const OriginLink& place : fault->places) {
             verdict.add(Step::of(place, verdict.steps.isEmpty() ? Step::Role::Cause : Step::Role::Input));
         }
-        const auto isAt = [](const SourceLocation& place) {
-            return [&place](const OriginLink& one) {
-                return one.location.line == place.line && one.location.file == place.file;
-            };
+        const auto isAtFault = [&fault](const OriginLink& one) {
+            return isSameLine(one.location, fault->bad.location);
         };
-        const auto own = std::find_if(links.rbegin(), links.rend(), isAt(fault->bad.location));
+        const auto own = std::find_if(links.rbegin(), links.rend(), isAtFault);
         const RankId rank = chain.links.last().rank;
         if (fault->places.isEmpty() && fault->bad.location.known()) {
             verdict.add(own != links.rend()
@@ -89,8 +85,7 @@ void describeChain(const OriginChain& chain, bool isRestart, explain::Verdict& v
                          .text = u"in the good run"_s,
                          .source = fault->good.text});
         }
-        links.resize(own != links.rend() && fault->bad.location.known() ? links.rend() - own - 1
-                                                                        : links.size());
+        links.resize(own != links.rend() ? links.rend() - own - 1 : links.size());
     }
     verdict.addEffects(links);
 }
@@ -122,14 +117,12 @@ class DifferencePlan {
         }
         m_results.emplace(m_inquest, m_report, m_options.tolerance);
         co_await m_results->open();
-        if (hasFinished()) {
+        if (hasFinishedNormally(m_inquest)) {
             std::vector<Task<>> replays;
             replays.push_back(findSymptom());
             replays.push_back(prepareNumbers());
             co_await runAll(replays);
-            const qsizetype earlier = m_inquest.result.notes.size();
             describeCoverage();
-            m_coverageNotes = m_inquest.result.notes.mid(earlier);
         }
         if (!m_symptom && resultsSuffice()) {
             m_inquest.fallback.reset();
@@ -159,8 +152,8 @@ class DifferencePlan {
             Task<> last = m_inquest.verdicts.empty() ? showPrintingStatement() : testRepair();
             co_await last;
         } else if (isNumberInFile() && m_inquest.verdicts.empty()) {
-            const explain::WrittenNumber number = m_symptom->written();
-            const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
+            const Result<PrintedValue> written =
+                co_await attempt(locateWritten(m_inquest, m_symptom->written()));
             co_await followNumber(m_inquest, written);
         }
         if (m_results->coverage().hasTimedOut) {
@@ -172,7 +165,6 @@ class DifferencePlan {
   private:
     using Pair = parting::Both<OriginChoice>;
 
-    [[nodiscard]] bool hasFinished() const { return hasFinishedNormally(m_inquest); }
     [[nodiscard]] bool isNumberInFile() const {
         return m_symptom && m_symptom->output.stream == 0 && m_symptom->difference.isReal();
     }
@@ -286,10 +278,7 @@ class DifferencePlan {
             setSymptom(m_report.differences.front());
         }
         if (m_symptom || !m_report.sameRanks) {
-            const Status compared = co_await attempt(compareNumbers());
-            if (!compared) {
-                m_inquest.note(compared.error().text);
-            }
+            co_await m_inquest.orNote(compareNumbers());
         }
         if (m_inquest.verdicts.empty() && m_report.sameRanks && m_given.tolerance.exact()) {
             m_options.tolerance = {};
@@ -303,7 +292,8 @@ class DifferencePlan {
             co_return failure(
                 u"gathered data differs, and the files cannot tell whether only its order does; a good run with the same number of ranks can"_s);
         }
-        if (!m_inquest.result.hasSymptom() && hasFinished() && m_results->coverage().ranks.isEmpty()) {
+        if (!m_inquest.result.hasSymptom() && hasFinishedNormally(m_inquest) &&
+            m_results->coverage().ranks.isEmpty()) {
             co_return failure(u"no output could be compared with that of the good run"_s);
         }
         co_return Unit{};
@@ -312,17 +302,6 @@ class DifferencePlan {
     static QString textOf(const compare::Difference& difference) {
         return u"%1: %2"_s.arg(difference.headline(), difference.summary());
     }
-    /// Once a message is the symptom, the reason for each file matters little.
-    void shortenCoverageNotes() {
-        const FileTally& files = m_results->coverage().files;
-        if (!m_symptom && !files.gaps.empty()) {
-            m_inquest.result.notes.removeIf(
-                [this](const QString& one) { return m_coverageNotes.contains(one); });
-            m_inquest.note(u"%1 could not be compared in full, first %2: %3"_s.arg(
-                compare::countText(files.gaps.size() + files.doubts.size(), u"file"_s),
-                files.gaps.front().file, files.gaps.front().reason));
-        }
-    }
 
     void setSymptom(const compare::Difference& difference) {
         for (const Sender& sender : difference.values ? difference.senders : std::vector<Sender>()) {
@@ -330,8 +309,7 @@ class DifferencePlan {
             m_inquest.symptomValues << choiceOfSent(
                 sender, {{}, value.isReal() ? u"real"_s : u"signed"_s, {0, value.bad}});
         }
-        if (hasFinished()) {
-            shortenCoverageNotes();
+        if (hasFinishedNormally(m_inquest)) {
             m_inquest.setSymptom(
                 explain::Symptom::Difference,
                 u"Only messages are known to differ from the good run: %1."_s.arg(textOf(difference)));
@@ -355,9 +333,6 @@ class DifferencePlan {
         sites << site;
         sites.removeDuplicates();
         ruleOut(form.arg(compare::shortListText(sites)));
-    }
-    [[nodiscard]] auto differs() const {
-        return std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance);
     }
 
     Task<> compareMessages() {
@@ -525,7 +500,9 @@ class DifferencePlan {
 
     Task<> followPair(Pair values, bool sameLayout = false) {
         m_inquest.setActivity(u"following the difference"_s);
-        const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = sameLayout};
+        const GoodRun good{.recording = m_options.reference,
+                           .differs = std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance),
+                           .sameLayout = sameLayout};
         const Command start = [&] { return m_inquest.goodRun->followBoth(values.bad, values.good, good); };
         co_await m_inquest.command(start);
         const QStringList commands{u"origin EXPRESSION"_s, u"good origin EXPRESSION"_s};
@@ -618,8 +595,7 @@ class DifferencePlan {
             co_return Unit{};
         }
         const auto isPrinting = [this](const OriginLink& one) {
-            return m_printedAt.known() && one.location.line == m_printedAt.line &&
-                   one.location.file == m_printedAt.file;
+            return isSameLine(one.location, m_printedAt);
         };
         if (!m_inquest.result.hasSymptom()) {
             setSymptom(text);
@@ -707,11 +683,8 @@ class DifferencePlan {
         if (!startsAtMessage) {
             printed = co_await attempt(locateSymptom());
         }
-        const Status followed = co_await attempt(followFirstNumber(printed));
-        if (!followed) {
-            m_inquest.note(u"The comparison of the computed numbers is incomplete: "_s +
-                           followed.error().text);
-        }
+        co_await m_inquest.orNote(followFirstNumber(printed),
+                                  u"The comparison of the computed numbers is incomplete: ");
         if (startsAtMessage && m_inquest.verdicts.empty()) {
             printed = co_await attempt(locateSymptom());
         }
@@ -747,7 +720,7 @@ class DifferencePlan {
         theirs.stream = own.stream;
         const PrintedValue bad = co_await locatePrinted(m_inquest, m_symptom->rank, own, one.number);
         const PrintedValue good =
-            co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, true);
+            co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, parting::Run::Good);
         m_inquest.symptomValues = {bad.choice};
         m_printedAt = bad.step.location;
         co_return Pair{bad.choice, good.choice};
@@ -810,7 +783,8 @@ class DifferencePlan {
         const Command start = [&] { return sections.start(query); };
         co_await m_inquest.command(start);
         if (!sections.report()->difference) {
-            ruleOut(u"Differences beyond the tolerance in %1"_s.arg(m_inquest.request.values));
+            m_inquest.ruleOut(u"Differences beyond the tolerance in %1"_s.arg(m_inquest.request.values),
+                              sections.report()->coverage);
             co_return Unit{};
         }
         m_inquest.setSymptom(explain::Symptom::Difference,
@@ -835,7 +809,6 @@ class DifferencePlan {
     std::map<QString, int> m_excuses; ///< by site
     bool m_skipsGather = false;
     bool m_hasOpenDifference = false;
-    QStringList m_coverageNotes;
     std::map<QString, QStringList> m_harmlessSites; ///< by the form of their sentence
 };
 

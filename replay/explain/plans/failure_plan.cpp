@@ -153,7 +153,7 @@ Task<bool> endsEitherWay(Inquest& inquest, const Guard& guard) {
 
 /// The tests of a program's own printf only decide which rank prints.
 bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
-    const QString statement = inquest.statementAt({QString::fromStdString(frame.file), frame.line, {}, {}});
+    const QString statement = inquest.statementAt(sourceOfPlace(frame));
     return statement.contains(u"vprintf") || statement.contains(u"vfprintf");
 }
 
@@ -161,7 +161,7 @@ bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
 Task<bool> onlyTestsRank(Inquest& inquest, const Guard& guard) {
     constexpr int kMostCopies = 4;
     const seek::Mark moment = co_await momentOf(inquest, guard);
-    OriginChoice next{guard.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
+    OriginChoice next = instructionAt(guard.rank, moment);
     Trail trail;
     for (int copies = 0; copies <= kMostCopies; ++copies) {
         co_await extendQuietly(inquest, trail, next);
@@ -219,8 +219,7 @@ Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::E
     explain::Fact fact{explain::Fact::Kind::Throw,
                        u"Shortly before, rank %1 has thrown a C++ exception here:"_s.arg(rankText(rank))};
     for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
-        const SourceLocation location{
-            QString::fromStdString(frame.file), frame.line, QString::fromStdString(frame.function), {}};
+        const SourceLocation location = sourceOfPlace(frame);
         fact.frames.append({u"#%1"_s.arg(fact.frames.size()), location, inquest.statementAt(location)});
     }
     fact.commands = {u"catch throw"_s, u"reverse-continue"_s};
@@ -231,10 +230,9 @@ Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::E
 /// An exit code alone has no place, so the last message of the rank stands for it.
 Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view) {
     co_await inquest.beginQueries();
-    seek::Query query;
     if (view.phase == RankPhase::Stopped) {
         const Mark stop = co_await inquest.session.queries.presentMark(view.rank);
-        query = pathQuery({seek::PathRequest::Kind::Stop}, stop);
+        const seek::Query query = pathQuery({seek::PathRequest::Kind::Stop}, stop);
         const Result<seek::ExecutedPlace> place =
             co_await attempt(inquest.get<seek::ExecutedPlace>(view.rank, query));
         if (place || view.why != StopWhy::ExitNoFinalize) {
@@ -249,8 +247,8 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
         const auto& printed = output.lines()[i];
         if (printed.rank == view.rank && !printed.text.trimmed().isEmpty() && !printed.text.startsWith('#') &&
             !printed.text.startsWith("\tat ")) {
-            query = co_await output.queryFor(i);
-            queries.push_back(query);
+            const seek::OutputRequest query = co_await output.queryFor(i);
+            queries.emplace_back(query);
         }
     }
     queries.emplace_back(seek::LastLineRequest());
@@ -259,8 +257,7 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
         found = co_await attempt(inquest.ask(view.rank, queries[i]));
     }
     const seek::Answer line = co_await found;
-    query = pathQuery({seek::PathRequest::Kind::Place}, line.spot.moment);
-    co_return co_await inquest.get<seek::ExecutedPlace>(view.rank, query);
+    co_return co_await placeAt(inquest, view.rank, line.spot.moment);
 }
 
 constexpr int kSearchesPerInput = 4;
@@ -383,10 +380,7 @@ Task<> explainFailure(Inquest& inquest) {
     if (!isInScript && (hasBadAddress || inquest.failedAllocator.isEmpty())) {
         Task<> search =
             hasBadAddress ? followBadAddress(inquest, view.rank) : followTestedValue(inquest, view);
-        const Status followed = co_await attempt(std::move(search));
-        if (!followed) {
-            inquest.note(followed.error().text);
-        }
+        co_await inquest.orNote(std::move(search));
         if (!inquest.hasConfirmed() && !inquest.keepsFirstLead) {
             co_await explainGrowthBeforeNan(inquest, nans);
             co_await explainGrowthOfMessages(inquest, view.rank);

@@ -25,8 +25,7 @@ Task<> addPartedCalls(Inquest& inquest, CallRef one, CallRef other) {
                         {u"why"_s}, Blame::Either);
     const auto addCall = [&](CallRef call, const seek::SourceFrame& frame) {
         Step step = inquest.stepAt(call, Step::Role::Cause, inquest.session.recording.callText(call));
-        step.location = {
-            QString::fromStdString(frame.file), frame.line, QString::fromStdString(frame.function), {}};
+        step.location = sourceOfPlace(frame);
         verdict.add(step);
     };
     addCall(one, *parted.in1);

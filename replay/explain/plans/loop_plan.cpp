@@ -2,8 +2,6 @@
 #include "replay/explain/plans/loop_progress.h"
 #include "replay/explain/plans/plans.h"
 
-#include <QRegularExpression>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -32,8 +30,7 @@ Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
         request.witness.moment = seek::Mark{stop.calls};
         request.until = stop.stops.back().pc;
     }
-    const seek::Query query = request;
-    const experiment::Loop loop = co_await inquest.get<experiment::Loop>(rank, query);
+    const experiment::Loop loop = co_await inquest.get<experiment::Loop>(rank, request);
     co_return RankLoop{rank, loop, callsMpi};
 }
 
@@ -70,9 +67,8 @@ Task<LoopCondition> conditionOf(Inquest& inquest, const RankLoop& found) {
     static const QRegularExpression kRegularExit(uR"(\b(while|for|do|break)\b|\bexit$)"_s,
                                                  QRegularExpression::CaseInsensitiveOption);
     const auto rankOf = [&](const LoopCondition& one) {
-        const SourceLocation place = inquest.stepAt(found.rank, one.exit->first, {}, {}).location;
         return std::pair(std::max(one.progress.kind, LoopProgress::Kind::Stands),
-                         inquest.statementAt(place).contains(kRegularExit));
+                         inquest.statementAt(sourceOfPlace(one.exit->first)).contains(kRegularExit));
     };
     const std::vector<experiment::LoopExit>& exits = found.loop.exits;
     LoopCondition best;
@@ -111,8 +107,7 @@ Task<> addSkippedUpdate(Inquest& inquest, explain::Verdict& verdict, OriginChoic
     const experiment::Request request{experiment::Request::Kind::SkippedStores,
                                       {experiment::Change::Kind::Store, from, variable.query.cell},
                                       {variable.query.mark}};
-    const seek::Query query = request;
-    const seek::Answer answer = co_await inquest.ask(variable.rank, query);
+    const seek::Answer answer = co_await inquest.ask(variable.rank, request);
     if (answer.links.size() == 2) {
         const Step branch =
             inquest.stepAt(variable.rank, answer.links[0].spot, Step::Role::Input,
@@ -193,13 +188,12 @@ Task<> examineLoops(Inquest& inquest) {
     if (progress.kind == LoopProgress::Kind::Approaches) { // that proves nothing, so it is only a note
         inquest.note(
             u"The loop at %1 seems to approach its end: on %2, its condition %3. The job may only be slow."_s
-                .arg(lineText(inquest.stepAt(found.rank, condition.exit->first, {}, {}).location), rank,
-                     progress.text));
+                .arg(lineText(sourceOfPlace(condition.exit->first)), rank, progress.text));
         co_return Unit{};
     }
     const seek::Spot& test = condition.exit != nullptr ? condition.exit->first : found.loop.head;
-    const QString values = u"values EXPRESSION at %1 rank %2"_s.arg(
-        lineText(inquest.stepAt(found.rank, test, {}, {}).location), rankText(found.rank));
+    const QString values =
+        u"values EXPRESSION at %1 rank %2"_s.arg(lineText(sourceOfPlace(test)), rankText(found.rank));
     explain::Verdict& verdict =
         inquest.addLead(isEndless ? u"This loop never ends."_s : suspicionOf(found, progress), {values});
     if (isEndless) {

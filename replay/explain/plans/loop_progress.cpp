@@ -13,9 +13,7 @@ using Compared = std::vector<double>;
 /// Empty if the numbers are not known.
 Task<Compared> comparedAt(Inquest& inquest, RankId rank, const seek::Mark& moment) {
     constexpr int kMostSearches = 5;
-    const OriginChoice branch{rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
-    Trail trail;
-    co_await extend(inquest, trail, branch);
+    Trail trail = co_await trailOf(inquest, instructionAt(rank, moment));
     Compared compared = trail.chain.answer.computation.compared;
     // A sum of flags counts the ranks that go on, and does not tell how far they are from their end.
     const auto isFlag = [&] {

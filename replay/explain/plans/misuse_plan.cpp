@@ -2,7 +2,6 @@
 #include "replay/explain/plans/deciding_branch.h"
 #include "replay/explain/plans/plans.h"
 #include "replay/explain/plans/suspicions.h"
-#include <QRegularExpression>
 
 namespace stopline::replay {
 
@@ -11,10 +10,9 @@ using namespace Qt::StringLiterals;
 namespace {
 
 Task<QVector<OriginChoice>> argumentsOf(Inquest& inquest, CallRef call) {
-    OriginChoice choice{call.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction}};
+    OriginChoice choice = instructionAt(call.rank, {});
     choice.query.sent.event = inquest.timeline().call(call).begin.value();
-    Trail trail;
-    co_await extend(inquest, trail, choice);
+    const Trail trail = co_await trailOf(inquest, choice);
     co_return trail.values();
 }
 
@@ -37,11 +35,9 @@ void listOtherMisuse(Inquest& inquest) {
     explain::Explanation& result = inquest.result;
     int count = 0;
     for (const Finding& finding : inquest.findings) {
-        const auto states = [&finding](const explain::Verdict& one) {
-            return one.claim.startsWith(finding.text);
-        };
         if (!isMisuse(finding) || finding.text == inquest.ending.text || finding.text == result.symptom ||
-            std::ranges::any_of(inquest.verdicts, states) || ++count > kMostListed) {
+            std::ranges::count(inquest.verdicts, finding.text, &explain::Verdict::finding) != 0 ||
+            ++count > kMostListed) {
             continue;
         }
         const FindingSource source = finding.sides.empty() ? FindingSource() : finding.sides.front().source;

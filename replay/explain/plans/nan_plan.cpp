@@ -26,9 +26,7 @@ Task<> showFirstNan(Inquest& inquest) {
         co_await addFirstNanFact(inquest); // it states what the search has covered
         co_return failure(nans.notes.value(0, u"`first-nan` lists no operation"_s));
     }
-    Trail trail;
-    const OriginChoice operation = choiceOfNan(nans.operations.first());
-    co_await extend(inquest, trail, operation);
+    Trail trail = co_await trailOf(inquest, choiceOfNan(nans.operations.first()));
     co_await nameOperands(inquest, trail);
     inquest
         .addObservation(
@@ -73,9 +71,7 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
         co_return false;
     }
     const seek::Cell cell{end.cell.address, first.value};
-    const OriginChoice choice{
-        end.rank, {{}, u"real"_s, cell}, {seek::OriginRequest::Kind::Operand, first.spot.moment, cell}};
-    co_await extend(inquest, trail, choice);
+    co_await extend(inquest, trail, valueAt(end.rank, first.spot.moment, cell));
     inquest.note(u"The chain skips iterations: at %1 it goes on with the first such value in that cell"_s.arg(
         end.placeText()));
     co_return true;
@@ -91,15 +87,11 @@ Task<> passComparison(Inquest& inquest, Trail& trail) {
     if (!trail.values().isEmpty() || constant == operands.end()) {
         co_return Unit{};
     }
-    const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, constant->moment);
-    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(end.rank, query);
-    const std::vector<Guard> guards = co_await guardsOf(inquest, place, end.rank, place.stretch.event, true);
-    for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
-        const seek::Mark moment = co_await momentOf(inquest, guards[i]);
-        const OriginChoice jump{
-            end.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
-        Trail branch;
-        co_await extend(inquest, branch, jump);
+    const std::vector<Guard> guards =
+        co_await guardsBefore(inquest, end.rank, constant->moment, kMostBranches);
+    for (const Guard& guard : guards) {
+        const seek::Mark moment = co_await momentOf(inquest, guard);
+        const Trail branch = co_await trailOf(inquest, instructionAt(end.rank, moment));
         const QVector<OriginChoice> compared = branch.values();
         const auto nan = std::ranges::find_if(
             compared, [](const OriginChoice& one) { return one.scalar.text().contains(u"nan"); });
@@ -278,17 +270,6 @@ Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch&
     return coverage;
 }
 
-Coverage coverageOfOutput(const Inquest& inquest) {
-    Coverage coverage = Coverage::whole();
-    if (const qint64 dropped = inquest.session.queries.output().droppedLines(); dropped != 0) {
-        coverage.addGap(Coverage::Limit::LostStart, u"the first %1 lines are no longer kept"_s.arg(dropped));
-    }
-    if (inquest.session.run.isRestored()) {
-        coverage.addGap(Coverage::Limit::LostStart, u"a restored run lacks its earlier output"_s);
-    }
-    return coverage;
-}
-
 /// A constant NaN marks missing data, and the type of raw bytes is a guess. So the element counts only if the
 /// run computes a NaN.
 Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written) {
@@ -308,17 +289,9 @@ Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written)
     co_return co_await followNan(inquest, printed.value(), true);
 }
 
-Task<explain::FileSearch> searchFiles(const Inquest& inquest, const QStringList& paths, bool onlyText) {
-    const QDeadlineTimer deadline(inquest.deadline.remainingTime() / 4);
-    return Inquest::inBackground<explain::FileSearch>([files = paths, onlyText, deadline]() mutable {
-        files.removeIf([onlyText](const QString& one) { return onlyText && !explain::isTextFile(one); });
-        return explain::findWrittenNan(files, deadline);
-    });
-}
-
 Task<> explainWrittenNan(Inquest& inquest) {
     const FileFindings journal = co_await listWrittenFiles(inquest);
-    explain::FileSearch found = co_await searchFiles(inquest, journal.outputs, false);
+    explain::FileSearch found = co_await findNanInFiles(inquest, journal.outputs, false);
     if (!found.first) {
         inquest.ruleOut(u"a NaN in the job's files so far"_s, coverageOfFiles(journal, found));
     } else if (!found.first->isText()) {
@@ -326,7 +299,7 @@ Task<> explainWrittenNan(Inquest& inquest) {
         if (inquest.result.kind == explain::Symptom::Nan || !inquest.verdicts.empty()) {
             co_return Unit{};
         }
-        found = co_await searchFiles(inquest, journal.outputs, true);
+        found = co_await findNanInFiles(inquest, journal.outputs, true);
     }
     if (!found.first) {
         co_return Unit{};
@@ -462,7 +435,7 @@ Task<> listOtherNan(Inquest& inquest) {
         co_return Unit{};
     }
     const FileFindings journal = co_await listWrittenFiles(inquest);
-    const explain::FileSearch found = co_await searchFiles(inquest, journal.outputs, false);
+    const explain::FileSearch found = co_await findNanInFiles(inquest, journal.outputs, false);
     if (found.first && (!found.first->element.name.empty() || hasNanInNumberPlace(found.first->text))) {
         inquest.addFact({explain::Fact::Kind::Nan, found.first->sentence()});
     }
@@ -478,7 +451,8 @@ Task<> explainNan(Inquest& inquest) {
     const std::vector<PrintedNan> printed = printedNans(inquest, "nan", kMostLines);
     const std::vector<PrintedNan> infinities = printedNans(inquest, "inf", kMostLines);
     if (printed.empty() && infinities.empty()) {
-        inquest.ruleOut(u"a NaN or an infinity in standard output or error"_s, coverageOfOutput(inquest));
+        inquest.ruleOut(u"a NaN or an infinity in standard output or error"_s,
+                        inquest.session.searches.coverageOfOutput());
     }
     inquest.hasSoughtNans = true;
     co_await explainPrintedLines(inquest, printed);

@@ -140,7 +140,7 @@ Task<NanList> findFirstNans(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.2;
     inquest.setActivity(u"looking for an earlier NaN"_s);
     NanList list;
-    const Status scanned = co_await inquest.within(kShareOfBudget, scanForNans(inquest, list));
+    const Status scanned = co_await attempt(inquest.within(kShareOfBudget, scanForNans(inquest, list)));
     list.notes = scanned ? list.notes : QStringList{scanned.error().text};
     inquest.firstNans = std::make_shared<NanList>(list);
     co_return list;

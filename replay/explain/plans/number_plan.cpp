@@ -1,5 +1,4 @@
 // A number in the output that the user knows to be wrong.
-#include "replay/causes/chains/good_operands.h"
 #include "replay/explain/inquest/dependence_graph.h"
 #include "replay/explain/plans/plans.h"
 #include "replay/explain/plans/suspicions.h"
@@ -35,8 +34,7 @@ Task<bool> stateAgeOfCopy(Inquest& inquest, const DependenceGraph::Bridge& bridg
     experiment::Request request{
         experiment::Request::Kind::NextStore, trail.changeOfStore({}), {}, bridge.user.pc};
     request.change.event = sent->event.value() + 1 + bridge.user.event - sent[-1].event.value();
-    const seek::Query query = request;
-    const Result<seek::Answer> answer = co_await attempt(inquest.ask(trail.end().rank, query));
+    const Result<seek::Answer> answer = co_await attempt(inquest.ask(trail.end().rank, request));
     if (!answer || answer.value().links.empty() ||
         answer.value().links.front().spot.event <= sent->event.value()) {
         co_return false;
@@ -99,7 +97,7 @@ Task<> judgeDependences(Inquest& inquest) {
     co_return Unit{};
 }
 
-Task<> explainWrittenNumber(Inquest& inquest) {
+Task<explain::WrittenNumber> findNumberInFiles(Inquest& inquest) {
     const QString& wanted = inquest.request.output;
     const FileFindings journal = co_await listWrittenFiles(inquest);
     const std::function<explain::FileSearch()> work =
@@ -116,12 +114,7 @@ Task<> explainWrittenNumber(Inquest& inquest) {
         co_return failure(
             u"`%1` was not found in %2: %3"_s.arg(wanted, QFileInfo(gap.file).fileName(), gap.reason));
     }
-    const explain::WrittenNumber& written = *found.first;
-    inquest.setSymptom(explain::Symptom::Number, written.sentence());
-    inquest.setActivity(u"following the number"_s);
-    const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
-    co_await followNumber(inquest, printed);
-    co_return co_await searchCorruption(inquest, false);
+    co_return *found.first;
 }
 
 } // namespace
@@ -132,17 +125,22 @@ Task<> explainNumber(Inquest& inquest) {
     const auto found = std::ranges::find_if(output.lines(), [&part](const auto& one) {
         return explain::numberAt(QString::fromUtf8(one.text), part).has_value();
     });
-    if (found == output.lines().end()) {
-        co_return co_await explainWrittenNumber(inquest);
-    }
-    const RankId rank = found->rank;
-    const QString line = QString::fromUtf8(found->text);
-    const QString number = explain::numberAt(line, part).value().text;
-    inquest.setSymptom(explain::Symptom::Number,
-                       u"Rank %1 prints %2 in \"%3\"."_s.arg(rankText(rank), number, line.simplified()));
     inquest.setActivity(u"following the number"_s);
-    const seek::OutputRequest query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
-    const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
+    Result<PrintedValue> printed = Error();
+    if (found == output.lines().end()) {
+        const explain::WrittenNumber written = co_await findNumberInFiles(inquest);
+        inquest.setSymptom(explain::Symptom::Number, written.sentence());
+        printed = co_await attempt(locateWritten(inquest, written));
+    } else {
+        const RankId rank = found->rank;
+        const QString line = QString::fromUtf8(found->text);
+        const QString number = explain::numberAt(line, part).value().text;
+        inquest.setSymptom(explain::Symptom::Number,
+                           u"Rank %1 prints %2 in \"%3\"."_s.arg(rankText(rank), number, line.simplified()));
+        const seek::OutputRequest query =
+            co_await output.queryFor(std::size_t(found - output.lines().begin()));
+        printed = co_await attempt(locatePrinted(inquest, rank, query, number));
+    }
     co_await followNumber(inquest, printed);
     co_return co_await searchCorruption(inquest, false);
 }

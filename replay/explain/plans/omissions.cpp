@@ -9,11 +9,6 @@ namespace stopline::replay {
 
 namespace {
 
-std::optional<CallRef> lastCallOf(const Timeline& timeline, RankId rank) {
-    return rank.value() >= 0 && timeline.callCount(rank) > 0 ? timeline.callAt(rank, timeline.lastEvent(rank))
-                                                             : std::nullopt;
-}
-
 void findExample(const Timeline& timeline, const Message& open, Omission& omission) {
     constexpr std::size_t kRecentMessages = 20'000;
     const bool sends = omission.kind == Omission::Kind::Send;
@@ -53,6 +48,12 @@ void addAbsentMember(const Timeline& timeline, CallRef waiter, std::vector<Omiss
 }
 
 } // namespace
+
+std::optional<CallRef> lastCallOf(const Timeline& timeline, RankId rank) {
+    const bool hasCalls =
+        rank.value() >= 0 && rank.value() < timeline.rankCount() && timeline.callCount(rank) > 0;
+    return hasCalls ? timeline.callAt(rank, timeline.lastEvent(rank)) : std::nullopt;
+}
 
 const trace::EventDetails& detailsOf(const Timeline& timeline, CallRef call) {
     return timeline.details(call.rank, timeline.call(call).beginDetails);

@@ -29,6 +29,7 @@ struct Omission {
 [[nodiscard]] std::vector<Omission> findOmissions(const Timeline& timeline);
 /// For two calls that do not fit each other. Only collectives have any.
 [[nodiscard]] std::vector<Omission> omissionsBetween(const Timeline& timeline, CallRef one, CallRef other);
+[[nodiscard]] std::optional<CallRef> lastCallOf(const Timeline& timeline, RankId rank);
 [[nodiscard]] const trace::EventDetails& detailsOf(const Timeline& timeline, CallRef call);
 
 } // namespace stopline::replay

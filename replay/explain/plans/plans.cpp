@@ -1,29 +1,22 @@
 #include "replay/explain/plans/plans.h"
 
-#include "replay/explain/comparison/good_build.h"
 #include "replay/explain/growth/growth_rule.h"
 #include "replay/explain/inputs/input_rules.h"
 #include "replay/explain/inquest/callers.h"
 #include "replay/explain/inquest/facts.h"
 #include "replay/explain/inquest/replay_judge.h"
 #include "replay/explain/inquest/step_names.h"
+#include "replay/job/stored/recorded_build.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/saved_rank_api.h"
+
+#include <QFileInfo>
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
 namespace {
-
-bool anyRank(const Implementations& session, bool (*test)(const RankView&)) {
-    for (int rank = 0; rank < session.ranks.rankCount(); ++rank) {
-        if (test(session.ranks.rank(RankId(rank)))) {
-            return true;
-        }
-    }
-    return false;
-}
 
 Task<> pauseJob(const Implementations& session) {
     const Inquest::Condition isStill = [&session] {
@@ -46,7 +39,7 @@ Task<> settleJob(Inquest& inquest) {
     if (session.findings.deadlock() == nullptr) { // ranks that poll are deadlocked only while they run
         co_await pauseJob(session);
     }
-    if (anyRank(session, [](const RankView& view) { return view.past; })) {
+    if (session.control.whyNot(Verb::Present).isEmpty()) {
         const QObject scope;
         Future<> arrived;
         QObject::connect(
@@ -78,6 +71,17 @@ Task<> noteLostHistory(Inquest& inquest) {
         inquest.ruleOut(u"a cause in the early part of the run"_s, early);
     }
     co_return Unit{};
+}
+
+/// If the good run's program has been rebuilt, the plans would blame values that they cannot compare.
+Task<> requireGoodBuild(Inquest& inquest) {
+    const QString path = inquest.session.comparison.options().reference;
+    if (path.isEmpty() || QFileInfo(path).isDir() || inquest.request.onlyEndless) {
+        co_return Unit{};
+    }
+    const std::function<QString()> check = std::bind_front(whyNotRecordedBuild, path);
+    const QString why = co_await Inquest::inBackground(check);
+    co_return failureIfAny(why.isEmpty() ? why : u"The good run cannot be replayed: "_s + why);
 }
 
 using Plan = Task<> (*)(Inquest&);

@@ -1,9 +1,9 @@
 #include "replay/explain/plans/sent_nan.h"
 
 #include "replay/causes/chains/payload.h"
+#include "replay/explain/comparison/number_comparison.h"
 
 #include <cmath>
-#include <cstring>
 
 namespace stopline::replay {
 
@@ -11,29 +11,21 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-template <typename Real>
-std::optional<seek::Cell> firstNanOfType(const std::string& bytes) {
-    for (std::size_t at = 0; at + sizeof(Real) <= bytes.size(); at += sizeof(Real)) {
-        Real value = 0;
-        std::memcpy(&value, bytes.data() + at, sizeof value);
-        if (std::isnan(value)) {
-            return seek::Cell{.address = at, .bytes = bytes.substr(at, sizeof value)};
-        }
-    }
-    return std::nullopt;
-}
-
 /// The cell's address is an offset in the part.
 std::optional<seek::Cell> firstNanOfPart(const seek::PayloadPart& part) {
     const std::vector<ValueField> fields = valueFieldsOf(part.signature);
-    if (!part.sent || part.differs || fields.size() != 1) {
+    const bool isFloat = fields.size() == 1 && fields.front().type == trace::ValueType::Float;
+    const bool isDouble = fields.size() == 1 && fields.front().type == trace::ValueType::Double;
+    if (!part.sent || part.differs || !(isFloat || isDouble)) {
         return std::nullopt;
     }
-    if (fields.front().type == trace::ValueType::Float) {
-        return firstNanOfType<float>(part.bytes);
+    const std::size_t size = isFloat ? sizeof(float) : sizeof(double);
+    for (std::size_t at = 0; at + size <= part.bytes.size(); at += size) {
+        if (seek::Cell cell{.address = at, .bytes = part.bytes.substr(at, size)}; std::isnan(realIn(cell))) {
+            return cell;
+        }
     }
-    return fields.front().type == trace::ValueType::Double ? firstNanOfType<double>(part.bytes)
-                                                           : std::nullopt;
+    return std::nullopt;
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "replay/explain/inquest/callers.h"
 #include "replay/explain/inquest/dependence_graph.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/session/api/memory_coverage.h"
 
 #include <QDir>
 
@@ -83,32 +84,10 @@ QString commandOfFinding(const Finding& finding) {
 }
 
 Coverage coverageOfMemorySearch(const Inquest& inquest, const Status& status) {
-    using Limit = Coverage::Limit;
     if (!status) {
-        return Coverage::none(Limit::Unfinished, status.error().text);
+        return Coverage::none(Coverage::Limit::Unfinished, status.error().text);
     }
-    Coverage coverage;
-    const Coverage history = inquest.history();
-    for (const Coverage::Gap& gap : history.gaps()) {
-        if (gap.limit == Limit::AbsentRank || gap.limit == Limit::LostEnd) {
-            coverage.addGap(gap.limit, gap.reason, gap.ranks);
-        }
-    }
-    for (const RankMemory& one : inquest.session.memory.ranks()) {
-        if (!one.summary) {
-            coverage.addGap(Limit::Unfinished, u"the search has failed: the rank "_s + one.error, {one.rank});
-            continue;
-        }
-        coverage.addRank(one.rank);
-        if (one.summary->firstEvent != 0) {
-            coverage.addGap(Limit::LostStart, u"the start of the run was not searched"_s, {one.rank});
-        } else if (!one.summary->complete) {
-            coverage.addGap(Limit::Unfinished, u"the end of the run was not searched"_s, {one.rank});
-        } else if (!one.summary->gaps.empty()) {
-            coverage.addGap(Limit::Skipped, u"the search has gaps, which that command lists"_s, {one.rank});
-        }
-    }
-    return coverage;
+    return coverageOfCheck(inquest.session.memory.ranks(), inquest.history());
 }
 
 Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed) {
@@ -199,9 +178,7 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
     explain::Verdict& verdict =
         isTied ? inquest.addLead(finding.text, commands, blamed > 1 ? Blame::Either : Blame::Cause)
                : inquest.addObservation(finding.text, commands);
-    if (!isTied) {
-        verdict.caveatAt = finding.text.size();
-    }
+    verdict.finding = finding.text;
     for (const FindingSide& side :
          std::span(finding.sides).first(std::min(finding.sides.size(), kMostSides))) {
         verdict.add(
@@ -256,7 +233,7 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
     }
     cures.resize(std::min<std::size_t>(cures.size(), 2));
     for (const auto& [i, success] : cures) {
-        const QString store = lineText(inquest.stepAt(end.rank, links[i + 1].spot, {}, {}).location);
+        const QString store = lineText(sourceOfPlace(links[i + 1].spot));
         // The experiment cannot tell whether the assignment or the use was meant to be skipped.
         explain::Verdict verdict{
             .claim =

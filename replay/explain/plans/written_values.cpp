@@ -1,10 +1,10 @@
 #include "replay/explain/plans/written_values.h"
 
 #include "replay/explain/comparison/result_comparison.h"
+#include "replay/explain/plans/omissions.h"
 #include "tracelib/files/write_log.h"
 
 #include <QFileInfo>
-#include <QRegularExpression>
 #include <array>
 
 namespace stopline::replay {
@@ -50,16 +50,11 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
             request.until = answer.address;
             request.witness.cell.address = fit->offset;
         }
-        const seek::Query query = request;
-        Task<seek::Answer> asked =
-            run == parting::Run::Good ? inquest.askGoodRun(rank, query) : inquest.ask(rank, query);
-        answer = co_await asked;
+        answer = co_await inquest.ask(rank, request, run);
         if (answer.computation.operands.empty()) {
             co_return failure(rankSentence(rank, "does not write that value"));
         }
-        writes[run] = PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
-                                       numbers[run].number)
-                          .choice;
+        writes[run] = valueOfWrite(inquest, rank, answer, numbers[run]).choice;
     }
     co_return writes;
 }
@@ -71,8 +66,7 @@ Task<PrintedValue> locateInLine(Inquest& inquest, explain::WrittenNumber written
         co_await inquest.session.queries.writerOfLine(written.file, written.line, written.number);
     experiment::Request request = requestForWrite(written, lastCallEvent(inquest, writer.rank));
     request.witness.moment = writer.answer.spot.moment;
-    const seek::Query query = request;
-    const seek::Answer answer = co_await inquest.ask(writer.rank, query);
+    const seek::Answer answer = co_await inquest.ask(writer.rank, request);
     if (answer.computation.operands.empty() || answer.spot.place() != writer.answer.spot.place()) {
         co_return failure(u"the statement that writes the line does not format that number"_s);
     }
@@ -98,6 +92,14 @@ Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     co_return journal;
 }
 
+Task<explain::FileSearch> findNanInFiles(const Inquest& inquest, const QStringList& paths, bool onlyText) {
+    const QDeadlineTimer deadline(inquest.deadline.remainingTime() / 4);
+    return Inquest::inBackground<explain::FileSearch>([files = paths, onlyText, deadline]() mutable {
+        files.removeIf([onlyText](const QString& one) { return onlyText && !explain::isTextFile(one); });
+        return explain::findWrittenNan(files, deadline);
+    });
+}
+
 bool replaysRecording(const Inquest& inquest) {
     // Only a store that can publish its files has write logs.
     const auto settings = files::Settings::decode(inquest.session.run.fileSettings().toStdString());
@@ -106,9 +108,8 @@ bool replaysRecording(const Inquest& inquest) {
 }
 
 std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank) {
-    const Timeline& timeline = inquest.timeline();
-    const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
-    return last ? timeline.call(*last).begin.value() : 0;
+    const auto last = lastCallOf(inquest.timeline(), rank);
+    return last ? inquest.timeline().call(*last).begin.value() : 0;
 }
 
 Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written) {

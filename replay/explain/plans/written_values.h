@@ -10,6 +10,7 @@ namespace stopline::replay {
 
 /// Its outputs are regular files, in the order in which they were finished.
 Task<FileFindings> listWrittenFiles(Inquest& inquest);
+Task<explain::FileSearch> findNanInFiles(const Inquest& inquest, const QStringList& paths, bool onlyText);
 /// The job replays a recording, so the real files can be those of any run.
 [[nodiscard]] bool replaysRecording(const Inquest& inquest);
 /// The begin of the rank's last call; 0 without one.

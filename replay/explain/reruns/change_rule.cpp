@@ -3,7 +3,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/source/input_text.h"
-#include "replay/explain/comparison/good_results.h"
+#include "replay/explain/comparison/result_comparison.h"
 #include "replay/explain/inputs/input_rules.h"
 #include "replay/explain/reruns/input_changes.h"
 #include "replay/explain/reruns/private_jobs.h"
@@ -34,7 +34,8 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
         if (one.hasChanged) {
             const seek::Query query =
                 inputs::Request{.kind = inputs::Request::Kind::Contents, .text = toNative(one.path)};
-            const Result<seek::Answer> answer = co_await attempt(inquest.askGoodRun(RankId(0), query));
+            const Result<seek::Answer> answer =
+                co_await attempt(inquest.ask(RankId(0), query, parting::Run::Good));
             one.bytes = answer ? answer.value().result.as<std::string>().value_or("") : "";
             one.isKnown = one.bytes.size() == one.size;
         }
@@ -53,20 +54,12 @@ QStringList settingsAmong(QStringList arguments, const std::vector<InputFile>& f
 }
 
 bool hasSameProgram(const Inquest& inquest, const RecordingFile& good) {
-    const agent::Hello* hello = inquest.session.run.helloOf(RankId(0));
-    if (hello == nullptr || good.rankCount() != inquest.session.ranks.rankCount()) {
-        return false;
-    }
     const auto isUnchanged = [](const CodeModule& one) {
         const std::string build = debuginfo::ElfFile(one.path).buildId();
         return build.empty() || build == one.build || one.path.find("/libstopline") != std::string::npos;
     };
-    const std::vector<CodeModule>& modules = good.ranks.front().modules;
-    const std::string own =
-        debuginfo::ElfFile(toNative(QDir(hello->directory).filePath(hello->program))).buildId();
-    return (own.empty() ? toNative(hello->program) == good.ranks.front().program
-                        : std::ranges::count(modules, own, &CodeModule::build) != 0) &&
-           std::ranges::all_of(modules, isUnchanged);
+    return good.rankCount() == inquest.session.ranks.rankCount() && hasSameExecutable(inquest, good) &&
+           std::ranges::all_of(good.ranks.front().modules, isUnchanged);
 }
 
 class ChangeSearch {
@@ -326,10 +319,7 @@ Task<bool> explainChangedInput(Inquest& inquest) {
 
     QStringList others = changes.gaps();
     const QStringList command = commandOfRank(inquest);
-    QStringList goodCommand;
-    for (const std::string& word : good.ranks.front().command) {
-        goodCommand << fromNative(word);
-    }
+    const QStringList goodCommand = commandOfRecordedRank(good);
     if (!command.isEmpty() && !goodCommand.isEmpty() && command.mid(1) != goodCommand.mid(1) &&
         settingsAmong(command.mid(1), inputs->files()) != settingsAmong(goodCommand.mid(1), goodFiles)) {
         others << u"The arguments are `%1` (good run: `%2`)."_s.arg(command.mid(1).join(u' '),

@@ -15,9 +15,7 @@ Task<bool> hasVisibleSymptom(Inquest& inquest) {
         co_return hasEvidentSymptom(inquest);
     }
     const FileFindings journal = co_await listWrittenFiles(inquest);
-    const std::function<explain::FileSearch()> search = std::bind_front(
-        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 8));
-    const explain::FileSearch found = co_await Inquest::inBackground(search);
+    const explain::FileSearch found = co_await findNanInFiles(inquest, journal.outputs, false);
     co_return found.first.has_value();
 }
 
