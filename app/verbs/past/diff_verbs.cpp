@@ -2,6 +2,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/good_verb.h"
 #include "app/verbs/past/origin_report.h"
+#include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/session/api/comparison_api.h"
@@ -96,13 +97,13 @@ Task<> diffOriginVerb(Context& c) {
     const int number = c.line.words.value(0, u"1"_s).toInt();
     co_await updateComparison(c);
     const std::vector<compare::Difference>& differences = comparison.report()->differences;
-    c.reply.set(u"coverage", comparison.report()->coverage.toJson());
+    const Coverage compared = comparison.report()->coverage;
+    c.reply.set(u"coverage", compared.toJson());
     if (const auto paused = number == 1 ? comparison.pausedRank() : std::nullopt) {
         c.print(*paused, u"is paused outside MPI, and no call differs so far"_s);
     } else if (number < 1 || number > std::ssize(differences)) {
         co_return failure(differences.empty()
-                              ? negativeAnswer(u"the run does not differ from the good one"_s,
-                                               comparison.report()->coverage)
+                              ? negativeAnswer(u"the run does not differ from the good one"_s, compared)
                               : u"choose a difference from 1 to %1"_s.arg(differences.size()));
     } else {
         const compare::Difference& difference = differences[std::size_t(number - 1)];
@@ -111,7 +112,8 @@ Task<> diffOriginVerb(Context& c) {
         c.reply.set(u"difference", difference.toJson());
     }
     const Status begun = comparison.goTo(std::size_t(number - 1));
-    co_await awaitSearch(c, begun);
+    const std::function<Coverage()> coverage = [&compared] { return Coverage(compared); };
+    co_await awaitCoveredSearch(c, begun, coverage);
     if (comparison.followedValue()) {
         printOriginChain(c, 0);
         c.showPanel(u"origin"_s);

@@ -307,8 +307,10 @@ QStringList Report::lines() const {
         text << u"  and %1 more"_s.arg(differences.size() - kMostListed);
     }
     if (differences.empty() && comparedAnything()) {
-        return text + replay::negativeAnswerLines(u"No difference in "_s + comparedCallsText(*this), coverage,
-                                                  notes);
+        // In the released output, the gap of a damaged recording is a warning and gets no note.
+        const replay::Coverage noted = warnings.isEmpty() ? coverage : replay::Coverage::whole();
+        return text +
+               replay::negativeAnswerLines(u"No difference in "_s + comparedCallsText(*this), noted, notes);
     }
     text << totalsText();
     for (const QString& note : notes) {
