@@ -130,7 +130,15 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
         }
     }
     const StepLoop loop = co_await timeLoopOf(inquest, line.rank);
-    co_return printed.spot.event < loop.steps->bounds(1).first.value();
+    const auto endOf = [](const StepLoop& one) { return one.steps->bounds(one.steps->count()).second; };
+    EventIndex start = loop.steps->bounds(1).first;
+    // A loop around the time loop, as over the commands of an input, computes results too.
+    for (const StepLoop& other : TimeSteps::of(StepSearch::Access(inquest.session)).loops(line.rank)) {
+        if (!other.isGuess() && endOf(other) > endOf(loop)) {
+            start = std::min(start, other.steps->bounds(1).first);
+        }
+    }
+    co_return printed.spot.event < start.value();
 }
 
 Task<NanList> findFirstNans(Inquest& inquest) {
