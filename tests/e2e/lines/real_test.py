@@ -11,6 +11,7 @@ sys.path += [str(TESTS / "e2e/questions"), str(TESTS / "suite/real")]
 from compare_walks import DIFFERENT, EQUAL, MISSING, PARTLY, UNCONFIRMED, outcome  # noqa: E402
 from examine_real import RIGHT, VERBS, WRONG, Session, draw_places, examine, parse_options  # noqa: E402
 from question_case import BUILD, QuestionCase  # noqa: E402
+from witnesses import CompiledWitness  # noqa: E402
 
 MODELS = TESTS / "e2e/endings/models"
 GENERAL_NOTE = "rank 0 runs optimised code here, in which visits can be merged and stores can be moved"
@@ -32,7 +33,9 @@ def falsifications(verb):
         "values": [lambda data: data["visits"][0]["values"][0].update(value=FALSE_NUMBER),
                    lambda data: moved(data["visits"][0]["location"]),
                    lambda data: data["visits"][0]["values"].clear()],
-        "print": [lambda data: data["values"][0].update(value=FALSE_NUMBER)],
+        "print": [lambda data: data["values"][0].update(value=FALSE_NUMBER),
+                  lambda data: data["values"][0].update(
+                      value="<optimized out>", lastValues=[{"value": FALSE_NUMBER, "earlierIteration": False}])],
         "writes": [lambda data: data["writes"][0]["rows"].clear(), lambda data: data["writes"][0]["rows"].pop(),
                    lambda data: data["writes"][0]["rows"][-1].update(value=FALSE_NUMBER),
                    lambda data: moved(data["writes"][0]["rows"][-1]["location"])],
@@ -83,6 +86,17 @@ class Tests(QuestionCase):
     def test_python(self):
         sources = MODELS / "python"
         self.expect_strict_scores(self.answers(sources, "--ranks", "1", self.python(), sources / "main.py"))
+
+    def test_writes_of_an_unchanged_value(self):
+        source = Path(__file__).resolve().parent / "programs/unchanged.c"
+        self.tool("mpicc", "-g", "-fopenmp", source, "-o", "app")
+        program = str(self.folder / "app")
+        options = parse_options(["--ranks", "1", "--unoptimised", program, "--coverage", program, program])
+        task = {"file": str(source), "line": 15, "operands": ["cells[0]"], "target": "", "most": 1, "visit": 1}
+        with mock.patch.dict(os.environ, self.environment):
+            witness = CompiledWitness(options, self.folder)
+            (writes,), = witness.writes(witness.exchange([[task]]))
+        self.assertEqual([one["lines"][0][1] for one in writes], [9, 10, 13])
 
     def test_outcomes_of_walks(self):
         true = {"count": 5, "values": ["1", "2", "3", "5"]}

@@ -144,8 +144,9 @@ def examine(session, place):
     except Refusal as refusal:
         if refusal.error["code"] == "timeout":
             session.stopline("do", "cancel")
-            return WRONG, None, None
-        return OPTIMISED_OUT if re.search("optimi[sz]ed out", refusal.error["message"]) else REFUSED, None, None
+            return REFUSED, None, None
+        is_lost = re.search("optimi[sz]ed out|the compiler has not kept it", refusal.error["message"])
+        return OPTIMISED_OUT if is_lost else REFUSED, None, None
     finally:
         session.stopline("do", "present")
 

@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import sys
+import traceback
 from pathlib import Path
 
 import gdb
@@ -53,7 +54,11 @@ class Hook(gdb.Breakpoint):
         self.action = action
 
     def stop(self):
-        return bool(self.action())
+        try:
+            return bool(self.action())
+        except Exception:  # gdb would go on, and the truth would lack this hit
+            traceback.print_exc()
+            os._exit(1)
 
 
 class Line:
@@ -135,7 +140,7 @@ class Cell(Line):
 
     def write(self):
         lines, libraries, frame = [], [], gdb.newest_frame()
-        while frame is not None:
+        while frame is not None and frame.pc() != 0:
             place = gdb.find_pc_line(frame.pc() - 1)
             if frame.name() in ("malloc", "realloc"):
                 self.is_done = frame.name() == "realloc"  # the earlier writes were to another address
@@ -169,6 +174,9 @@ def main():
                     "set print thread-events off", "break main", "run", "delete", "sharedlibrary libc.so",
                     "sharedlibrary witness_heap", "set language c"):
         gdb.execute(command)
+    if any("cell" in one for one in tasks):  # gdb unwinds only the libraries whose symbols it has read
+        gdb.execute("set auto-solib-add on")
+        gdb.execute("sharedlibrary")
     Tick("tick")
     observers = [(Cell if "cell" in one else Line)(one) for one in tasks]
     gdb.execute("set language auto")

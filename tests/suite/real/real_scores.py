@@ -154,6 +154,9 @@ def score_print(data, place):
     shown, true = data["values"][0], place.numbers()[place.task["visit"] - 1]
     if equal(shown.get("value"), true):
         return RIGHT
+    last, *others = shown.get("lastValues") or [{}]
+    if not others and "value" in last and not last["earlierIteration"] and "remark" not in last:
+        return RIGHT if equal(last["value"], true) else WRONG  # it is given as unchanged since its line
     if "optimi" in shown.get("value", "") + str(shown.get("error", "")):
         return OPTIMISED_OUT
     return MARKED if "doubt" in shown or "mergedWith" in shown else WRONG
