@@ -1,5 +1,6 @@
 #include "app/verbs/state/last_value_report.h"
 
+#include "replay/session/api/last_operands.h"
 #include "replay/session/api/past_values_api.h"
 
 #include <QRegularExpression>
@@ -11,6 +12,8 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 namespace {
+
+constexpr std::chrono::seconds kPatienceOfPrint(20);
 
 /// Without `patience`, the command's limit holds.
 Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, FrameId frame,
@@ -74,7 +77,11 @@ Task<OptimisedByRank> askAboutPrinted(Context& c, QVector<RankId> ranks, QString
     if (!expression.contains(path)) {
         ranks.clear();
     }
-    return askRanksForLastValues(c, std::move(ranks), {}, std::move(expression), std::chrono::seconds(20));
+    return askRanksForLastValues(c, std::move(ranks), {}, std::move(expression), kPatienceOfPrint);
+}
+
+Task<OptimisedByRank> askAboutOperands(Context& c, RankId rank, const QString& expression) {
+    return askRanksForLastValues(c, {rank}, {}, withLastOperands(expression), kPatienceOfPrint);
 }
 
 Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks) {

@@ -1,6 +1,7 @@
 #include "app/verbs/state/lost_operands.h"
 
 #include "app/verbs/state/last_value_report.h"
+#include "replay/session/api/last_operands.h"
 
 #include <QRegularExpression>
 
@@ -16,12 +17,35 @@ QRegularExpression variablePattern(const QString& name) {
     return QRegularExpression(uR"((?<![\w.$%])(?<!->|::))"_s + name + uR"((?![\w.%(\[]|->))"_s);
 }
 
-} // namespace
-
-Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString expression) {
-    // An assignment or a call in C must not be repeated with other values.
+/// An assignment or a call in C must not be repeated with other values.
+bool mayRepeat(const QString& expression) {
     static const QRegularExpression kEffect(uR"([="']|\+\+|--)"_s);
     static const QRegularExpression kCall(uR"([\w\])>]\s*\()"_s);
+    return !expression.contains(kEffect) && !expression.contains(kCall);
+}
+
+Task<QString> valueOrNothing(Context& c, RankId rank, FrameId frame, QString expression) {
+    const Pending<QString> answer(c.waiter);
+    c.session.inspector().evaluate(rank, frame, expression, answer);
+    co_await c.until([&answer] { return answer.ready(); }, noAnswerFromGdb());
+    co_return answer.result() ? answer.result().value() : QString();
+}
+
+} // namespace
+
+Task<QString> recoverValue(Context& c, RankId rank, FrameId frame, QString expression) {
+    if (!mayRepeat(expression)) {
+        co_return QString();
+    }
+    OptimisedByRank found = co_await askAboutOperands(c, rank, expression);
+    if (!hasAllOperands(found[rank])) {
+        co_return QString();
+    }
+    const QString recovered = withLastOperands(expression);
+    co_return co_await valueOrNothing(c, rank, frame, recovered);
+}
+
+Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString expression) {
     static const QRegularExpression kInteger(uR"(^-?\d+$)"_s);
     QStringList names;
     for (const QRegularExpressionMatch& match :
@@ -32,7 +56,7 @@ Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString
     names.removeOne(expression.trimmed());
     const QVector<RankId> ranks{rank};
     QStringList lost;
-    bool isKnown = !expression.contains(kEffect) && !expression.contains(kCall);
+    bool isKnown = mayRepeat(expression);
     for (const QString& name : std::as_const(names)) {
         OptimisedByRank found = co_await askAboutPrinted(c, ranks, name);
         for (const LastValue& last : found[rank].lastOf(name)) {
@@ -43,11 +67,9 @@ Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString
         }
     }
     if (isKnown && !lost.isEmpty()) {
-        const Pending<QString> answer(c.waiter);
-        c.session.inspector().evaluate(rank, frame, expression, answer);
-        co_await c.until([&answer] { return answer.ready(); }, noAnswerFromGdb());
-        if (const Result<QString>& value = answer.result()) {
-            c.print(rank, u"with the last values, %1 = %2"_s.arg(expression, c.tidy(value.value())));
+        const QString value = co_await valueOrNothing(c, rank, frame, expression);
+        if (!value.isEmpty()) {
+            c.print(rank, u"with the last values, %1 = %2"_s.arg(expression, c.tidy(value)));
         }
     }
     co_return lost.join(u"; ");

@@ -175,14 +175,23 @@ Task<> printVerb(Context& c) {
             }
             list << object;
         } else {
+            // gdb's methods for containers hide the reason.
+            const bool lacksOperand = answer.error().text.contains(u"optimized out") ||
+                                      answer.error().text.contains(u"executing Python");
+            QString recovered;
+            if (lacksOperand) {
+                recovered = co_await recoverValue(c, ranks[i], frameOf(c.session, ranks[i]), expression);
+            }
+            if (!recovered.isEmpty()) {
+                list << printNamedValue(c, ranks[i], expression, recovered, {{u"rank"_s, toJson(ranks[i])}});
+                continue;
+            }
             list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
             static const QRegularExpression macro(uR"(^No symbol "[A-Z][A-Z\d_]+")"_s);
             const QString hint =
                 answer.error().text.contains(macro) ? u" If it is a macro, compile with -g3."_s : QString();
             status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text + hint));
-            // gdb's methods for containers hide the reason.
-            if (answer.error().text.contains(u"optimized out") ||
-                answer.error().text.contains(u"executing Python")) {
+            if (lacksOperand) {
                 const QString lost =
                     co_await reportLostOperands(c, ranks[i], frameOf(c.session, ranks[i]), expression);
                 if (!lost.isEmpty()) {

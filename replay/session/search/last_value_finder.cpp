@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/api/last_operands.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -20,6 +21,7 @@ struct LastValueFinder::Job {
     Progress progress;
     seek::RegisterRequest request = {};
     Found found = {};
+    bool isInSearch = false;
     bool replays = false;
     bool cancelled = false;
 
@@ -88,7 +90,15 @@ void LastValueFinder::find(RankId rank, FrameId frame, const QString& expression
 }
 
 Task<LastValueFinder::Found> LastValueFinder::findStart(RankId rank, const QString& expression) {
-    return search(std::make_shared<Job>(Job{rank, {}, expression, true, {}}));
+    const auto job = std::make_shared<Job>(Job{rank, {}, expression, true, {}});
+    job->isInSearch = true;
+    return search(job);
+}
+
+Task<LastValueFinder::Found> LastValueFinder::findOperands(RankId rank, const QString& expression) {
+    const auto job = std::make_shared<Job>(Job{rank, {}, withLastOperands(expression), false, {}});
+    job->isInSearch = true;
+    return search(job);
 }
 
 void LastValueFinder::cancel(RankId rank) {
@@ -148,7 +158,7 @@ Task<std::vector<seek::LastValue>> LastValueFinder::askSeeker(Job& job, const se
 }
 
 Task<> LastValueFinder::recover(Job& job) {
-    if (!job.follows) {
+    if (!job.isInSearch) {
         co_await failureIfAny(m_search.whyNot());
     }
     const Mark mark = co_await m_search.currentMark(job.rank);

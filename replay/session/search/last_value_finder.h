@@ -32,6 +32,8 @@ class LastValueFinder final : public LastValueApi {
     void cancel(RankId rank) override;
     /// During a search. It finds nothing unless the expression is a variable or member outside memory.
     Task<Found> findStart(RankId rank, const QString& expression);
+    /// During a search; see withLastOperands().
+    Task<Found> findOperands(RankId rank, const QString& expression);
 
   private:
     struct Job;

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/causes/chains/python_operands.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/api/last_operands.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 
@@ -48,8 +49,17 @@ Task<ValueLocator::Start> ValueLocator::locate(RankId rank, const QString& expre
     if (expression.isEmpty()) {
         co_return co_await atCrash(rank);
     }
-    const Result<QJsonValue> found =
-        co_await askGdb(m_inspector, rank, FrameId(), "origin.locate", expression);
+    Result<QJsonValue> found = co_await askGdb(m_inspector, rank, FrameId(), "origin.locate", expression);
+    if (!found) {
+        const Result<LastValueFinder::Found> operands =
+            co_await attempt(m_finder.findOperands(rank, expression));
+        if (operands && hasAllOperands(operands.value().variables)) {
+            const QString recovered = withLastOperands(expression);
+            const Result<QJsonValue> again =
+                co_await askGdb(m_inspector, rank, FrameId(), "origin.locate", recovered);
+            found = again ? again : found;
+        }
+    }
     if (!found) {
         co_return co_await outsideMemory(rank, expression, found.error());
     }

@@ -5,7 +5,7 @@ from typing import Any, Dict, Iterator, List, Optional
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions import reductions
+from stopline_gdb.expressions import last_operands, reductions
 from stopline_gdb.expressions.literals import with_default_reals
 from stopline_gdb.expressions.pointers import with_plain_pointers
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
@@ -174,6 +174,9 @@ def _through_classes(text: str) -> str:
 
 def qualify(expression: str) -> str:
     """The expression as gdb can evaluate it in the selected frame, in any language."""
+    operands = last_operands.unmarked(expression)
+    if operands is not None:
+        return qualify(last_operands.substituted(operands))
     view, fortran = Viewpoint.of_frame(), in_fortran()
     view = view if view is not None and view.fortran == fortran else None
     if not fortran:

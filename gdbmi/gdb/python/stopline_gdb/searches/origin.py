@@ -7,6 +7,7 @@ from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions import last_operands
 from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
 from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.expressions.shapes import value_at
@@ -76,6 +77,9 @@ def _is_lost(name: str) -> bool:
 
 
 def locate(text: str) -> Cell:
+    operands = last_operands.unmarked(text)
+    if operands is not None:
+        return cell_of(operands, read(last_operands.substituted(operands)))
     plain = PLAIN_MEMORY.fullmatch(text)
     if plain:
         kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"

@@ -5,6 +5,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions import last_operands
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.lost_records import is_readable
 from stopline_gdb.source.assignments import may_assign
@@ -74,6 +75,9 @@ def _value(symbol: Any) -> Any:
 
 def _parts(expression: str, follows: bool) -> List[Part]:
     """Those that are optimised out. With `follows`, the expression itself if it is not in memory."""
+    operands = last_operands.unmarked(expression)
+    if operands is not None:
+        return _lost_operands(operands)
     text, found = _normal(expression), []
     symbols = _named(expression)
     for index, symbol in enumerate(symbols):
@@ -84,6 +88,17 @@ def _parts(expression: str, follows: bool) -> List[Part]:
                 found += [part for part in _parts_in(Part(symbol.name, symbol, hidden_by, 0, value))
                           if (part.text == text if follows else part.value.is_optimized_out and
                               (not text or re.match(re.escape(text) + r"(?!\w)", part.text)))][:_MOST_PARTS]
+    return found
+
+
+def _lost_operands(text: str) -> List[Part]:
+    found = []
+    is_variable = text.strip().isidentifier() and bool(_named(text))  # it has a search of its own
+    for symbol in () if in_fortran() or is_variable else last_operands.steady_among(text, _symbols()):
+        with contextlib.suppress(gdb.error, RuntimeError):
+            value = _value(symbol)
+            if value.type.strip_typedefs().code in _KINDS and value.is_optimized_out:
+                found.append(Part(symbol.name, symbol, 0, 0, value))
     return found
 
 
@@ -175,6 +190,8 @@ def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -
         path = part.symbol.symtab.fullname()
         source = source_file(path, in_fortran())
         value = gdb.Value(bytes.fromhex(data), part.value.type)
+        if last_operands.unmarked(expression) is not None:
+            last_operands.remember(part.text, bytes.fromhex(data), part.value.type)
         results[-1] = {"value": _formatted(value), "file": path, "current": not part.value.is_optimized_out}
         if not part.value.is_optimized_out:
             results[-1]["differs"] = _formatted(part.value) != _formatted(value)
