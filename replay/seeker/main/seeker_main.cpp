@@ -3,7 +3,7 @@
 // process of its own, because the agent would collect the ptrace stops of its children.
 // stopline-seeker --describe ..., --reduce ...: answers gdb's helpers; see description/questions.h.
 // stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
-// stopline-seeker --pieces PID FILE LINE ADDRESS...: prints "ENTRY... / ROW..." for each of findLinePieces().
+// stopline-seeker --line PID FILE LINE ADDRESS...: prints the stops of a line; see describeLine().
 // stopline-seeker --statements FILE c|fortran: prints SourceFile::listing().
 // stopline-seeker --names: reads an OperandRequest from standard input, and prints proposeOperandNames().
 // stopline-seeker --function NAME: prints functionLabel().
@@ -20,11 +20,11 @@
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/condition/condition_compiler.h"
-#include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/questions/bounds/store_remark.h"
 #include "replay/seeker/questions/debug_build/build_run.h"
 #include "replay/seeker/questions/dependences/dependence_query.h"
 #include "replay/seeker/questions/description/instruction_list.h"
+#include "replay/seeker/questions/description/line_description.h"
 #include "replay/seeker/questions/description/questions.h"
 #include "replay/seeker/questions/dispatch/seeker.h"
 #include "replay/seeker/questions/experiment/inputs/input_queries.h"
@@ -280,28 +280,6 @@ void serve(trace::DataControl& control, const char* gdb) {
     }
 }
 
-int printPieces(std::span<char*> words) {
-    const auto number = [](const char* word) { return std::strtoull(word, nullptr, 10); };
-    debuginfo::ProcessImage image;
-    image.map(static_cast<int>(number(words[0])));
-    std::vector<std::uint64_t> known;
-    std::ranges::transform(words.subspan(3), std::back_inserter(known), number);
-    try {
-        const std::ostream_iterator<std::uint64_t> out(std::cout, " ");
-        for (const auto& piece :
-             expression::findLinePieces(image, words[1], static_cast<int>(number(words[2])), known)) {
-            std::ranges::copy(piece.entries, out);
-            std::cout << "/ ";
-            std::ranges::copy(piece.rows, out);
-            std::cout << '\n';
-        }
-    } catch (const std::runtime_error& error) {
-        std::cerr << error.what() << '\n';
-        return 1;
-    }
-    return 0;
-}
-
 int printStatements(const std::string& path, std::string_view language) {
     const std::string text = source::readText(path);
     std::cout << source::SourceFile(text, source::formOf(path, text, language == "fortran")).listing();
@@ -332,8 +310,9 @@ int main(int argc, char** argv) {
         std::puts(description::reduceArrays({argv + 2, argv + argc}, stdin).c_str());
         return 0;
     }
-    if (argc >= 6 && std::string_view(argv[1]) == "--pieces") {
-        return printPieces({argv + 2, argv + argc});
+    if (argc >= 5 && std::string_view(argv[1]) == "--line") {
+        std::puts(description::describeLine({argv + 2, argv + argc}).c_str());
+        return 0;
     }
     if (argc == 4 && std::string_view(argv[1]) == "--statements") {
         return printStatements(argv[2], argv[3]);

@@ -10,7 +10,7 @@ from question_case import BUILD, EXITED, NO_RERUN, QuestionCase, counts, job, ro
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 COMPILERS = {".c": ["mpicc"], ".cpp": ["mpicxx", "-DOMPI_SKIP_MPICXX"], ".f90": ["mpifort"], ".F90": ["mpifort"]}
-ASKING = "values", "counts", "why", "writes", "walk", "origin", "operand", "chain", "list", "good"
+ASKING = "values", "counts", "why", "writes", "walk", "origin", "operand", "chain", "list", "good", "print"
 
 
 def branches(reply):
@@ -39,7 +39,7 @@ def links(reply):
     return [(one["rank"], one["location"]["line"], one["value"]) for one in reply["data"]["links"]]
 
 
-class Tests(QuestionCase):
+class LineCase(QuestionCase):
     def compile(self, source, *flags, output="app"):
         self.source = source
         self.tool(*COMPILERS[Path(source).suffix], "-g", *flags, SOURCES / source, "-o", output)
@@ -55,6 +55,8 @@ class Tests(QuestionCase):
         output = self.script(verbs, "--json", *options, *NO_RERUN, *job(*(command or ["./app"]), ranks=ranks))
         return [one for one in map(json.loads, re.findall("^{.*", output, re.M)) if one["verb"] in ASKING]
 
+
+class Tests(LineCase):
     def test_optimised_template(self):
         self.compile("energy.cpp", "-O2")
         lines, why, values, call = self.replies(
@@ -212,7 +214,7 @@ class Tests(QuestionCase):
         self.assertEqual(counts(lines)[self.line("UPDATE")], 2000)
 
     def test_lost_subscript(self):
-        self.compile("gas.f90", "-O2", "-fno-inline")
+        self.compile("gas.f90", "-O2", "-fno-inline", "-fopenmp")  # with which no counter is derived
         for refused in self.replies(f"break {self.at('SPEED')}; run; wait; continue; wait; -origin mass(i, k); "
                                     "-writes mass(i, k)"):
             self.assertRegex(refused["error"]["message"], r"because i( and k)? (is|are) optimised out here")

@@ -4,6 +4,7 @@
 #include "gdbmi/debuginfo/code_in_file.h"
 #include "replay/seeker/mechanisms/condition/stub.h"
 #include "replay/seeker/mechanisms/expression/argument_filter.h"
+#include "replay/seeker/mechanisms/expression/derived_counters.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
@@ -97,7 +98,8 @@ std::string compileCondition(std::span<char*> words) {
                 term = expression::compileArgumentFilter(words[2]);
                 site = siteAt(image, numberAt(at), read);
             } else {
-                const expression::Scope scope = expression::Scope::ofCondition(image, numberAt(at));
+                const expression::Scope scope =
+                    expression::withDerivedCounters(expression::Scope::ofCondition(image, numberAt(at)));
                 term = expression::compile(words[2], scope);
                 site = siteOf(scope.point, read);
             }

@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/expression/compiler.h"
 
+#include "replay/seeker/mechanisms/expression/fortran_bounds.h"
 #include "replay/seeker/mechanisms/expression/gdb_arithmetic.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
@@ -176,9 +177,28 @@ class Compiler {
         }
     }
 
+    [[nodiscard]] FortranArray arrayOf(const Syntax& syntax) const {
+        const Object whole = object(syntax);
+        try {
+            return whole.fortranArray(m_scope.point);
+        } catch (const Unsupported&) { // the optimiser may have dropped its bounds
+            const bool isVariable =
+                syntax.kind == Syntax::Kind::Name && tagOf(whole.type) == DW_TAG_array_type;
+            const auto declared = isVariable ? arrayAsDeclared(syntax.text, whole, m_scope) : std::nullopt;
+            // gdb's helpers know other ways to the memory of an argument.
+            if (!declared || (whole.storage.address.alwaysFails() && isArgument(syntax.text))) {
+                throw;
+            }
+            return *declared;
+        }
+    }
+
+    [[nodiscard]] bool isArgument(const std::string& name) const {
+        return tagOf(names::resolve(m_scope, name).entry) == DW_TAG_formal_parameter;
+    }
+
     /// An element. For a section, that at the reduction's position.
-    [[nodiscard]] Object subscripted(const Object& whole, std::span<const Syntax> subscripts) const {
-        FortranArray array = whole.fortranArray(m_scope.point);
+    [[nodiscard]] Object subscripted(FortranArray array, std::span<const Syntax> subscripts) const {
         if (array.dimensions.size() != subscripts.size()) {
             throw Unsupported("an array has another rank");
         }
@@ -218,7 +238,7 @@ class Compiler {
     [[nodiscard]] Object elemental(const Object& found) const {
         const Syntax all{Syntax::Kind::Range, {}, std::vector(3, Syntax{Syntax::Kind::Omitted})};
         return m_extents != nullptr && found.dimensions() > 0
-                   ? subscripted(found, std::vector(found.dimensions(), all))
+                   ? subscripted(found.fortranArray(m_scope.point), std::vector(found.dimensions(), all))
                    : found;
     }
 
@@ -256,7 +276,7 @@ class Compiler {
             return syntax.text == "*" ? std::optional(object(operands[0]).target()) : std::nullopt;
         case Syntax::Kind::Call:
             if (m_scope.fortran) {
-                return subscripted(object(operands[0]), std::span(operands).subspan(1));
+                return subscripted(arrayOf(operands[0]), std::span(operands).subspan(1));
             }
             if (operands.size() == 2 && operands[0].kind == Syntax::Kind::Member &&
                 operands[0].text == "at") {

@@ -68,14 +68,14 @@ const LocationRange* FrameVariable::rangeAt(LocationRange::Point point) const {
     return found != ranges.end() ? &*found : nullptr;
 }
 
-FrameCode::FrameCode(const ProgramCode& program, const CodePoint& point, int inlineDepth, int line)
+FrameCode::FrameCode(const CodeReader& read, const CodePoint& point, int inlineDepth, int line)
     : m_point(point) {
     m_point.knowsEntry = true;
     Dwarf_Addr base = 0;
     Dwarf_Addr begin = 0;
     Dwarf_Addr end = 0;
     for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&m_point.function, next, &base, &begin, &end)) > 0;) {
-        m_code[begin + point.bias] = program.read(begin + point.bias, end - begin);
+        m_code[begin + point.bias] = read(begin + point.bias, end - begin);
         m_entry = m_entry == 0 ? begin + point.bias : m_entry;
     }
     findBlocks(inlineDepth);

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
-#include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/mechanisms/expression/location.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
 
 #include <span>
 
@@ -39,9 +39,10 @@ struct FrameVariable {
 
 class FrameCode {
   public:
+    using CodeReader = std::function<std::string(std::uint64_t address, std::uint64_t size)>;
     /// The frame stands in the instruction at `point`, in the call that is inlined `inlineDepth` times. If
     /// `line` begins there, the later statements at that address have not run. Throws Unsupported.
-    FrameCode(const ProgramCode& program, const CodePoint& point, int inlineDepth, int line);
+    FrameCode(const CodeReader& read, const CodePoint& point, int inlineDepth, int line);
 
     [[nodiscard]] const FlowGraph& graph() const { return *m_graph; }
     [[nodiscard]] std::uint64_t entry() const { return m_entry; }

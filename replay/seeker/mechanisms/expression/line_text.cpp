@@ -1,6 +1,5 @@
 #include "replay/seeker/mechanisms/expression/line_text.h"
 
-#include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 
 #include <algorithm>
@@ -60,10 +59,8 @@ bool mayRepeatOperations(const source::Statement& statement) {
 
 bool isInlinedInLoop(const StatementOrder& order, const Scope& scope) {
     const std::uint64_t code = scope.nearbyCode != 0 ? scope.nearbyCode : scope.point.address;
-    const auto line = tagOf(scope.blocks.back()) == DW_TAG_inlined_subroutine && scope.dwarf != nullptr
-                          ? debuginfo::DwarfLines(scope.dwarf).at(code - scope.point.bias)
-                          : std::nullopt;
-    return line && std::ranges::any_of(line->callers, [&order](const debuginfo::CodeLine& call) {
+    return tagOf(scope.blocks.back()) == DW_TAG_inlined_subroutine &&
+           std::ranges::any_of(order.callsAround(scope, code), [&order](const debuginfo::CodeLine& call) {
                return std::ranges::any_of(constructsAround(order.statementsOf(call.file), call.line),
                                           isLoopConstruct);
            });

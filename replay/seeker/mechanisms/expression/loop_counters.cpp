@@ -34,7 +34,7 @@ class LoopCounter {
           m_loop(order.graph().loopAround(scope.point.address)), m_value(valueAt(m_point.address)),
           m_followsInstructions(scope.fortran) {}
 
-    [[nodiscard]] bool isStale(bool isInnermost) const {
+    [[nodiscard]] bool isStale(const Construct& loop, bool isInnermost) const {
         if (m_value.alwaysFails() || m_value.isMissing()) {
             return false;
         }
@@ -42,8 +42,11 @@ class LoopCounter {
             return true;
         }
         const bool isAlwaysConstant = m_value.integer() && rangesOf(m_variable, m_point.bias).size() == 1;
-        if (isAlwaysConstant || !isInnermost) {
-            return isAlwaysConstant;
+        if (isAlwaysConstant || (m_value.integer() && isInMachineLoopOf(loop))) {
+            return true;
+        }
+        if (!isInnermost) {
+            return false;
         }
         std::vector<std::uint64_t> stops;
         for (const LineCopies::Copy& copy : m_line.copies()) {
@@ -67,6 +70,16 @@ class LoopCounter {
         point.asGdb = point.asGdb || address != point.address;
         point.address = address;
         return storageOf(m_variable, point).load(numberTypeOf(typeOf(m_variable)));
+    }
+
+    [[nodiscard]] bool isInMachineLoopOf(const Construct& loop) const {
+        const auto hasHead = [&](std::uint64_t exit) {
+            const int line = m_order.steps().contains(exit) ? m_order.lineInFunction(exit) : 0;
+            return loop.firstLine <= line && line <= loop.endOfHead;
+        };
+        return std::ranges::any_of(m_order.graph().loops(), [&](const FlowGraph::Loop& one) {
+            return one.body.contains(m_point.address) && std::ranges::any_of(one.exits, hasHead);
+        });
     }
 
     /// GCC can compute a counter from a pointer that was passed on the stack, and name the wrong slot for
@@ -110,7 +123,8 @@ class LoopCounter {
         });
     }
 
-    /// The counter has changed since the first instruction of this copy of the line.
+    /// The counter has changed since the first instruction of this copy of the line, or earlier in its block
+    /// without a new location.
     [[nodiscard]] bool hasAdvanced() const {
         const auto& steps = m_order.steps();
         return std::ranges::any_of(m_line.copies(), [&](const LineCopies::Copy& copy) {
@@ -120,10 +134,15 @@ class LoopCounter {
             const auto own = steps.find(m_point.address);
             const auto first = std::find_if(steps.find(copy.from), own,
                                             [this](const auto& one) { return m_order.isOfLine(one.first); });
-            return std::any_of(first, own, [this](const auto& one) {
+            const auto advances = [this](const auto& one) {
                 return m_order.lineInFunction(one.first) == m_line.text().loops.front().firstLine &&
                        isChangedAt(one.first, m_value);
-            });
+            };
+            const auto advancesUnnoticed = [&](const auto& one) {
+                return m_loop != nullptr && advances(one) && isSameTerm(valueAt(one.first), m_value);
+            };
+            return std::any_of(first, own, advances) ||
+                   std::any_of(steps.find(copy.from), first, advancesUnnoticed);
         });
     }
 
@@ -175,8 +194,8 @@ std::string doubtAboutCounters(const std::string& expression, const Scope& scope
         const names::Meaning meaning = loop != loops.end() && !(isInnermost && isBefore)
                                            ? names::resolve(scope, name)
                                            : names::Meaning();
-        if (meaning.kind == names::Meaning::Kind::Local &&
-            LoopCounter(meaning.entry, scope, order, line).isStale(isInnermost)) {
+        if (meaning.kind == names::Meaning::Kind::Local && !scope.given.contains(name) &&
+            LoopCounter(meaning.entry, scope, order, line).isStale(*loop, isInnermost)) {
             return "the assignment at line " + std::to_string(loop->firstLine) +
                    " may not keep the counter " + name + " up to date";
         }

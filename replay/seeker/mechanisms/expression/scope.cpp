@@ -3,6 +3,7 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/locations.h"
+#include "replay/seeker/mechanisms/expression/scope_finder.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/names/fortran_types.h"
 #include "replay/seeker/mechanisms/names/statics.h"
@@ -61,13 +62,14 @@ bool isOptimised(const Scope& scope) {
 
 /// The scopes around a function in the source. `around` has the entries that contain its code, which know
 /// more locations than their abstract origins.
-std::vector<Dwarf_Die> outerScopesOf(Dwarf_Die function, const std::vector<Dwarf_Die>& around) {
+std::vector<Dwarf_Die> outerScopesOf(Dwarf_Die function, const std::vector<Dwarf_Die>& around,
+                                     ScopeFinder& finder) {
     std::vector<Dwarf_Die> outer;
-    for (auto scopes = names::scopesAround(function); !scopes.empty() && outer.size() < kDeepestScope;) {
+    for (auto scopes = finder.scopesAround(function); !scopes.empty() && outer.size() < kDeepestScope;) {
         const Dwarf_Die scope = scopes.front();
         const auto concrete = std::ranges::find(around, names::identityOf(scope), names::identityOf);
         outer.push_back(concrete != around.end() ? *concrete : scope);
-        scopes = names::scopesAround(scope); // a definition can lie outside its class or namespace
+        scopes = finder.scopesAround(scope); // a definition can lie outside its class or namespace
     }
     return outer;
 }
@@ -112,7 +114,7 @@ names::Entries entriesAt(Dwarf_Die unit, std::uint64_t address) {
 }
 
 Scope scopeOf(const CodePoint& point, const names::Entries& path, names::Entries::const_iterator function,
-              int line) {
+              int line, ScopeFinder& finder) {
     auto innermost = function;
     while (innermost != path.begin() && !isFunction(*std::prev(innermost))) {
         --innermost;
@@ -120,7 +122,7 @@ Scope scopeOf(const CodePoint& point, const names::Entries& path, names::Entries
     Dwarf_Die unit = path.back();
     Scope scope{{unit,
                  {innermost, function + 1},
-                 outerScopesOf(*function, {function + 1, path.end()}),
+                 outerScopesOf(*function, {function + 1, path.end()}, finder),
                  line,
                  debuginfo::isFortranUnit(&unit)},
                 point};
@@ -129,6 +131,25 @@ Scope scopeOf(const CodePoint& point, const names::Entries& path, names::Entries
     Dwarf_Addr bias = 0;
     scope.dwarf = dwfl_module_getdwarf(point.module, &bias);
     return scope;
+}
+
+Scope scopeOf(const CodePoint& point, const names::Entries& path, names::Entries::const_iterator function,
+              int line) {
+    ScopeFinder finder;
+    return scopeOf(point, path, function, line, finder);
+}
+
+void addInlinedCalls(Dwarf_Die scope, std::vector<ScopeFinder::InlinedCall>& calls, std::size_t depth) {
+    for (const Dwarf_Die child : depth < kDeepestScope ? childrenOf(scope) : names::Entries()) {
+        const int tag = tagOf(child);
+        if (tag == DW_TAG_inlined_subroutine) {
+            const std::string path(debuginfo::declaredFileOf(child));
+            calls.push_back({child, names::lineOf(child), path.substr(path.rfind('/') + 1)});
+        }
+        if (tag == DW_TAG_inlined_subroutine || tag == DW_TAG_lexical_block) {
+            addInlinedCalls(child, calls, depth + 1);
+        }
+    }
 }
 
 /// Finds the function whose heading is the last one before a line, and its copy nearest to an address.
@@ -144,36 +165,37 @@ struct FunctionOfLine {
         return std::max(code, address) - std::min(code, address);
     }
 
-    void offer(Dwarf_Die function, Dwarf_Die placed, std::uint64_t code) {
-        const int first = names::lineOf(placed);
-        const bool isBetter =
-            first > heading || (first == heading && first != 0 && distanceTo(code) < distanceTo(nearest));
-        if (isBetter && first <= line &&
-            std::filesystem::path(debuginfo::declaredFileOf(placed)).filename() == file) {
+    void offer(Dwarf_Die function, int first, std::uint64_t code) {
+        if (first > heading || (first == heading && first != 0 && distanceTo(code) < distanceTo(nearest))) {
             std::tie(found, heading, nearest) = std::tuple(function, first, code);
         }
     }
 
-    void offerInlined(Dwarf_Die scope, std::size_t depth = 0) {
-        for (Dwarf_Die child : depth < kDeepestScope ? childrenOf(scope) : names::Entries()) {
-            const bool isInlined = tagOf(child) == DW_TAG_inlined_subroutine;
-            const int first = isInlined ? names::lineOf(child) : 0;
-            Dwarf_Addr base = 0;
-            Dwarf_Addr begin = 0;
-            Dwarf_Addr end = 0;
-            FunctionOfLine better = *this;
-            for (std::ptrdiff_t next = 0; first >= heading && first != 0 &&
-                                          (next = dwarf_ranges(&child, next, &base, &begin, &end)) > 0;) {
-                begin < end ? better.offer(child, child, std::clamp(address, begin, end - 1)) : void();
-            }
-            // The function around a lambda or a local class goes on after it.
-            if (const auto around =
-                    better.found.addr != found.addr ? names::scopesAround(child) : names::Entries();
-                std::ranges::none_of(around, isFunction) || std::ranges::none_of(around, names::isClass)) {
-                *this = better;
-            }
-            if (isInlined || tagOf(child) == DW_TAG_lexical_block) {
-                offerInlined(child, depth + 1);
+    void offer(Dwarf_Die function, Dwarf_Die placed) {
+        const int first = names::lineOf(placed);
+        if (first <= line && std::filesystem::path(debuginfo::declaredFileOf(placed)).filename() == file) {
+            offer(function, first, address);
+        }
+    }
+
+    void offerInlined(const ScopeFinder::InlinedCall& call, ScopeFinder& finder) {
+        if (call.heading == 0 || call.heading < heading || call.heading > line ||
+            call.fileName != file.native()) {
+            return;
+        }
+        // The function around a lambda or a local class goes on after it.
+        const names::Entries& around = finder.scopesAround(call.entry);
+        if (std::ranges::any_of(around, isFunction) && std::ranges::any_of(around, names::isClass) &&
+            call.entry.addr != found.addr) {
+            return;
+        }
+        Dwarf_Die entry = call.entry;
+        Dwarf_Addr base = 0;
+        Dwarf_Addr begin = 0;
+        Dwarf_Addr end = 0;
+        for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&entry, next, &base, &begin, &end)) > 0;) {
+            if (begin < end) {
+                offer(entry, call.heading, std::clamp(address, begin, end - 1));
             }
         }
     }
@@ -246,8 +268,45 @@ Scope Scope::ofCondition(debuginfo::ProcessImage& image, std::uint64_t address) 
 }
 
 std::optional<Scope> Scope::at(const CodePoint& point, Dwarf_Die unit, const std::string& file, int line) {
-    const std::uint64_t address = point.address - point.bias;
+    return ScopeFinder().at(point, unit, file, line);
+}
+
+const names::Entries& ScopeFinder::scopesAround(Dwarf_Die entry) {
+    const auto [scopes, isNew] = m_scopes.try_emplace(names::declarationOf(entry).addr);
+    if (isNew) {
+        scopes->second = names::scopesAround(entry);
+    }
+    return scopes->second;
+}
+
+const std::vector<ScopeFinder::InlinedCall>& ScopeFinder::callsIn(Dwarf_Die function) {
+    const auto [calls, isNew] = m_calls.try_emplace(function.addr);
+    if (isNew) {
+        addInlinedCalls(function, calls->second, 0);
+    }
+    return calls->second;
+}
+
+names::Entries ScopeFinder::entriesAround(Dwarf_Die unit, std::uint64_t address) {
+    for (names::Entries& known : m_functions) {
+        if (known.front().addr == unit.addr && dwarf_haspc(&known.back(), address) > 0) {
+            names::Entries path = known;
+            descend(path, address, true);
+            return {path.rbegin(), path.rend()};
+        }
+    }
     const names::Entries path = entriesAt(unit, address);
+    const auto function = std::ranges::find(path, DW_TAG_subprogram, tagOf);
+    if (function != path.end()) {
+        m_functions.emplace_back(path.rbegin(), std::make_reverse_iterator(function));
+    }
+    return path;
+}
+
+std::optional<Scope> ScopeFinder::at(const CodePoint& point, Dwarf_Die unit, const std::string& file,
+                                     int line) {
+    const std::uint64_t address = point.address - point.bias;
+    const names::Entries path = entriesAround(unit, address);
     if (path.empty()) {
         return std::nullopt;
     }
@@ -257,9 +316,8 @@ std::optional<Scope> Scope::at(const CodePoint& point, Dwarf_Die unit, const std
     FunctionOfLine own{std::filesystem::path(file).filename(), line, address, *owner};
     for (auto function = path.begin(); function <= owner; ++function) {
         // A lambda has the position of its class, and an OpenMP region that of the function around it.
-        const auto around = isFunction(*function) && names::lineOf(*function) == 0
-                                ? names::scopesAround(*function)
-                                : names::Entries();
+        const auto around = isFunction(*function) && names::lineOf(*function) == 0 ? scopesAround(*function)
+                                                                                   : names::Entries();
         const auto placed = std::ranges::find_if(around, names::lineOf);
         // A line that calls a lambda, or follows such a line, lies outside of it.
         const auto call = int(constantOf(*function, DW_AT_call_line).value_or(0));
@@ -267,16 +325,21 @@ std::optional<Scope> Scope::at(const CodePoint& point, Dwarf_Die unit, const std
             placed != around.end() && names::lineOf(*placed) < call && call <= line &&
             constantOf(*function, DW_AT_call_file) == constantOf(*placed, DW_AT_decl_file);
         if (isFunction(*function) && !hasReturned) {
-            own.offer(*function, placed != around.end() ? *placed : *function, address);
+            own.offer(*function, placed != around.end() ? *placed : *function);
         }
     }
-    own.offerInlined(*owner);
-    const names::Entries nearby = own.nearest != address ? entriesAt(unit, own.nearest) : path;
+    // No other call is nearer than one that has the address.
+    for (const InlinedCall& call : callsIn(*owner)) {
+        if (call.heading != own.heading || own.nearest != address) {
+            own.offerInlined(call, *this);
+        }
+    }
+    const names::Entries nearby = own.nearest != address ? entriesAround(unit, own.nearest) : path;
     const auto function = std::ranges::find(nearby, own.found.addr, &Dwarf_Die::addr);
     if (function == nearby.end()) {
-        return scopeOf(point, path, owner, line);
+        return scopeOf(point, path, owner, line, *this);
     }
-    Scope scope = scopeOf(point, nearby, function, line);
+    Scope scope = scopeOf(point, nearby, function, line, *this);
     scope.nearbyCode = own.nearest != address ? own.nearest + point.bias : 0;
     return scope;
 }

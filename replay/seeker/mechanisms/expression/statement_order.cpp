@@ -113,28 +113,146 @@ class ReadVariables {
 
 } // namespace
 
-StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
-    : m_directory(textOf(scope.unit, DW_AT_comp_dir)), m_fortran(scope.fortran), m_line(scope.line),
-      m_lastLine(scope.line) {
-    const flow::Decoder decoder;
-    std::map<std::uint64_t, std::string> code;
-    std::uint64_t entry = 0;
-    forEachRange(scope.point.function, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
-        const std::string_view bytes = code[begin] = scope.optimised ? read(begin, end - begin) : "";
-        entry = entry == 0 ? begin : entry;
-        for (auto one = decoder.decode(bytes, begin); one;
-             one = decoder.decode(bytes.substr(one->next - begin), one->next)) {
-            const auto toMemory = [](const flow::Flow& flow) { return !flow::isRegister(flow.to.at); };
-            m_steps[one->address] = {.stores = std::ranges::any_of(flow::flowsOf(*one), toMemory),
-                                     .calls = one->branch == flow::Instruction::Branch::Call,
-                                     .instruction = *one};
+/// The instructions of one machine function.
+struct StatementOrder::Listing {
+    std::optional<FlowGraph> graph;
+    std::map<std::uint64_t, Step> steps;
+    std::multimap<std::uint64_t, Row> rows;
+    std::map<const void*, Position> inlinedCalls;          ///< by their entries
+    std::map<std::uint64_t, std::string> calleesInFortran; ///< by the addresses of the calls
+
+    Listing(const Scope& scope, const CodeReader& read) {
+        const flow::Decoder decoder;
+        std::map<std::uint64_t, std::string> code;
+        std::uint64_t entry = 0;
+        forEachRange(scope.point.function, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
+            const std::string_view bytes = code[begin] = scope.optimised ? read(begin, end - begin) : "";
+            entry = entry == 0 ? begin : entry;
+            for (auto one = decoder.decode(bytes, begin); one;
+                 one = decoder.decode(bytes.substr(one->next - begin), one->next)) {
+                const auto toMemory = [](const flow::Flow& flow) { return !flow::isRegister(flow.to.at); };
+                steps[one->address] = {.stores = std::ranges::any_of(flow::flowsOf(*one), toMemory),
+                                       .calls = one->branch == flow::Instruction::Branch::Call,
+                                       .instruction = *one};
+            }
+        });
+        graph.emplace(code, entry);
+        readRows(scope);
+        readScope(scope.point.function, {}, scope, 0);
+        for (auto& [address, step] : steps) {
+            step.position.push_back(step.row.line);
         }
-    });
-    m_graph.emplace(code, entry);
-    readRows(scope);
-    readScope(scope.point.function, {}, scope, 0);
-    for (auto& [address, step] : m_steps) {
-        step.position.push_back(step.row.line);
+    }
+
+    void readRows(const Scope& scope) {
+        Dwarf_Die unit = scope.unit;
+        for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+            const std::uint64_t address = row.address + scope.point.bias;
+            if (row.file != nullptr && !row.endsSequence && steps.contains(address)) {
+                rows.emplace(address, Row{row.file, row.line, row.statement});
+            }
+        }
+        for (auto& [address, step] : steps) {
+            if (const auto later = rows.upper_bound(address); later != rows.begin()) {
+                step.row = std::prev(later)->second;
+            }
+        }
+    }
+
+    void readScope(Dwarf_Die entry, const Position& calls, const Scope& scope, int depth) {
+        constexpr int kDeepest = 200;
+        for (const Dwarf_Die child : depth < kDeepest ? childrenOf(entry) : names::Entries()) {
+            const int tag = tagOf(child);
+            if (tag == DW_TAG_lexical_block) {
+                readScope(child, calls, scope, depth + 1);
+            } else if (tag == DW_TAG_inlined_subroutine) {
+                Position& inner = inlinedCalls[child.addr] = calls;
+                inner.push_back(int(constantOf(child, DW_AT_call_line).value_or(0)));
+                forEachRange(child, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
+                    std::for_each(steps.lower_bound(begin), steps.lower_bound(std::max(begin, end)),
+                                  [&](auto& one) { one.second.position = inner; });
+                });
+                readScope(child, inner, scope, depth + 1);
+            } else if (scope.fortran && (tag == DW_TAG_call_site || tag == DW_TAG_GNU_call_site)) {
+                readCall(child, scope.point.bias);
+            }
+        }
+    }
+
+    void readCall(Dwarf_Die site, std::uint64_t bias) {
+        const bool standard = tagOf(site) == DW_TAG_call_site;
+        auto end = attributeOf(site, standard ? DW_AT_call_return_pc : DW_AT_low_pc);
+        const auto callee = referenceOf(site, standard ? DW_AT_call_origin : DW_AT_abstract_origin);
+        Dwarf_Addr address = 0;
+        const auto next =
+            end && dwarf_formaddr(&*end, &address) == 0 ? steps.lower_bound(address + bias) : steps.begin();
+        if (callee && next != steps.begin()) {
+            const std::string_view name = nameOf(*callee);
+            calleesInFortran[std::prev(next)->first] = name.substr(0, name.rfind("_f08"));
+            std::prev(next)->second.reportsError =
+                name.starts_with("_gfortran_os_error") || name.starts_with("_gfortran_runtime_error");
+        }
+    }
+};
+
+class StatementOrder::Cache {
+  public:
+    std::shared_ptr<const Listing> listingOf(const Scope& scope, const CodeReader& read) {
+        constexpr std::size_t kMostListings = 64;
+        const void* function = scope.point.function.addr;
+        if (!m_listings.contains(function)) {
+            if (m_listings.size() == kMostListings) {
+                m_listings.clear();
+            }
+            m_listings.emplace(function, std::make_shared<Listing>(scope, read));
+        }
+        return m_listings.at(function);
+    }
+
+    const std::vector<source::Statement>& statementsOf(const std::string& path, bool isFortran) {
+        if (!m_sources.contains(path)) {
+            const std::string text = path.starts_with("/usr/include/") ? "" : source::readText(path);
+            auto& [scanned, statements] =
+                m_sources
+                    .try_emplace(path, source::SourceFile(text, source::formOf(path, text, isFortran)), 0)
+                    .first->second;
+            statements = scanned.statements();
+        }
+        return m_sources.at(path).second;
+    }
+
+    const debuginfo::FortranSource& fortranSourceOf(const std::string& path) {
+        if (!m_fortranSources.contains(path)) {
+            m_fortranSources.emplace(path, debuginfo::FortranSource::read(path));
+        }
+        return m_fortranSources.at(path);
+    }
+
+    debuginfo::DwarfLines& linesOf(Dwarf* dwarf) { return m_lines.try_emplace(dwarf, dwarf).first->second; }
+
+  private:
+    std::map<Dwarf*, debuginfo::DwarfLines> m_lines;
+    std::map<std::string, debuginfo::FortranSource> m_fortranSources;
+    std::map<const void*, std::shared_ptr<const Listing>> m_listings;
+    std::map<std::string, std::pair<source::SourceFile, std::vector<source::Statement>>> m_sources;
+};
+
+std::shared_ptr<StatementOrder::Cache> StatementOrder::newCache() {
+    return std::make_shared<Cache>();
+}
+
+StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read, std::shared_ptr<Cache> cache)
+    : m_directory(textOf(scope.unit, DW_AT_comp_dir)), m_fortran(scope.fortran), m_cache(std::move(cache)),
+      m_listing(withTrueCalls(m_cache->listingOf(scope, read), scope.line)), m_graph(*m_listing->graph),
+      m_steps(m_listing->steps), m_rows(m_listing->rows), m_line(scope.line), m_lastLine(scope.line) {
+    for (const auto& [address, row] : m_rows) {
+        if (row.line == scope.line && (m_file.empty() || address <= scope.point.address)) {
+            m_file = row.file;
+        }
+    }
+    if (const auto call = m_listing->inlinedCalls.find(scope.blocks.back().addr);
+        call != m_listing->inlinedCalls.end()) {
+        m_first = call->second;
     }
     m_first.push_back(scope.line);
     for (const source::Statement& one : statementsOf(m_file)) {
@@ -145,84 +263,49 @@ StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
     }
 }
 
-void StatementOrder::readRows(const Scope& scope) {
-    Dwarf_Die unit = scope.unit;
-    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
-        const std::uint64_t address = row.address + scope.point.bias;
-        if (row.file != nullptr && !row.endsSequence && m_steps.contains(address)) {
-            m_rows.emplace(address, Row{row.file, row.line, row.statement});
-            if (row.line == scope.line && (m_file.empty() || address <= scope.point.address)) {
-                m_file = row.file;
+// GNU Fortran gives some calls no line, so they get that of the instruction before them. If that is the
+// stop's line, the nearest CALL statement tells the truth.
+std::shared_ptr<const StatementOrder::Listing>
+StatementOrder::withTrueCalls(const std::shared_ptr<const Listing>& listing, int line) const {
+    constexpr int kFarthestLines = 10;
+    std::shared_ptr<Listing> corrected;
+    for (const auto& [address, callee] : listing->calleesInFortran) {
+        const Row& row = listing->steps.at(address).row;
+        if (row.line != line) {
+            continue;
+        }
+        int nearest = kFarthestLines;
+        int trueLine = line;
+        for (const source::Statement& one : statementsOf(row.file)) {
+            const int distance = std::max({one.firstLine() - line, line - one.lastLine(), 0});
+            if (const auto used = distance < nearest ? namesIn(one) : std::set<std::string>();
+                used.contains(callee) && used.contains("call")) {
+                nearest = distance;
+                trueLine = one.lastLine();
             }
         }
-    }
-    for (auto& [address, step] : m_steps) {
-        if (const auto later = m_rows.upper_bound(address); later != m_rows.begin()) {
-            step.row = std::prev(later)->second;
+        if (trueLine != line) {
+            corrected = corrected ? corrected : std::make_shared<Listing>(*listing);
+            Step& step = corrected->steps.at(address);
+            step.row.line = step.position.back() = trueLine;
         }
     }
-}
-
-void StatementOrder::readScope(Dwarf_Die entry, const Position& calls, const Scope& scope, int depth) {
-    constexpr int kDeepest = 200;
-    m_first = entry.addr == scope.blocks.back().addr ? calls : m_first;
-    for (const Dwarf_Die child : depth < kDeepest ? childrenOf(entry) : names::Entries()) {
-        if (tagOf(child) == DW_TAG_lexical_block) {
-            readScope(child, calls, scope, depth + 1);
-        } else if (tagOf(child) == DW_TAG_inlined_subroutine) {
-            Position inner = calls;
-            inner.push_back(int(constantOf(child, DW_AT_call_line).value_or(0)));
-            forEachRange(child, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
-                std::for_each(m_steps.lower_bound(begin), m_steps.lower_bound(std::max(begin, end)),
-                              [&](auto& one) { one.second.position = inner; });
-            });
-            readScope(child, inner, scope, depth + 1);
-        } else if (m_fortran && (tagOf(child) == DW_TAG_call_site || tagOf(child) == DW_TAG_GNU_call_site)) {
-            placeCall(child, scope);
-        }
-    }
-}
-
-/// GNU Fortran gives some calls no line, so they get that of the instruction before them. If that is the
-/// stop's line, the nearest CALL statement tells the truth.
-void StatementOrder::placeCall(Dwarf_Die site, const Scope& scope) {
-    const bool standard = tagOf(site) == DW_TAG_call_site;
-    auto end = attributeOf(site, standard ? DW_AT_call_return_pc : DW_AT_low_pc);
-    const auto callee = referenceOf(site, standard ? DW_AT_call_origin : DW_AT_abstract_origin);
-    Dwarf_Addr address = 0;
-    const auto next = end && dwarf_formaddr(&*end, &address) == 0
-                          ? m_steps.lower_bound(address + scope.point.bias)
-                          : m_steps.begin();
-    if (!callee || next == m_steps.begin() || std::prev(next)->second.row.line != scope.line) {
-        return;
-    }
-    Row& row = std::prev(next)->second.row;
-    std::string name(nameOf(*callee));
-    name = name.substr(0, name.rfind("_f08"));
-    int nearest = 10; // lines
-    for (const source::Statement& one : statementsOf(row.file)) {
-        const int distance = std::max({one.firstLine() - scope.line, scope.line - one.lastLine(), 0});
-        if (const auto used = distance < nearest ? namesIn(one) : std::set<std::string>();
-            used.contains(name) && used.contains("call")) {
-            nearest = distance;
-            row.line = one.lastLine();
-        }
-    }
+    return corrected ? corrected : listing;
 }
 
 const std::vector<source::Statement>& StatementOrder::statementsOf(std::string_view file) const {
-    if (!m_sources.contains(file)) {
-        const std::string text = file.starts_with("/usr/include/")
-                                     ? ""
-                                     : source::readText(std::filesystem::path(m_directory) / file);
-        auto& [scanned, statements] =
-            m_sources
-                .try_emplace(std::string(file),
-                             source::SourceFile(text, source::formOf(file, text, m_fortran)), 0)
-                .first->second;
-        statements = scanned.statements();
-    }
-    return m_sources.find(file)->second.second;
+    return m_cache->statementsOf(std::filesystem::path(m_directory) / file, m_fortran);
+}
+
+const debuginfo::FortranSource& StatementOrder::fortranSourceOf(const std::string& path) const {
+    return m_cache->fortranSourceOf(path);
+}
+
+std::vector<debuginfo::CodeLine> StatementOrder::callsAround(const Scope& scope,
+                                                             std::uint64_t address) const {
+    const auto line =
+        scope.dwarf != nullptr ? m_cache->linesOf(scope.dwarf).at(address - scope.point.bias) : std::nullopt;
+    return line ? line->callers : std::vector<debuginfo::CodeLine>();
 }
 
 int StatementOrder::lineInFunction(std::uint64_t address) const {
@@ -242,7 +325,7 @@ bool StatementOrder::isOwn(std::uint64_t address) const {
 
 StatementOrder::Addresses StatementOrder::headersAround(std::uint64_t address) const {
     Addresses headers;
-    for (const FlowGraph::Loop& loop : m_graph->loops()) {
+    for (const FlowGraph::Loop& loop : m_graph.loops()) {
         if (loop.body.contains(address)) {
             headers.insert(loop.header);
         }
@@ -252,7 +335,7 @@ StatementOrder::Addresses StatementOrder::headersAround(std::uint64_t address) c
 
 StatementOrder::Addresses StatementOrder::aheadOf(std::uint64_t address) const {
     const Addresses headers = headersAround(address);
-    return m_graph->reachedFrom(address, [&](std::uint64_t from, std::uint64_t to) {
+    return m_graph.reachedFrom(address, [&](std::uint64_t from, std::uint64_t to) {
         return !headers.contains(to) && (!m_steps.at(from).calls || isEarlier(from));
     });
 }
@@ -265,8 +348,8 @@ StatementOrder::Addresses StatementOrder::pendingCalls(std::uint64_t address) co
         const auto isPassedCopy = [&](const auto& other) {
             return other.second.calls && other.first != one &&
                    other.second.instruction.target() == call.instruction.target() &&
-                   other.second.position == call.position && m_graph->isReachable(other.first) &&
-                   m_graph->leadingTo(address, headersAround(address)).contains(other.first);
+                   other.second.position == call.position && m_graph.isReachable(other.first) &&
+                   m_graph.leadingTo(address, headersAround(address)).contains(other.first);
         };
         if (call.calls && isEarlier(one) && std::ranges::none_of(m_steps, isPassedCopy) &&
             std::ranges::any_of(aheadOf(one), [this](std::uint64_t later) { return isOwn(later); })) {
@@ -277,13 +360,13 @@ StatementOrder::Addresses StatementOrder::pendingCalls(std::uint64_t address) co
 }
 
 std::vector<std::uint64_t> StatementOrder::stopsFor(std::uint64_t address) const {
-    if (!m_graph->isReachable(address)) {
+    if (!m_graph.isReachable(address)) {
         return {address};
     }
     const Addresses headers = headersAround(address);
     Addresses tooEarly;
     for (const std::uint64_t call : pendingCalls(address)) {
-        tooEarly.merge(m_graph->leadingTo(call, headers));
+        tooEarly.merge(m_graph.leadingTo(call, headers));
     }
     const auto suits = [&](std::uint64_t one) { return isOwn(one) && !tooEarly.contains(one); };
     std::vector<std::uint64_t> stops;
@@ -291,7 +374,7 @@ std::vector<std::uint64_t> StatementOrder::stopsFor(std::uint64_t address) const
         const auto goesOn = [&](std::uint64_t from, std::uint64_t to) {
             return !suits(from) && !headers.contains(to);
         };
-        std::ranges::copy_if(m_graph->reachedFrom(address, goesOn), std::back_inserter(stops), suits);
+        std::ranges::copy_if(m_graph.reachedFrom(address, goesOn), std::back_inserter(stops), suits);
         // One execution must not pass two of them.
         const std::vector<std::uint64_t> all = stops;
         std::erase_if(stops, [&](std::uint64_t one) {
@@ -301,8 +384,8 @@ std::vector<std::uint64_t> StatementOrder::stopsFor(std::uint64_t address) const
         });
         for (std::uint64_t& stop : stops) { // before an array statement's own loop
             while (headersAround(stop).size() > headers.size() &&
-                   !tooEarly.contains(m_graph->dominatorOf(stop)) && stop != m_graph->dominatorOf(stop)) {
-                stop = m_graph->dominatorOf(stop);
+                   !tooEarly.contains(m_graph.dominatorOf(stop)) && stop != m_graph.dominatorOf(stop)) {
+                stop = m_graph.dominatorOf(stop);
             }
         }
     }
@@ -316,10 +399,10 @@ StatementOrder::Surroundings StatementOrder::surroundingsOf(std::uint64_t addres
             barriers.insert(other);
         }
     }
-    Surroundings around{aheadOf(address), {}, m_graph->leadingTo(address, barriers), {}};
+    Surroundings around{aheadOf(address), {}, m_graph.leadingTo(address, barriers), {}};
     barriers.merge(headersAround(address));
-    around.behind = m_graph->leadingTo(address, barriers);
-    for (const FlowGraph::Loop& loop : m_graph->loops()) {
+    around.behind = m_graph.leadingTo(address, barriers);
+    for (const FlowGraph::Loop& loop : m_graph.loops()) {
         around.loop = loop.body.contains(address) ? loop.body : around.loop;
     }
     around.isInStatement = std::none_of(m_rows.lower_bound(address), m_rows.upper_bound(address),
@@ -376,7 +459,7 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
 
 std::string StatementOrder::doubtAbout(const std::string& expression, const Scope& scope) const {
     if (std::string doubt = doubtAboutArguments(expression, scope);
-        !doubt.empty() || !m_graph->isReachable(scope.point.address)) {
+        !doubt.empty() || !m_graph.isReachable(scope.point.address)) {
         return doubt;
     }
     ReadVariables used(expression, scope);

@@ -5,6 +5,9 @@
 
 namespace stopline::description {
 
+/// For frames/terms.py. Only integers are described.
+[[nodiscard]] std::string jsonTerm(const expression::Term& term);
+
 // These give `null` if the file is another build, or has no function there.
 
 /// The variables in scope, with their locations and array bounds, and the call that the instruction makes.

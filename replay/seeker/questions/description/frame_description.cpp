@@ -12,27 +12,6 @@ namespace {
 using namespace debuginfo;
 using expression::Term;
 
-/// Only integers are described.
-Json jsonTerm(const Term& term) {
-    using enum Term::Kind;
-    constexpr std::size_t kLargest = 5000;
-    static const std::map<Term::Kind, std::string_view> kinds{
-        {Constant, "constant"}, {Register, "register"}, {Load, "load"},
-        {Bits, "bits"},         {Binary, "binary"},     {Guarded, "guarded"},
-        {AtEntry, "entry"},     {Select, "select"},     {Input, "input"}};
-    const bool isKnown = kinds.contains(term->kind) && !term->type.isReal() && term->size <= kLargest;
-    std::vector<Json> operands;
-    for (const Term& operand : isKnown ? term->operands : std::vector<Term>()) {
-        operands.push_back(jsonTerm(operand));
-    }
-    return jsonObject({{"kind", jsonText(isKnown ? kinds.at(term->kind) : "lost")},
-                       {"signed", jsonFlag(term->type.kind == expression::NumberType::Kind::Signed)},
-                       {"bytes", jsonNumber(term->type.bytes)},
-                       {"text", jsonText(term->text)},
-                       {"bits", jsonNumber(term->bits)},
-                       {"operands", jsonList(operands)}});
-}
-
 class FrameDescriber {
   public:
     FrameDescriber(const OpenedCode& code, const expression::CodePoint& point)
@@ -177,6 +156,26 @@ class FrameDescriber {
 };
 
 } // namespace
+
+Json jsonTerm(const Term& term) {
+    using enum Term::Kind;
+    constexpr std::size_t kLargest = 5000;
+    static const std::map<Term::Kind, std::string_view> kinds{
+        {Constant, "constant"}, {Register, "register"}, {Load, "load"},     {Bits, "bits"},
+        {Binary, "binary"},     {Guarded, "guarded"},   {AtEntry, "entry"}, {Select, "select"},
+        {Input, "input"},       {Checked, "checked"}};
+    const bool isKnown = kinds.contains(term->kind) && !term->type.isReal() && term->size <= kLargest;
+    std::vector<Json> operands;
+    for (const Term& operand : isKnown ? term->operands : std::vector<Term>()) {
+        operands.push_back(jsonTerm(operand));
+    }
+    return jsonObject({{"kind", jsonText(isKnown ? kinds.at(term->kind) : "lost")},
+                       {"signed", jsonFlag(term->type.kind == expression::NumberType::Kind::Signed)},
+                       {"bytes", jsonNumber(term->type.bytes)},
+                       {"text", jsonText(term->text)},
+                       {"bits", jsonNumber(term->bits)},
+                       {"operands", jsonList(operands)}});
+}
 
 std::string describeFrame(const OpenedCode& code) {
     const auto scope = code.scopeAt({}, 0);

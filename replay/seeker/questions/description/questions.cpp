@@ -1,7 +1,6 @@
 #include "replay/seeker/questions/description/questions.h"
 
-#include "gdbmi/debuginfo/dwarf_lines.h"
-#include "replay/seeker/mechanisms/expression/construct_heads.h"
+#include "replay/seeker/mechanisms/expression/derived_counters.h"
 #include "replay/seeker/mechanisms/expression/loop_counters.h"
 #include "replay/seeker/mechanisms/expression/statement_order.h"
 #include "replay/seeker/mechanisms/expression/unused_arguments.h"
@@ -10,7 +9,6 @@
 
 #include <array>
 #include <dwarf.h>
-#include <filesystem>
 #include <span>
 #include <sstream>
 
@@ -54,49 +52,12 @@ Json describeName(const expression::Scope& scope, const std::string& name) {
                        {"code", jsonNumber(code)}});
 }
 
-Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file, int line) {
-    std::vector<Json> addresses;
-    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
-        if (row.statement && row.line == line && row.file != nullptr &&
-            std::filesystem::path(row.file).filename() == file) {
-            addresses.push_back(jsonNumber(row.address + bias));
-        }
+Json describeCounters(const expression::Scope& scope, const expression::StatementOrder& order) {
+    std::vector<Json> counters;
+    for (const auto& [name, value] : expression::deriveCounters(scope, order)) {
+        counters.push_back(jsonList({jsonText(name), jsonTerm(value)}));
     }
-    return jsonList(addresses);
-}
-
-Json describeHeads(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file) {
-    std::map<std::uint64_t, int> lines;
-    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
-        if (!row.endsSequence && row.file != nullptr &&
-            std::filesystem::path(row.file).filename() == file.filename()) {
-            lines[row.address + bias] = row.line;
-        }
-    }
-    std::vector<Json> addresses;
-    for (const std::uint64_t address :
-         expression::rowsOfConstructHeads(debuginfo::FortranSource::read(file), lines)) {
-        addresses.push_back(jsonNumber(address));
-    }
-    return jsonList(addresses);
-}
-
-Json describeCopies(const expression::LineCopies& line, const expression::StatementOrder& order) {
-    std::vector<Json> copies;
-    copies.reserve(line.copies().size());
-    for (const auto& [stop, from, to] : line.copies()) {
-        copies.push_back(jsonList({jsonNumber(stop), jsonNumber(from), jsonNumber(to)}));
-    }
-    std::vector<Json> code;
-    for (const auto& [address, step] : order.steps()) {
-        if (order.isOfLine(address)) {
-            code.push_back(jsonNumber(address));
-        }
-    }
-    return jsonObject({{"copies", jsonList(copies)},
-                       {"code", jsonList(code)},
-                       {"repeats", jsonFlag(line.text().repeats)},
-                       {"doubt", jsonText(line.doubt())}});
+    return jsonList(counters);
 }
 
 Json answerAboutLine(const std::string& question, expression::Scope& scope,
@@ -120,13 +81,12 @@ Json answerAboutLine(const std::string& question, expression::Scope& scope,
     const expression::StatementOrder order(scope, [&](std::uint64_t address, std::uint64_t size) {
         return file.bytesAt(address - scope.point.bias, size);
     });
-    if (question == "stops") {
-        std::ranges::transform(order.stopsFor(scope.point.address), std::back_inserter(answers), jsonNumber);
-        return jsonList(answers);
+    if (question == "counters") {
+        return describeCounters(scope, order);
     }
     const expression::LineCopies line(order, scope);
-    if (question == "copies") {
-        return scope.optimised ? describeCopies(line, order) : kJsonNull;
+    for (const auto& [name, value] : expression::deriveCounters(scope, order)) { // gdb's helpers use them too
+        scope.given[name] = {value};
     }
     for (const std::string& text : words.subspan(1)) {
         const std::string doubt = order.doubtAbout(text, scope);
@@ -146,13 +106,6 @@ std::string answerQuestion(const std::vector<std::string>& words) {
     const std::string& question = words[4];
     if (question == "frame") {
         return describeFrame(code);
-    }
-    if (words.size() == 6 && question == "heads") {
-        return code.root.addr != nullptr ? describeHeads(code.root, code.bias, words[5]) : kJsonNull;
-    }
-    if (words.size() == 7 && question == "rows") {
-        return code.root.addr != nullptr ? describeRows(code.root, code.bias, words[5], int(number(6)))
-                                         : kJsonNull;
     }
     if (words.size() == 7) {
         return question == "steps" ? describeStepTargets(code, number(5), int(number(6)))

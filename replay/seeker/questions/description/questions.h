@@ -12,10 +12,7 @@ namespace stopline::description {
 ///   functions NAME OWNER
 ///   steps DEPTH LINE
 ///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
-///   heads PATH, for rowsOfConstructHeads() in the unit
-///   rows FILE-NAME LINE, for the addresses in the unit at which that line begins a statement
-///   stops SOURCE CALL-LINE LINE CODE-FILE
-///   copies SOURCE CALL-LINE LINE CODE-FILE
+///   counters SOURCE CALL-LINE LINE CODE-FILE, for the names and terms of deriveCounters()
 ///   stores SOURCE CALL-LINE LINE CODE-FILE EXPRESSION...
 ///   arguments, with the same words, for a frame that is in a call
 /// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().

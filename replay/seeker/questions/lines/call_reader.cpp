@@ -2,9 +2,9 @@
 
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/expression/types.h"
+#include "replay/seeker/mechanisms/lines/misplaced_rows.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/lines/argument_values.h"
-#include "replay/seeker/questions/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/register_values.h"
 #include "replay/seeker/questions/lines/stored_values.h"
 
@@ -251,7 +251,7 @@ void CallReader::addFunction(const Function& function) {
         }
     }
     const bool isOptimised = scope && scope->optimised;
-    MisplacedRows misplaced(m_memory.pid());
+    MisplacedRows misplaced(m_image);
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
     const Function* returned = nullptr; // whose result is still in its register

@@ -66,8 +66,8 @@ bool canResume(const LineInquiry& asked, const StackFrame& frame, const Mark& fr
 class CallWalk {
   public:
     CallWalk(const LineInquiry& asked, CallReader& reader)
-        : m_asked(asked), m_image(asked.search.image()),
-          m_index(m_image, asked.checkpoint(), asked.inquiry.tick), m_reader(reader) {}
+        : m_asked(asked), m_image(asked.search.image()), m_index(m_image, asked.inquiry.tick),
+          m_reader(reader) {}
 
     WalkedCall ofShownPlace() {
         const HistorySearch& search = m_asked.search;

@@ -180,7 +180,7 @@ void DecidingBranches::addOwnTest(const FunctionEdges& edges, const Spot& line) 
         const auto followsBody = [&edges](const FunctionEdges::Edge& edge) {
             return !edge.isTaken && edges.graph().isReachable(edge.from);
         };
-        return isOwn(code) && m_misplaced.ownEnd(m_image, function, row, code + 1) > code &&
+        return isOwn(code) && m_misplaced.ownEnd(function, row, code + 1) > code &&
                std::ranges::none_of(edges.edgesInto(code), followsBody);
     };
     std::vector<Way> ways;

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "replay/seeker/mechanisms/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/function_edges.h"
 #include "replay/seeker/questions/lines/line_questions.h"
-#include "replay/seeker/questions/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/source_values.h"
 
 namespace stopline::seek {
@@ -35,7 +35,8 @@ class DecidingBranches {
 
     DecidingBranches(const LineInquiry& asked, const RangeCounts& counts, StatementValues& statements)
         : m_asked(asked), m_image(asked.search.image()), m_memory(asked.checkpoint()),
-          m_misplaced(asked.checkpoint()), m_range(counts), m_counts(counts.code), m_statements(statements) {}
+          m_misplaced(asked.search.image()), m_range(counts), m_counts(counts.code),
+          m_statements(statements) {}
 
     void add(Address instruction);
     /// After all calls of add(). If the instruction's line has an `if` and its body, the ways in that line

@@ -70,7 +70,7 @@ std::vector<FileCounts> countPythonLines(const PythonCounts& counts, const std::
 } // namespace
 
 std::vector<FileCounts> countLines(const LineInquiry& asked, const CountRequest& request) {
-    const SourceIndex index(asked.search.image(), asked.checkpoint(), asked.inquiry.tick);
+    const SourceIndex index(asked.search.image(), asked.inquiry.tick);
     std::vector<LineRange> parts;
     for (const std::string& file : index.filesNamed(request.subject)) {
         parts.push_back({file, 1, INT_MAX});

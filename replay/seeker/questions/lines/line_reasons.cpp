@@ -2,7 +2,7 @@
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/questions/lines/deciding_branches.h"
-#include "replay/seeker/questions/lines/source_index.h"
+#include "replay/seeker/questions/lines/line_count.h"
 #include "replay/seeker/questions/lines/visited_line.h"
 #include "replay/seeker/questions/python/python_reasons.h"
 
@@ -140,20 +140,6 @@ void findLastExecutions(const LineInquiry& asked, const RangeCounts& counts, Sta
     }
 }
 
-/// As `counts` gives it. That leaves out the headers of libraries.
-std::uint64_t runsOf(const LineInquiry& asked, const expression::LineCode& line,
-                     const scan::CodeCounts& counts) {
-    const SourceIndex index(asked.search.image(), asked.checkpoint(), asked.inquiry.tick);
-    if (const auto counted = index.countLines({line.file, line.line, line.line}, counts); !counted.empty()) {
-        return counted.front().count;
-    }
-    std::uint64_t runs = 0;
-    for (const auto& [start, evaluator] : line.evaluators) {
-        runs += counts.at(start);
-    }
-    return runs;
-}
-
 void addNotesOnExceptions(Inquiry& inquiry, DecidingBranches& branches) {
     if (branches.hasHandler()) {
         inquiry.doubts.insert(
@@ -170,21 +156,23 @@ void addNotesOnExceptions(Inquiry& inquiry, DecidingBranches& branches) {
 } // namespace
 
 LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
-    const VisitedLine line(asked.search, {{"0"}, request.file, request.line});
-    if (line.columns.empty()) {
+    const LineResolver lines(asked.search.image(), {.file = request.file}, asked.inquiry.tick);
+    const ResolvedLine line = lines.resolve(request.file, request.line, HeadVisits::Tests);
+    if (line.copies.empty()) {
         if (request.file.ends_with(".py") && PythonSearch(asked.search).present()) {
             return findPythonReasons(asked.inquiry, asked.search, asked.window(request.range), request);
         }
         throw noSuchLine(request.file, request.line);
     }
-    const expression::LineCode& code = line.columns.front();
-    const RangeCounts counts = asked.countFor(line.addresses().front(), request.range);
-    std::vector<Address> starts = line.addresses();
+    const std::set<Address> addresses = line.addresses();
+    std::vector<Address> starts(addresses.begin(), addresses.end());
+    const RangeCounts counts = asked.countFor(starts.front(), request.range);
     const auto hasRun = [&counts](Address start) { return counts.code.at(start) != 0; };
     if (std::ranges::any_of(starts, hasRun)) {
         std::erase_if(starts, std::not_fn(hasRun));
     }
-    LineReasons reasons{code.line, runsOf(asked, code, counts.code), code.optimised};
+    const LineCount runs = countLine(lines, line.rows, counts.code);
+    LineReasons reasons{line.line, runs.count, runs.isBlurred};
     StatementValues statements(asked.search.image());
     DecidingBranches branches(asked, counts, statements);
     for (const Address start : starts) {
@@ -198,7 +186,7 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     }
     std::vector<OutcomeWays> outcomes = outcomesOf(branches, counts.code);
     for (const OutcomeWays& one : outcomes) {
-        if (code.optimised && !one.ways.empty() && !branches.hasCondition(one.outcome.spot)) {
+        if (runs.isBlurred && !one.ways.empty() && !branches.hasCondition(one.outcome.spot)) {
             asked.inquiry.doubts.insert("has no condition in line " + std::to_string(one.outcome.spot.line) +
                                         ", so that branch may be at another line, or inside an inlined call");
         }

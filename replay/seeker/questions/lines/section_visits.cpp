@@ -58,8 +58,7 @@ std::string encodedValues(const Section& section, const expression::ThreadView& 
 
 } // namespace
 
-SectionVisits::SectionVisits(const expression::LineCode& code, const VisitRequest& request)
-    : m_request(request.section) {
+SectionVisits::SectionVisits(const LineCode& code, const VisitRequest& request) : m_request(request.section) {
     try {
         for (const auto& [address, scope] : code.scopes) {
             m_sections.try_emplace(address, request.expressions.at(0), scope);

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/visit_protocol.h"
-#include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/mechanisms/expression/section.h"
+#include "replay/seeker/questions/lines/line_code.h"
 
 namespace stopline::seek {
 
@@ -10,7 +10,7 @@ namespace stopline::seek {
 class SectionVisits {
   public:
     /// Throws SearchError.
-    SectionVisits(const expression::LineCode& code, const VisitRequest& request);
+    SectionVisits(const LineCode& code, const VisitRequest& request);
 
     /// Whether the request has a use for visits from the first segment to the last.
     [[nodiscard]] bool wantsSegments(std::uint64_t first, std::uint64_t last) const;

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/visit_protocol.h"
-#include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "replay/seeker/questions/lines/entry_registers.h"
+#include "replay/seeker/questions/lines/line_code.h"
 #include "replay/seeker/questions/lines/section_visits.h"
 #include "replay/seeker/questions/lines/visit_list.h"
 #include "replay/seeker/questions/lines/visited_line.h"

@@ -89,7 +89,7 @@ class VisitSearch {
             throw SearchError("has no code for line " + std::to_string(request.line) +
                               ", which is optimised out; choose a line of its caller, or use a debug build");
         }
-        const expression::LineCode& code = m_line.columns.front();
+        const LineCode& code = m_line.columns.front();
         STOPLINE_LOG("the line has ", code.evaluators.size(), " addresses; ",
                      code.whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code.whyGdb);
         if (request.section.form != SectionRequest::Form::None) {
@@ -239,7 +239,7 @@ class VisitSearch {
             }
             return summary;
         }
-        const expression::LineCode& code = m_line.columns.front();
+        const LineCode& code = m_line.columns.front();
         summary.file = code.file;
         summary.line = code.line;
         summary.function = code.function;

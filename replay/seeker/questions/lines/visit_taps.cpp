@@ -33,7 +33,7 @@ VisitTaps::VisitTaps(const VisitedLine& line, const VisitRequest& request, Count
     for (const Address code : line.addresses()) {
         std::vector<expression::Term> terms;
         Copy& copy = m_copies.emplace_back(Copy{code});
-        for (const expression::LineCode& column : line.columns) {
+        for (const LineCode& column : line.columns) {
             const expression::Term& term = column.evaluators.at(code);
             terms.push_back(terms.size() < m_expressions ? term : term.truth());
             copy.terms.push_back(terms.back().operator->());

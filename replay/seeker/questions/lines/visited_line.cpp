@@ -1,11 +1,8 @@
 #include "replay/seeker/questions/lines/visited_line.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
-#include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/translation/tap.h"
-#include "replay/seeker/questions/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/source_values.h"
 
 namespace stopline::seek {
@@ -16,13 +13,12 @@ using LocalLocations = std::map<std::string, std::optional<expression::LocationR
 
 /// For the local variables in an expression, at the address of the scope.
 LocalLocations locationsOfLocals(const std::string& text, const expression::Scope& scope) try {
-    const std::vector<source::Token> tokens =
-        scope.fortran ? source::scanFortran(text, source::Form::FreeFortran) : source::scanC(text);
     const expression::LocationRange::Point here(scope.point.address, scope.point.view);
     LocalLocations locations;
-    for (const std::string& name : expression::namesIn({tokens, scope.fortran})) {
+    for (const std::string& name : namesInText(text, scope.fortran)) {
         const names::Meaning meaning = names::resolve(scope, name);
-        if (meaning.kind != names::Meaning::Kind::Local || meaning.address != 0) {
+        if (meaning.kind != names::Meaning::Kind::Local || meaning.address != 0 ||
+            scope.given.contains(name)) {
             continue;
         }
         std::optional<expression::LocationRange>& location = locations[name];
@@ -44,26 +40,15 @@ VisitedLine::VisitedLine(const HistorySearch& search, const VisitRequest& reques
     if (!request.condition.empty()) {
         texts.push_back(request.condition);
     }
-    const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
-    MisplacedRows misplaced(memory.pid());
-    const auto skipPrologue = [&](Address at) -> Address {
-        const Function* function = search.image().functionAt(at);
-        if (function == nullptr || misplaced.contains(*function, at)) {
-            return 0;
-        }
-        return at == function->begin ? function->body : at;
-    };
-    const expression::ProgramCode program{
-        search.image().ownModules(),
-        [&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, skipPrologue,
-        search.image().files().files()};
+    const LineResolver lines(search.image(), {.file = request.file}, [] {});
+    const ResolvedLine line = lines.resolve(request.file, request.line,
+                                            request.entersLoop ? HeadVisits::Entries : HeadVisits::Tests);
+    if (line.copies.empty()) {
+        return;
+    }
     const bool ofSection = request.section.form != SectionRequest::Form::None; // which is compiled later
-    const auto heads = request.entersLoop ? expression::HeadVisits::Entries : expression::HeadVisits::Tests;
     for (const std::string& text : texts) {
-        if (auto code =
-                expression::findLine(program, request.file, request.line, ofSection ? "0" : text, heads)) {
-            columns.push_back(*std::move(code));
-        }
+        columns.emplace_back(line, ofSection ? "0" : text, search.image().files().files());
     }
 }
 
@@ -75,7 +60,7 @@ std::vector<Address> VisitedLine::addresses() const {
 }
 
 bool VisitedLine::needsGdb() const {
-    return std::ranges::any_of(columns, [](const expression::LineCode& one) { return !one.whyGdb.empty(); });
+    return std::ranges::any_of(columns, [](const LineCode& one) { return !one.whyGdb.empty(); });
 }
 
 std::string VisitedLine::lostArgument(std::size_t column) const {
@@ -90,7 +75,7 @@ std::string VisitedLine::lostArgument(std::size_t column) const {
 }
 
 std::string VisitedLine::lostVariable(std::size_t column) const {
-    const expression::LineCode& code = columns.at(column);
+    const LineCode& code = columns.at(column);
     std::map<std::string, std::size_t> losses;
     for (const auto& [address, scope] : code.scopes) {
         for (const auto& [name, range] : locationsOfLocals(texts[column], scope)) {
@@ -120,7 +105,7 @@ std::optional<VisitedLine> VisitedLine::withEntries(const ProgramImage& image) c
 }
 
 bool VisitedLine::hasLeftFunction(ProgramImage& image, int line) const {
-    const expression::LineCode& code = columns.at(0);
+    const LineCode& code = columns.at(0);
     if (code.line == line || !code.optimised) {
         return false;
     }
@@ -131,7 +116,7 @@ bool VisitedLine::hasLeftFunction(ProgramImage& image, int line) const {
 }
 
 bool VisitedLine::fitsTaps() const {
-    for (const expression::LineCode& column : columns) {
+    for (const LineCode& column : columns) {
         for (const auto& [address, term] : column.evaluators) {
             if (!term.alwaysFails() && term.forMachineCode().isMissing()) {
                 return false;

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/visit_protocol.h"
-#include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
+#include "replay/seeker/questions/lines/line_code.h"
 
 #include <set>
 
@@ -11,7 +11,7 @@ namespace stopline::seek {
 /// A line with a request's expressions, compiled for each of its addresses.
 struct VisitedLine {
     /// In the order of ThreadVisit::column(), as the next one. Empty if there is no such line.
-    std::vector<expression::LineCode> columns;
+    std::vector<LineCode> columns;
     std::vector<std::string> texts;
     std::set<Address> entries; ///< of the line's functions, if the terms need their registers
 

@@ -298,10 +298,8 @@ FrameCode codeOfFrame(const HistorySearch& search, const StackFrame& frame, cons
     dwfl_module_getdwarf(point.module, &point.bias);
     point.function = *function;
     const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
-    return {{{}, [&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, {}},
-            point,
-            wanted.inlineDepth,
-            wanted.line};
+    return {[&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, point,
+            wanted.inlineDepth, wanted.line};
 }
 
 /// A heap block can lie elsewhere in the process that the user sees.

@@ -14,8 +14,9 @@ from stopline_gdb.frames.activations import Activation, depends_on_entry, load
 from stopline_gdb.frames.dwarf import Description, frame_at
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.procedures import argument_in_caller, block_of
+from stopline_gdb.frames.statement_order import derived_counters
 from stopline_gdb.frames.terms import Lost
-from stopline_gdb.frames.viewpoint import function_block, is_optimised
+from stopline_gdb.frames.viewpoint import Viewpoint, function_block, is_optimised
 
 
 def _needs_help(block: Any) -> bool:
@@ -39,6 +40,11 @@ def _is_local(symbol: Any) -> bool:
     return bool(symbol.needs_frame or symbol.is_argument or symbol.addr_class == gdb.SYMBOL_LOC_OPTIMIZED_OUT)
 
 
+def _may_be_counter(symbol: Any) -> bool:
+    return bool(symbol is not None and not symbol.is_constant and not symbol.is_argument
+                and symbol.type.strip_typedefs().code == gdb.TYPE_CODE_INT)
+
+
 def _identity(value: Any) -> str:
     return str((value if value.address is None else value.address).format_string(raw=True, deref_refs=False))
 
@@ -57,6 +63,10 @@ def may_recover(address: int, names: List[str]) -> bool:
     if found is None:
         return False
     plain = {one["name"] for one in found["variables"] if not one["array"] and not depends_on_entry(one)}
+    view = Viewpoint.of_address(address)
+    if view is not None and view.fortran and any(
+            _may_be_counter(gdb.lookup_symbol(name, block)[0]) for name in plain & set(names)):
+        plain -= set(derived_counters(view))
     symbols = (gdb.lookup_symbol(name, block)[0] for name in names if name not in plain)
     return any(symbol is not None and _is_local(symbol) for symbol in symbols)
 
@@ -140,7 +150,7 @@ class Locals:
             # In Fortran, gdb shows a reference as its address.
             is_reference = in_fortran() and symbol.type.strip_typedefs().code in REFERENCES
             if entry["array"] or (owner is self._call and not is_reference and not depends_on_entry(entry)):
-                return None if in_fortran() else self.misread(name)
+                return self._counter(symbol) if in_fortran() else self.misread(name)
             with contextlib.suppress(Lost):
                 place, kind = owner.storage(entry["location"]), symbol.type
                 value = value_at(place.address, kind) if place.address else gdb.Value(load(place, kind.sizeof), kind)
@@ -151,6 +161,16 @@ class Locals:
                     value = self._reader.evaluate(argument)
                     return value if value.address is not None and value.type.sizeof == symbol.type.sizeof else None
         return self.misread(name)
+
+    def _counter(self, symbol: Any) -> Any:
+        """The value of a DO loop's counter for which gdb has none or a wrong one, or else None."""
+        view = Viewpoint.of_frame() if _may_be_counter(symbol) else None
+        with contextlib.suppress(Lost, gdb.error):
+            true = self._call.number(derived_counters(view).get(symbol.name) if view is not None else None)
+            shown = symbol.value(self._frame)
+            if shown.is_optimized_out or int(shown) != true:
+                return gdb.Value(true).cast(symbol.type)
+        return None
 
     def misread(self, name: str) -> Any:
         """The value of a variable for which gdb has a wrong one, or else None. See Activation.read()."""

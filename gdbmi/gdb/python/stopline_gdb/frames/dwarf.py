@@ -63,24 +63,13 @@ def about_line(question: str, line: Tuple[int, str, int, int], *words: str) -> A
     return _ask(line[0], question, *map(str, line[1:]), *words)
 
 
-def statement_rows(address: int, file_name: str, line: int) -> List[int]:
-    """Those of a line, in the unit that has the address."""
-    return _ask(address, "rows", file_name, str(line)) or []
-
-
-def construct_heads(address: int, path: str) -> List[int]:
-    """The rows that begin an ASSOCIATE or a SELECT TYPE, but have a later line."""
-    return _ask(address, "heads", path) or []
-
-
 def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
     return _ask(address, "steps", str(depth), str(line))  # type: ignore
 
 
-def pieces_in_do_loops(file: str, line: int, known: List[int]) -> List[List[List[int]]]:
-    """The entries and all rows of each piece of code that executes an optimised Fortran line in a DO loop."""
-    reply = run_seeker("--pieces", gdb.selected_inferior().pid, file, line, *known) or ""
-    return [[list(map(int, half.split())) for half in piece.split("/")] for piece in reply.splitlines()]
+def resolved_line(file: str, line: int, known: List[int]) -> Optional[Description]:
+    """The stops of a line, or of the next one with code. `known` has gdb's addresses for it."""
+    return json.loads(run_seeker("--line", gdb.selected_inferior().pid, file, line, *known) or "null")  # type: ignore
 
 
 def code_of(frame: Any) -> int:

@@ -6,6 +6,7 @@ from typing import Any, Dict, List
 import gdb  # type: ignore
 
 from stopline_gdb.frames.dwarf import about_line
+from stopline_gdb.frames.terms import Term
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import assigns
 
@@ -16,19 +17,16 @@ def _code_file(symtab: Any) -> str:
     return str((symtab.objfile.owner or symtab.objfile).filename)
 
 
-def stops_for(address: int, symtab: Any, line: int) -> List[int]:
-    """Moves an address of a line after the calls of the preceding statements."""
-    return about_line("stops", (address, symtab.filename, 0, line), _code_file(symtab)) or [address]
+def derived_counters(view: Viewpoint) -> Dict[str, Term]:
+    """Those counters of DO loops that follow from the tests of their loops."""
+    if not (view.symtab.producer or "").startswith("GNU Fortran") or not view.may_be_optimised:
+        return {}
+    return dict(about_line("counters", view.key, _code_file(view.symtab)) or [])
 
 
-def copies_around(address: int, symtab: Any, line: int) -> Any:
-    """See replay/seeker/mechanisms/expression/line_copies.h. None if the function is not optimised."""
-    return about_line("copies", (address, symtab.filename, 0, line), _code_file(symtab))
-
-
-def doubt_at(address: int, symtab: Any, line: int, condition: str) -> str:
+def doubt_at(address: int, symtab: Any, file: str, line: int, condition: str) -> str:
     """Why a breakpoint's condition may read a wrong value. Usually it is empty."""
-    return "".join(about_line("stores", (address, symtab.filename, 0, line), _code_file(symtab), condition) or [])
+    return "".join(about_line("stores", (address, file, 0, line), _code_file(symtab), condition) or [])
 
 
 def _variables(block: Any) -> List[str]:

@@ -28,6 +28,10 @@ def interpret(term: Term, read: Callable[[Term], int]) -> int:
         value = _BINARY[term["text"]](interpret(operands[0], read), interpret(operands[1], read))
     elif kind == "select":
         value = interpret(operands[1 if interpret(operands[0], read) else 2], read)
+    elif kind == "checked":
+        if not interpret(operands[0], read):
+            raise Lost()
+        value = interpret(operands[1], read)
     elif kind in ("bits", "guarded"):
         value = interpret(operands[-1], read)
     else:

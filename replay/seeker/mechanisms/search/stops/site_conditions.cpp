@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/mechanisms/expression/argument_filter.h"
+#include "replay/seeker/mechanisms/expression/derived_counters.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 
@@ -34,7 +35,8 @@ SiteConditions::SiteConditions(ProgramImage& image, const std::vector<const Site
                 expression::isArgumentFilter(site->condition)
                     ? expression::compileArgumentFilter(site->condition)
                     : expression::compile(site->condition,
-                                          expression::Scope::ofCondition(image.files(), site->address));
+                                          expression::withDerivedCounters(
+                                              expression::Scope::ofCondition(image.files(), site->address)));
             if (const auto written = evaluator.forMachineCode(); written.isMissing()) {
                 throw expression::Unsupported(written->text);
             }

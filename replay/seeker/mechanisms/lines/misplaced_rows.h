@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/debuginfo/fortran_source.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
 namespace stopline::seek {
@@ -11,13 +11,12 @@ namespace stopline::seek {
 /// loop's body. In a parallel region, the code that GCC generates continues the row before it.
 class MisplacedRows {
   public:
-    explicit MisplacedRows(int checkpoint) : m_memory(checkpoint) {}
+    explicit MisplacedRows(ProgramImage& image) : m_image(image) {}
     [[nodiscard]] bool contains(const Function& function, Address code);
     /// The line of the SELECT CASE statement whose tests include the instruction, or else 0.
     [[nodiscard]] int selectionAt(const Function& function, Address code);
     /// The end of the line's own code in a row.
-    [[nodiscard]] Address ownEnd(const ProgramImage& image, const Function& function, Address begin,
-                                 Address end);
+    [[nodiscard]] Address ownEnd(const Function& function, Address begin, Address end);
 
   private:
     struct Heads {
@@ -28,12 +27,18 @@ class MisplacedRows {
     [[nodiscard]] bool leavesLoop(const Function& function, Address code);
     [[nodiscard]] const Heads& headsOf(const Function& function);
 
-    ProcessMemory m_memory;
+    ProgramImage& m_image;
     std::map<const std::string*, debuginfo::FortranSource> m_sources;
     std::map<const Function*, Heads> m_heads;
     std::map<const Function*, std::set<Address>> m_exits;
     std::map<const Function*, std::set<Address>> m_generated; ///< where such code begins
 };
+
+/// From the file, which has no breakpoints or patches.
+[[nodiscard]] std::string codeInFileAt(ProgramImage& image, Address address, std::uint64_t size);
+/// Likewise, up to the first one that cannot be decoded.
+[[nodiscard]] std::vector<flow::Instruction> instructionsInFile(ProgramImage& image, Address begin,
+                                                                Address end);
 
 /// GCC has made it of an OpenMP region.
 [[nodiscard]] inline bool isParallelRegion(const Function& function) {

@@ -1,9 +1,9 @@
-#include "replay/seeker/questions/lines/misplaced_rows.h"
+#include "replay/seeker/mechanisms/lines/misplaced_rows.h"
 
+#include "gdbmi/debuginfo/code_in_file.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/expression/construct_heads.h"
-#include "replay/seeker/mechanisms/search/code_map.h"
-#include "replay/seeker/questions/lines/function_edges.h"
+#include "replay/seeker/mechanisms/expression/flow_graph.h"
 
 #include <algorithm>
 
@@ -47,6 +47,22 @@ std::set<Address> rowsWithoutStatement(const debuginfo::FortranSource& source, c
 
 } // namespace
 
+std::string codeInFileAt(ProgramImage& image, Address address, std::uint64_t size) {
+    Dwfl_Module* module = image.files().withDebugInformation(image.files().fileAt(address));
+    return module != nullptr ? std::string(debuginfo::codeInFile(module, address, size)) : std::string();
+}
+
+std::vector<flow::Instruction> instructionsInFile(ProgramImage& image, Address begin, Address end) {
+    const std::string code = codeInFileAt(image, begin, end - begin);
+    const flow::Decoder decoder;
+    std::vector<flow::Instruction> all;
+    for (auto one = decoder.decode(code, begin); one;
+         one = decoder.decode(std::string_view(code).substr(one->next - begin), one->next)) {
+        all.push_back(*one);
+    }
+    return all;
+}
+
 bool MisplacedRows::contains(const Function& function, Address code) {
     if (isGeneratedStart(function, code)) {
         return true;
@@ -83,23 +99,22 @@ const MisplacedRows::Heads& MisplacedRows::headsOf(const Function& function) {
 }
 
 // Another line jumps into the middle of a row only for generated code, or for the test of a loop's head.
-Address MisplacedRows::ownEnd(const ProgramImage& image, const Function& function, Address begin,
-                              Address end) {
+Address MisplacedRows::ownEnd(const Function& function, Address begin, Address end) {
     if (!isParallelRegion(function)) {
         return end;
     }
     const auto [generated, isNew] = m_generated.try_emplace(&function);
     if (isNew) {
-        CodeMap code;
-        const FunctionEdges edges(image, m_memory, code, function);
-        for (const flow::Instruction* jump : edges.instructions()) {
-            const Address target = jump->target();
+        for (const flow::Instruction& jump : instructionsInFile(m_image, function.begin, function.end)) {
+            const Address target = jump.target();
             if (function.begin <= target && target < function.end &&
-                !function.rowAt(target).sameLine(function.rowAt(jump->address))) {
+                !function.rowAt(target).sameLine(function.rowAt(jump.address))) {
                 generated->second.insert(target);
             }
         }
-        for (const expression::FlowGraph::Loop& loop : edges.graph().loops()) {
+        const std::string code = codeInFileAt(m_image, function.begin, function.end - function.begin);
+        const expression::FlowGraph graph({{function.begin, code}}, function.begin);
+        for (const expression::FlowGraph::Loop& loop : graph.loops()) {
             generated->second.erase(loop.header);
         }
     }
@@ -115,12 +130,11 @@ bool MisplacedRows::leavesLoop(const Function& function, Address code) {
     const auto [exits, isNew] = m_exits.try_emplace(&function);
     if (isNew) {
         // Only the test of a DO loop makes a number of its comparison before it jumps.
-        CodeMap map;
-        const std::vector<const flow::Instruction*> all = map.instructionsOf(m_memory, function);
+        const std::vector<flow::Instruction> all = instructionsInFile(m_image, function.begin, function.end);
         for (std::size_t i = 3; i < all.size(); ++i) {
-            if (all[i - 3]->name.starts_with("set") && all[i - 2]->name == "movzx" &&
-                all[i - 1]->name == "test") {
-                exits->second.insert(all[i]->target());
+            if (all[i - 3].name.starts_with("set") && all[i - 2].name == "movzx" &&
+                all[i - 1].name == "test") {
+                exits->second.insert(all[i].target());
             }
         }
     }
