@@ -17,6 +17,12 @@ bool isSameTerm(const Term& one, const Term& other) {
            std::ranges::equal(one->operands, other->operands, isSameTerm);
 }
 
+bool hasOnlyConstants(const Term& term) {
+    return term->operands.empty()
+               ? term->kind == Term::Kind::Constant
+               : term->kind != Term::Kind::Load && std::ranges::all_of(term->operands, hasOnlyConstants);
+}
+
 /// The instruction may change the term's value.
 bool changesTerm(const StatementOrder::Step& step, const Term& term) {
     if (term->kind == Term::Kind::Register) {
@@ -42,7 +48,7 @@ class LoopCounter {
             return true;
         }
         const bool isAlwaysConstant = m_value.integer() && rangesOf(m_variable, m_point.bias).size() == 1;
-        if (isAlwaysConstant || (m_value.integer() && isInMachineLoopOf(loop))) {
+        if (isAlwaysConstant || (hasOnlyConstants(m_value) && isInMachineLoopOf(loop))) {
             return true;
         }
         if (!isInnermost) {

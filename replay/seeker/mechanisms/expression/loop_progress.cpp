@@ -30,7 +30,8 @@ struct LinearSum {
     [[nodiscard]] LinearSum plus(const LinearSum& other, std::int64_t times = 1) const {
         LinearSum sum = *this;
         for (const auto& [unknown, factor] : other.factors) {
-            if ((sum.factors[unknown] += factor * std::uint64_t(times)) == 0) {
+            sum.factors[unknown] += factor * std::uint64_t(times);
+            if (sum.factors[unknown] == 0) {
                 sum.factors.erase(unknown);
             }
         }

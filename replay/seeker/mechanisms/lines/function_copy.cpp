@@ -224,7 +224,15 @@ FunctionCopy::Addresses FunctionCopy::stopsInCopies(const Addresses& preferred) 
     for (const expression::LineCopies::Copy& copy : m_unrolled.copies()) {
         const auto inside = std::ranges::find_if(
             preferred, [&copy](Address one) { return copy.from <= one && one <= copy.to; });
-        if (const Address stop = inside != preferred.end() ? *inside : copy.stop; admit(stop)) {
+        const auto isPreparedByCopy = [&](Address entry) {
+            return graph().isReachable(entry) && graph().depthOf(copy.stop) < graph().depthOf(entry) &&
+                   graph().commonDominator(copy.stop, entry) == copy.stop;
+        };
+        if (m_isInDoLoop && inside == preferred.end() && std::ranges::any_of(preferred, isPreparedByCopy)) {
+            continue;
+        }
+        const Address stop = inside != preferred.end() ? *inside : copy.stop;
+        if (admit(stop)) {
             stops.push_back(stop);
         }
     }

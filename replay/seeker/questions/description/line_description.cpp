@@ -21,9 +21,10 @@ seek::LineTable::Part partFor(seek::ProgramImage& image, const std::string& file
                               const std::vector<std::uint64_t>& known) {
     const auto isLikely = [file, known](const seek::LineTable::Unit& unit) {
         Dwarf_Die root = unit.root;
-        return isCompiledFrom(unit.content, file) || std::ranges::any_of(known, [&](std::uint64_t address) {
-                   return dwarf_haspc(&root, address - unit.bias) > 0;
-               });
+        const bool isFromLinker = names::textOf(unit.content, DW_AT_name) == "<artificial>"; // with -flto
+        return isFromLinker || isCompiledFrom(unit.content, file) ||
+               std::ranges::any_of(
+                   known, [&](std::uint64_t address) { return dwarf_haspc(&root, address - unit.bias) > 0; });
     };
     for (Dwfl_Module* module : image.ownModules()) {
         Dwarf_Addr bias = 0;
