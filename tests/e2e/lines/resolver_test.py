@@ -31,6 +31,9 @@ class Tests(LineCase):
                                             "WHOLE", "ALLOCATE"),
                          {"FORWARD": 20, "BACKWARD": 10, "BUFFERED": 20, "WHOLE": 1, "ALLOCATE": 1})
 
+    def test_work_before_its_condition(self):
+        self.assertEqual(self.agreed_counts("sweeps.f90", "-O2 -fno-inline", "HOISTED"), {"HOISTED": 5})
+
     def test_agreement_about_misplaced_rows(self):
         self.assertEqual(self.agreed_counts("sweeps.f90", "-O0", "FORWARD", "GENERIC"), {"FORWARD": 20, "GENERIC": 2})
         self.assertEqual(self.agreed_counts("schemes.f90", "-O0", "DEFAULT"), {"DEFAULT": 0})
@@ -69,6 +72,11 @@ class Tests(LineCase):
         for values, true in zip(replies, (["2"] * 5 + ["4"] * 5, list("1234") * 5), strict=True):
             if list(rows(values).values()) not in (true, [None] * len(true)):
                 self.assertIn("may not keep the counter j up to date", str(values["data"]["notes"]))
+
+    def test_removed_first_assignment(self):
+        self.compile("sweeps.f90", "-O2", "-fno-inline")
+        values, = self.replies(EXITED + f"values width at {self.at('HALVED')}")
+        self.assertIn(f"at line {self.line('HALVED') - 1} may still be pending", str(values["data"]["notes"]))
 
     def test_lost_counter_at_a_stop(self):
         self.compile("sweeps.f90", "-O2", "-fno-inline")

@@ -425,13 +425,18 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
     };
     const auto isDelayed = [&](std::uint64_t one) { return isIn(m_steps.at(one).row) && isEarlier(one); };
     const bool precedes = file != m_file || assignment.lastLine() < m_first.back();
+    const auto isBeforeAssignment = [&](std::uint64_t one) {
+        const Step& step = m_steps.at(one);
+        // The first instruction of a function can belong to any statement, but its first row is the heading.
+        const bool isEntry =
+            m_graph.isReachable(one) && m_graph.dominatorOf(one) == one && m_rows.contains(one);
+        const Row& row = isEntry ? m_rows.lower_bound(one)->second : step.row;
+        return (isEntry ? 1 : step.position.size()) == m_first.size() && row.file == file &&
+               row.line < assignment.firstLine();
+    };
     const bool isRemoved = file == m_file && precedes &&
                            std::ranges::none_of(m_rows, [&](const auto& row) { return isIn(row.second); }) &&
-                           std::ranges::any_of(around.behind, [&](std::uint64_t one) {
-                               const Step& step = m_steps.at(one);
-                               return step.position.size() == m_first.size() && step.row.file == file &&
-                                      step.row.line < assignment.firstLine();
-                           });
+                           std::ranges::any_of(around.behind, isBeforeAssignment);
     const bool isUnstored =
         isRemoved ||
         (precedes &&

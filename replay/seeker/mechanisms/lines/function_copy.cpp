@@ -61,12 +61,16 @@ FunctionCopy::FunctionCopy(const std::vector<Start>& starts, HeadVisits heads,
     if (!m_first.optimised) {
         m_unoptimised = flowGraphOf(m_first, read);
     }
-    const bool hasStatement = beginsStatement(m_code);
-    for (const auto& [code, scope] : starts) {
+    m_conditions = jumpsOfCondition(starts);
+    std::vector<Start> own;
+    std::ranges::copy_if(starts, std::back_inserter(own), [this](const Start& one) {
+        const Address address = one.scope.point.address;
+        return !precedesCondition(address) && (address == m_first.point.address || !leadsToError(address));
+    });
+    own = own.empty() ? starts : own;
+    const bool hasStatement = beginsStatement(lowestOf(own).code);
+    for (const auto& [code, scope] : own) {
         const Address address = scope.point.address;
-        if (address != m_first.point.address && leadsToError(address)) {
-            continue;
-        }
         (beginsStatement(code) || !hasStatement ? m_starts : m_continuations).emplace(address, scope);
         m_byColumn[code.column].push_back(address);
         m_views.emplace(std::pair(code.column, address), code.view);
@@ -112,6 +116,33 @@ bool FunctionCopy::leadsToError(Address address) const {
         ++step;
     }
     return step != steps.end() && step->second.reportsError;
+}
+
+FunctionCopy::Addresses FunctionCopy::jumpsOfCondition(const std::vector<Start>& starts) const {
+    const std::optional<expression::Construct>& choice = m_unrolled.text().choice;
+    Addresses jumps;
+    if (!m_first.optimised || m_isMarked || !choice) {
+        return jumps;
+    }
+    for (const Start& start : starts) {
+        const Address block = graph().blockOf(start.scope.point.address);
+        if (!graph().isReachable(block) || graph().isJoin(block)) {
+            continue;
+        }
+        const Address jump = graph().dominatorOf(block);
+        const int line = jump != block && m_order.steps().contains(jump) ? m_order.lineInFunction(jump) : 0;
+        if (choice->firstLine <= line && line <= choice->endOfHead) {
+            jumps.push_back(jump);
+        }
+    }
+    return jumps;
+}
+
+bool FunctionCopy::precedesCondition(Address address) const {
+    return std::ranges::any_of(m_conditions, [&](Address jump) {
+        return graph().isReachable(address) && graph().loopAround(address) == graph().loopAround(jump) &&
+               graph().commonDominator(address, jump) == address;
+    });
 }
 
 bool FunctionCopy::isLoopHead() const {
@@ -232,7 +263,7 @@ FunctionCopy::Addresses FunctionCopy::stopsInCopies(const Addresses& preferred) 
             continue;
         }
         const Address stop = inside != preferred.end() ? *inside : copy.stop;
-        if (admit(stop)) {
+        if (!precedesCondition(stop) && admit(stop)) {
             stops.push_back(stop);
         }
     }

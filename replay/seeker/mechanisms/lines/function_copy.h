@@ -54,6 +54,10 @@ class FunctionCopy {
     [[nodiscard]] Addresses startAddresses() const;
     /// Such code seems to run on into the next instructions, and so can form a false loop.
     [[nodiscard]] bool leadsToError(Address address) const;
+    /// The jumps of the condition around the line from which one way leads straight to one of the starts.
+    [[nodiscard]] Addresses jumpsOfCondition(const std::vector<Start>& starts) const;
+    /// The compiler can compute a part of the line before its condition, if other lines need that too.
+    [[nodiscard]] bool precedesCondition(Address address) const;
     [[nodiscard]] bool isLoopHead() const;
 
     [[nodiscard]] Addresses chooseStops(HeadVisits heads);
@@ -78,6 +82,7 @@ class FunctionCopy {
     std::optional<expression::FlowGraph> m_unoptimised;
     bool m_isMarked; ///< GCC has marked the beginning of each copy of the statement
     bool m_isInDoLoop = false;
+    Addresses m_conditions; ///< see jumpsOfCondition()
     std::map<Address, expression::Scope> m_starts;
     std::map<Address, expression::Scope> m_continuations;
     std::map<int, Addresses> m_byColumn;

@@ -2,7 +2,13 @@
 module sweeps
   integer :: nx, ny, ghosts
   real(8), allocatable :: u(:, :), w(:, :)
+  real(8) :: width
 contains
+  subroutine halve
+    width = 1
+    width = width / 2 ! HALVED
+  end subroutine
+
   subroutine forward
     integer :: i, j
     do j = 1, ny
@@ -36,6 +42,20 @@ contains
     do i = 1, 64
       a(i) = 2 * b(i) + a(i) ! PAIRS
     end do
+  end subroutine
+
+  subroutine measure(step, ratio)
+    integer :: step, i
+    real(8) :: ratio, first, total
+    first = 0
+    total = 1
+    do i = 1, nx
+      if (step == 1) then
+        first = first + ieor(i * i * i, ny) ! HOISTED
+      end if
+      total = total + ieor(i * i * i, ny)
+    end do
+    ratio = first / total
   end subroutine
 
   subroutine shrinking
@@ -75,10 +95,14 @@ program main
   u = reshape([(i, i = 1, size(u))], shape(u))
   a = 1 ! WHOLE
   b = [(i, i = 1, 64)]
+  call halve
   call forward
   call backward
   call in_pairs(a, b)
   call buffered
+  do i = 1, nx - 2
+    call measure(i, a(i))
+  end do
   call across
   call shrinking
   do i = 1, 3
