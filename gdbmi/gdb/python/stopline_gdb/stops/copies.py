@@ -17,6 +17,7 @@ _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
 _MISPLACES_ROWS = re.compile(r"^GNU Fortran| -fopenmp")
 _DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|$)")
+_FORTRAN_FILE = re.compile(r"(?i)\.f(or|\d\d)?$")
 _MOST_EXAMINED = 4  # copies of a line
 
 
@@ -64,7 +65,7 @@ def _doubt_about(condition: str, found: Description, stops: List[int]) -> List[s
 def _doubt_about_count(found: Description, line: int) -> List[str]:
     """The compiler can merge the code of an assignment with that of another, or of other iterations."""
     name = os.path.basename(found["file"])
-    is_fortran = bool(re.search(r"(?i)\.f(or|\d\d)?$", name))
+    is_fortran = bool(_FORTRAN_FILE.search(name))
     source = source_file(found["file"], is_fortran) if found["optimised"] and found["line"] != line else None
     if source is not None and any(re.search(r"[\])]\s*=[^=]", one.code) and one not in source.at(found["line"])
                                   for one in source.at(line)):
@@ -96,8 +97,9 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
         return {}
     stops = list(dict.fromkeys(_address_for(stop, own, found) for stop in found["stops"]))
     further = [one for one in stops if one not in own]
-    # In unoptimised code, gdb also breaks in the other blocks of a line.
-    instead = not own or (not set(own) <= set(stops) and (found["optimised"] or bool(further)))
+    # In unoptimised C and C++, gdb also breaks in the other blocks of a line.
+    keeps_blocks = not found["optimised"] and not further and not _FORTRAN_FILE.search(found["file"])
+    instead = not own or not (keeps_blocks or set(own) <= set(stops))
     doubt = _doubt(places, found["in_do_loop"]) or _doubt_about(condition, found, stops)
     return {"addresses": stops if instead else further, "instead": instead, "line": found["line"] * instead,
             "doubt": doubt or (_doubt_about_count(found, int(number)) if counts or condition else [])}
