@@ -66,7 +66,9 @@ class Tests(ClaimsCase):
         missed = set()
         for verb, finds in verbs.items():
             reply = got[verb.split()[0]]
-            if reply["ok"] and finds(reply["data"]):
+            # `when` lists its visit even if the time ends on the way there.
+            has_answer = reply["ok"] or (reply["verb"] == "when" and "visits" in reply.get("data", {}))
+            if has_answer and finds(reply["data"]):
                 continue
             missed.add(reply["verb"])
             with self.subTest(verb=verb):
