@@ -66,6 +66,15 @@ LineTable::Rows callsAtOtherLines(ProgramImage& image, const LineTable::Code& kn
     return rows;
 }
 
+/// The compiler writes a Fortran program's `main`, but it can inline the program into it.
+bool isGenerated(const LineTable::Code& code) {
+    if (code.function->symbol != "main" || !source::isFortranFile(*code.file)) {
+        return false;
+    }
+    const std::optional<expression::Scope> scope = code.scopeAt(code.begin);
+    return !scope || names::tagOf(scope->blocks.back()) != DW_TAG_inlined_subroutine;
+}
+
 } // namespace
 
 bool pathEndsWith(const std::string& path, const std::string& name) {
@@ -199,8 +208,7 @@ LineTable::Rows LineTable::executedAmong(const Rows& rows) const {
         if (code.function == nullptr || m_misplaced.contains(*code.function, code.begin)) {
             continue;
         }
-        const bool isGenerated = code.function->symbol == "main" && source::isFortranFile(*code.file);
-        if (!isGenerated && owners.try_emplace(code.entry(), code.unit).first->second == code.unit) {
+        if (!isGenerated(code) && owners.try_emplace(code.entry(), code.unit).first->second == code.unit) {
             executed.push_back(code);
         }
     }
