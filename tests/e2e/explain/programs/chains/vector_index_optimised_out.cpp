@@ -1,4 +1,4 @@
-// At -O2, `row` is lost after its last use.
+// At -O2, `row` is lost after its last use. It is assigned twice, so its last value need not be current.
 #include <cstdio>
 #include <mpi.h>
 #include <vector>
@@ -9,7 +9,8 @@ __attribute__((noipa)) unsigned pick() {
 __attribute__((noipa)) void use(double) {}
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
-    unsigned row = pick();
+    unsigned row = 0;
+    row = pick();
     use(table[row][1]);
     std::puts("done");
     MPI_Finalize();
