@@ -155,7 +155,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
                        !language.startsWithOperatorWord(second);
     const bool readable =
         frame.rank.value() < m_session.ranks().rankCount() && m_session.inspector().readable(frame.rank);
-    const bool wrongUsage = line.error().text.startsWith(u"usage:") && !text.contains(u' ');
+    const bool wrongUsage = line.error().code == ErrorCode::WrongUsage && !text.contains(u' ');
     if (!line && (!readable || words)) {
         co_return line.error();
     }

@@ -87,7 +87,7 @@ Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text
     }
     line.words = splitWords(line.rest);
     if (!line.command->acceptsCount(line.words.size())) {
-        return failure(u"usage: %1"_s.arg(line.command->usage));
+        return Error{ErrorCode::WrongUsage, u"usage: %1"_s.arg(line.command->usage)};
     }
     return line;
 }

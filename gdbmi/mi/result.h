@@ -19,6 +19,7 @@ enum class ErrorCode {
     Unavailable, ///< rank gone, no symbols, no such frame
     UnknownVerb, ///< the first word of a line is no command of ours or of gdb
     NotNow,      ///< the session's state does not allow the command
+    WrongUsage,  ///< a verb has too few or too many arguments
 };
 
 struct Error {

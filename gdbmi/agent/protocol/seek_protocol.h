@@ -267,9 +267,10 @@ struct Computation {
     std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
     std::uint64_t terms = 0;    ///< of that sum. Outside a comparison, only the first have partial sums.
     std::string exception = {}; ///< the operation on the way that has made a NaN or an infinity
+    bool isSelection = false;   ///< the operands are those of some terms only
     auto fields() {
-        return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms,
-                        exception);
+        return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms, exception,
+                        isSelection);
     }
 };
 

@@ -73,7 +73,7 @@ QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStri
     if (computesWithAddresses(chain)) {
         return there + u"; addresses cannot be compared"_s;
     }
-    return chain.listsAll && good.listsAll && !chain.summary.contains(u"listed")
+    return chain.listsAll && good.listsAll && !chain.isSelection
                ? there + u", with equal operands, so the difference begins here"_s
                : there + u", and the listed operands are equal"_s;
 }

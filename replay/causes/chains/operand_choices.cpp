@@ -102,6 +102,7 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
             << u"link %1 may be at line %2 instead: the compiler has merged the branches, and the line table cannot tell"_s
                    .arg(QString::number(chain.links.size()), lines.join(u" or "));
     }
+    chain.isSelection = computation.isSelection || values.size() > kMostValues;
     if (values.size() > kMostValues) {
         chain.summary = u"%1 of %2 operands are listed"_s.arg(kMostValues).arg(values.size());
         std::ranges::stable_partition(values, [](const OriginChoice& one) { return !one.scalar.isFinite(); });

@@ -104,6 +104,10 @@ QString OriginChoice::comment() const {
     return remark.isEmpty() || other.isEmpty() ? remark + other : u"%1; %2"_s.arg(remark, other);
 }
 
+QString OriginLink::deed() const {
+    return what.section(u": "_s, 0, 0);
+}
+
 QString OriginLink::placeText() const {
     if (location.known()) {
         return lineText(location);

@@ -39,6 +39,8 @@ struct OriginLink {
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
     [[nodiscard]] QString placeText() const;
+    /// `what` without the source text or the details that follow its colon: "assigned to x".
+    [[nodiscard]] QString deed() const;
 };
 
 /// A value that the last link was computed from: an operand, or a contribution to a reduction.
@@ -113,6 +115,7 @@ struct OriginChain {
     QVector<OriginChoice> choices;
     QString summary;                 ///< about the choices: "a sum of 1000 terms; the largest are listed"
     bool listsAll = true;            ///< no operand is missing
+    bool isSelection = false;        ///< the choices are only some of the operands that were found
     std::vector<double> partialSums; ///< if the last link is one sum: its value after each term
     quint64 terms = 0;               ///< of that sum; outside a comparison, only the first have partial sums
     quint64 term = 0;                ///< whose operands are listed; 0: those of the largest

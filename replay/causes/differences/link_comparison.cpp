@@ -71,8 +71,7 @@ OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& g
         const replay::OriginLink& theirs = good.links.last();
         compareOperands(chain, good,
                         own.location.function == theirs.location.function &&
-                            (own.location.line == theirs.location.line ||
-                             own.what.section(u": "_s, 0, 0) == theirs.what.section(u": "_s, 0, 0)),
+                            (own.location.line == theirs.location.line || own.deed() == theirs.deed()),
                         m_differs);
         // The same statement can enlarge a difference that is within the tolerance.
         if (bad.kind == u"real" && own.what == theirs.what && replay::hasComparedAll(chain, good)) {
@@ -467,7 +466,7 @@ void LinkComparison::describeOtherStore(bool sameStatement) {
     OriginChain& chain = m_chains.bad;
     const replay::OriginLink& theirs = m_chains.good.links.last();
     replay::forgetGoodOperands(chain);
-    const QString deed = theirs.what.section(u": "_s, 0, 0);
+    const QString deed = theirs.deed();
     chain.links.last().what +=
         theirs.location.known()
             ? u" (the good run has %1 at %2 in %3)"_s.arg(deed, theirs.placeText(),

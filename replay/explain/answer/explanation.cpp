@@ -7,7 +7,7 @@ namespace stopline::explain {
 using namespace Qt::StringLiterals;
 
 Step Step::of(const replay::OriginLink& link, Role role) {
-    const QString deed = link.what.section(u": "_s, 0, link.kind >= seek::Link::Kind::Initial ? -1 : 0);
+    const QString deed = link.kind >= seek::Link::Kind::Initial ? link.what : link.deed();
     Step step{role,
               link.rank,
               link.event,

@@ -38,7 +38,7 @@ class WrongOperand {
     void addWriters() {
         const auto isAtWriter = std::bind_front(isSameLine, m_bad.first().location);
         const auto writerOf = [](const OriginLink& link) {
-            return u"%1, %2%3"_s.arg(link.value, link.what.section(u": "_s, 0, 0),
+            return u"%1, %2%3"_s.arg(link.value, link.deed(),
                                      link.location.known() ? u" at "_s + link.placeText() : QString());
         };
         m_verdict.claim += u" The statement at %1 reads %2. In the good run it reads %3."_s.arg(

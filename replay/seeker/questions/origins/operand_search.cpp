@@ -239,6 +239,7 @@ void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool mult
     computation.summary = (multiplies ? "a product of " : "a sum of ") +
                           std::string(sum.isWhole ? "" : "at least ") + std::to_string(sum.count) + " terms" +
                           selection;
+    computation.isSelection = computation.isSelection || !selection.empty();
     computation.terms += sum.count;
     for (std::uint64_t position = 0; const KeptTerm* one = sum.at(position); ++position) {
         const std::string_view bytes = bytesIn(one->update.result, one->stopped->result.size);
@@ -259,6 +260,7 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
     std::string nameOfStart = start != 0 || m_compares ? "the value before the loop" : "";
     if (chooses && (!m_compares || endsBad(cycle))) {
         computation.summary = "the minimum or maximum of a loop; the deciding term is listed";
+        computation.isSelection = true;
         nameOfStart = first.carried.value == first.result.value ? "the value before the loop" : "";
         if (nameOfStart.empty()) {
             addTerm(first, true, {}, computation);
@@ -277,6 +279,7 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
         }
     } else if (std::isfinite(start)) {
         computation.summary = "an accumulation; the term that made it NaN or infinite is listed";
+        computation.isSelection = true;
         nameOfStart = start != 0 ? "the earlier terms" : "";
         addTerm(first, true, {}, computation);
     }

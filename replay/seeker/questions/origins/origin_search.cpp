@@ -590,6 +590,7 @@ void OriginSearch::addPythonOperands(const Found& write, const Operand& result,
     Computation& all = m_answer.computation;
     all.gap = all.gap.empty() ? own.gap : all.gap;
     all.summary = all.summary.empty() ? own.summary : all.summary;
+    all.isSelection = all.isSelection || own.isSelection;
     all.terms = all.partialSums.empty() ? own.terms : all.terms;
     all.partialSums = all.partialSums.empty() ? own.partialSums : all.partialSums;
     for (Operand operand : own.operands) {
