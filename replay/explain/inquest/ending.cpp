@@ -40,7 +40,17 @@ bool hasFinalized(const Timeline& timeline, RankId rank) {
     return last && detailsOf(timeline, *last).function == trace::FunctionId::Finalize;
 }
 
-Ending endingOfRank(const RankView& view, const Timeline& timeline, bool isRestored) {
+/// Python then waits for the other ranks in MPI_Finalize, so the rank's state does not show the failure.
+bool hasUncaughtException(const std::vector<Finding>& findings, RankId rank) {
+    return std::ranges::any_of(findings, [rank](const Finding& one) {
+        return one.kind == FindingKind::Exception && one.ranks.contains(rank);
+    });
+}
+
+Ending endingOfRank(const RankView& view, const Implementations& session,
+                    const std::vector<Finding>& findings) {
+    const Timeline& timeline = session.recording.timeline();
+    const bool isRestored = session.run.isRestored();
     const RankEnd* end = isRestored ? recordedEnd(timeline, view.rank) : nullptr;
     const int signal = fatalSignalOf(view, end);
     const QString text = u"Rank %1: %2."_s.arg(rankText(view.rank), stateText(view));
@@ -49,7 +59,7 @@ Ending endingOfRank(const RankView& view, const Timeline& timeline, bool isResto
         return {Symptom::Killed, text, view, signal};
     }
     if (stoppedByFailure(view) || view.phase == RankPhase::Failed || (hasExited && view.exitCode != 0) ||
-        (end != nullptr && end->isFailure())) {
+        (end != nullptr && end->isFailure()) || hasUncaughtException(findings, view.rank)) {
         return {Symptom::Failure, text, view, signal};
     }
     return hasExited || (isRestored && hasFinalized(timeline, view.rank))
@@ -121,7 +131,7 @@ Ending Ending::of(const Implementations& session, const std::vector<Finding>& fi
     Ending first;
     for (int rank = 0; rank < session.ranks.rankCount(); ++rank) {
         const RankView view = session.run.liveRank(RankId(rank)).value_or(session.ranks.rank(RankId(rank)));
-        const Ending own = endingOfRank(view, session.recording.timeline(), session.run.isRestored());
+        const Ending own = endingOfRank(view, session, findings);
         first = order(own) < order(first) ? own : first;
     }
     const auto finding = std::ranges::find_if(findings, [&first](const Finding& one) {
