@@ -7,6 +7,7 @@
 #include "replay/checks/findings/evidence/unchecked.h"
 #include "replay/checks/report/report.h"
 #include "replay/history/output/output_file.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
@@ -114,7 +115,7 @@ QString adviceAfterSearch(const CheckReport& report, const QString& subject) {
 int presentFindings(const CommandLine& line, const CheckReport& report, bool interrupted) {
     return presentReport(
         line, report, interrupted,
-        unexplainedCrash(report.findings) != nullptr
+        unexplainedCrash(report.findings) != nullptr && whyNoSeeker().isEmpty()
             ? QStringList{u"an earlier memory error may be the cause of the crash. `stopline check --memory` searches for it"_s}
             : QStringList(),
         report.recording.isEmpty() ? QString() : u"To debug this run: stopline open "_s + report.recording);

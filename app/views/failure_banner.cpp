@@ -136,7 +136,7 @@ void FailureBanner::refresh() {
         }
     }
     m_text->setText(html);
-    setMinor(crash && !offered);
+    setMinor(crash && !offered && noSeekerSentence().isEmpty());
     setVisible(!html.isEmpty());
     if (!failure.isEmpty() && !std::exchange(m_announced, true)) {
         emit m_look->viewWanted(u"explanation"_s, u""_s);

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/history/analysis/loop_finder.h"
+#include "replay/job/launch/seeker_presence.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
 #include "replay/session/core/core.h"
@@ -42,7 +43,10 @@ MemorySearch::MemorySearch(Core& core, RecordSystem& record, SearchOperation& se
 }
 
 const Finding* MemorySearch::offer() const {
-    return !m_searchedMemory && !m_ranks.isExternal() ? unexplainedCrash(m_findings.findings()) : nullptr;
+    if (m_searchedMemory || m_ranks.isExternal() || !whyNoSeeker().isEmpty()) {
+        return nullptr;
+    }
+    return unexplainedCrash(m_findings.findings());
 }
 
 Status MemorySearch::start(memory::Subject subject) {

@@ -45,6 +45,20 @@ class Tests(ClaimsCase):
         self.assertEqual({verb: error(got[verb.split()[0]]) for verb in searches}, dict.fromkeys(searches, REFUSAL))
         self.assertIn("iteration 4: MPI_Allreduce", text(got["diff"]))
 
+    def test_crash_brings_no_advice_to_search(self):
+        self.build("free_behind_test.c")
+
+        def advice():
+            findings = text(self.ask("run; wait stopped 0; wait stopped 1; findings", *job("./app"))["findings"])
+            report = self.stopline("check", *job("./app"), code=1)
+            self.assertIn("SIGABRT", findings)
+            self.assertIn("SIGABRT", report)
+            return "`check-memory`" in findings, "`stopline check --memory`" in report
+
+        self.assertEqual(advice(), (True, True))
+        self.remove_seeker()
+        self.assertEqual(advice(), (False, False))
+
     def test_doctor(self):
         self.assertIn("stopline-seeker is installed", self.stopline("doctor"))
         self.remove_seeker()
