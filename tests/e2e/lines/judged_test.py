@@ -68,10 +68,14 @@ class Tests(QuestionCase):
     def test_optimised_cxx(self):
         self.expect_true_answers(0.5, "cxx", "-O2", "--places", "14")
 
-    def test_unoptimised(self):
-        for language in "c", "cxx", "fortran":
-            with self.subTest(language):
-                self.expect_true_answers(1, language, "--openmp", "--seed", "2")
+    def test_unoptimised_c(self):
+        self.expect_true_answers(1, "c", "--openmp", "--seed", "2")
+
+    def test_unoptimised_cxx(self):
+        self.expect_true_answers(1, "cxx", "--openmp", "--seed", "2")
+
+    def test_unoptimised_fortran(self):
+        self.expect_true_answers(1, "fortran", "--openmp", "--seed", "2")
 
     def test_store_with_the_line_of_another_statement(self):
         self.expect_true_answers(0, "fortran", "-O2", "--seed", "6", "--verb", "origin", "--verb", "writes", "--places",
@@ -80,10 +84,14 @@ class Tests(QuestionCase):
     def test_parallel_fortran(self):
         self.expect_true_answers(1, "fortran", "--openmp", "--verb", "why", "--verb", "values", "--places", "40")
 
-    def test_optimised(self):
-        for language in "c", "cxx", "fortran":
-            with self.subTest(language):
-                self.expect_true_answers(0.5, language, "-O2", "--seed", "3")
+    def test_more_of_optimised_c(self):
+        self.expect_true_answers(0.5, "c", "-O2", "--seed", "3")
+
+    def test_more_of_optimised_cxx(self):
+        self.expect_true_answers(0.5, "cxx", "-O2", "--seed", "3")
+
+    def test_more_of_optimised_fortran(self):
+        self.expect_true_answers(0.5, "fortran", "-O2", "--seed", "3")
 
 
 if __name__ == "__main__":

@@ -30,10 +30,14 @@ class Tests(QuestionCase):
     def test_python(self, places=1):
         self.examine(places, "/usr/bin/python3", MODELS / "python/main.py")
 
-    def test_more_places(self):
-        for check in self.test_cxx, self.test_fortran, self.test_python:
-            with self.subTest(check.__name__):
-                check(6)
+    def test_more_places_in_cxx(self):
+        self.test_cxx(6)
+
+    def test_more_places_in_fortran(self):
+        self.test_fortran(6)
+
+    def test_more_places_in_python(self):
+        self.test_python(6)
 
     def test_gcov(self):
         for program, *flags in ("app",), ("counted", "--coverage"):
