@@ -85,7 +85,8 @@ Subcommand explainEntry() {
             .paragraphs =
                 {u"Runs a job or replays a recording, and finds the cause of its hang, crash, NaN or "
                  u"wrong result."_s,
-                 u"The exit code is 0 without a symptom, 1 with one, and 2 if the search could not run."_s},
+                 u"The exit code is 0 without a symptom, 1 with one, and 2 if the search could not run, "
+                 u"could not decide or was interrupted."_s},
             .examples = {u"-n 4 ./app args"_s, u"run.stopline"_s, u"--reference good.stopline -n 4 ./app"_s,
                          u"--number 'energy =' -n 4 ./app"_s},
             .groups = {{u"Search and report"_s, ExplainOptions::ofSearch()},
@@ -162,8 +163,8 @@ OptionList rareFailureOptions() {
              u"run."_s,
              u"runs"_s},
             {u"hang"_s,
-             u"With --until-fail, treat this time without an MPI call as a hang (default 60). With --last, "
-             u"save such a job and end it."_s,
+             u"With --until-fail, treat this time without an MPI call as a hang (default 60). With --last or "
+             u"--history, save such a job and end it."_s,
              u"seconds"_s, u"60"_s},
             {u"jitter"_s,
              u"Delay one call in eight by 1 µs to 4 ms (half a millisecond on average) to provoke rare "
@@ -181,7 +182,7 @@ Subcommand recordEntry() {
          u"all|racing"_s, u"all"_s},
         {u"fixed-addresses"_s,
          u"Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
-         u"addresses. --data=all and --last imply it."_s}};
+         u"addresses. --data=all, --last and --history imply it."_s}};
     return {
         .name = u"record"_s,
         .task = u"Record a job, and debug it later"_s,
@@ -245,9 +246,10 @@ Subcommand verifyEntry() {
         .task = u"Record a job, and debug it later"_s,
         .operands = u"FILE"_s,
         .summary = u"check that the ranks replay exactly"_s,
-        .paragraphs = {u"Runs each rank of a recording alone, and compares its memory at MPI_Finalize with "
-                       u"the hashes that `stopline record --data=all` has stored."_s,
-                       u"The exit code is 1 unless all ranks are verified."_s},
+        .paragraphs =
+            {u"Runs each rank of a recording alone, and compares its memory at MPI_Finalize with "
+             u"the hashes that `stopline record --data=all` has stored. Sent data, output and files are compared too."_s,
+             u"The exit code is 1 unless all ranks are verified."_s},
         .examples = {u"run.stopline"_s, u"run.stopline --rank 3"_s},
         .groups = {{u"Verifying one rank"_s, options}, generalGroup({debugLogOption()})}};
 }

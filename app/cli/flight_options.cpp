@@ -83,7 +83,7 @@ QList<QCommandLineOption> flightOptions() {
                 u"Keep so much of each rank's past, such as 60s, and save it when the job fails or is ended. `stopline open` restores the saved ranks."_s,
                 u"time"_s},
                {u"save"_s,
-                u"With --last or --history, the ranks to save after the failed one: its recent senders (suspects, the default), all, or a list such as 0-3,7."_s,
+                u"With --last or --history, the ranks to save after the failed one: suspects (the default: its recent senders, and ranks that stand out in its reductions), all, or a list such as 0-3,7."_s,
                 u"ranks"_s, u"suspects"_s},
                {u"save-on"_s,
                 u"With --last or --history, save when Stopline gets this signal, or at the first NaN in a reduction, and let the job go on; may be repeated."_s,
@@ -110,7 +110,7 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     if (!parser.isSet(u"last"_s) && history.budgetBytes == 0) {
         for (const QCommandLineOption& option : flightOptions()) {
             if (parser.isSet(option)) {
-                return u"--%1 needs --last."_s.arg(option.names().first());
+                return u"--%1 needs --last or --history."_s.arg(option.names().first());
             }
         }
         return {};

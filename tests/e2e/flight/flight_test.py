@@ -465,7 +465,7 @@ class Tests(Case):
     def test_options(self) -> None:
         for options, text in ((["--last", "60"], "--last needs a time such as"),
                               (["--last", "0s"], "--last needs a time such as"),
-                              (["--save", "all"], "--save needs --last."),
+                              (["--save", "all"], "--save needs --last or --history."),
                               (["--last", "1s", "--save", "3-1"], "--save needs suspects, all or ranks"),
                               (["--last", "1s", "--save-on", "KILL"], "--save-on needs USR1 or USR2"),
                               (["--last", "1s", "--data", "all"], "give one of them")):
