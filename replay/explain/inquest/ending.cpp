@@ -40,11 +40,11 @@ bool hasFinalized(const Timeline& timeline, RankId rank) {
     return last && detailsOf(timeline, *last).function == trace::FunctionId::Finalize;
 }
 
-/// Python then waits for the other ranks in MPI_Finalize, so the rank's state does not show the failure.
-bool hasUncaughtException(const std::vector<Finding>& findings, RankId rank) {
-    return std::ranges::any_of(findings, [rank](const Finding& one) {
+const Finding* uncaughtException(const std::vector<Finding>& findings, RankId rank) {
+    const auto found = std::ranges::find_if(findings, [rank](const Finding& one) {
         return one.kind == FindingKind::Exception && one.ranks.contains(rank);
     });
+    return found != findings.end() ? &*found : nullptr;
 }
 
 Ending endingOfRank(const RankView& view, const Implementations& session,
@@ -59,8 +59,15 @@ Ending endingOfRank(const RankView& view, const Implementations& session,
         return {Symptom::Killed, text, view, signal};
     }
     if (stoppedByFailure(view) || view.phase == RankPhase::Failed || (hasExited && view.exitCode != 0) ||
-        (end != nullptr && end->isFailure()) || hasUncaughtException(findings, view.rank)) {
+        (end != nullptr && end->isFailure())) {
         return {Symptom::Failure, text, view, signal};
+    }
+    // After an exception, Python waits for the other ranks in MPI_Finalize.
+    if (const Finding* exception = uncaughtException(findings, view.rank)) {
+        const FindingSource& source = exception->sides.front().source;
+        RankView raised = view;
+        raised.location = {source.file, source.line, {}, {}};
+        return {Symptom::Failure, text, raised};
     }
     return hasExited || (isRestored && hasFinalized(timeline, view.rank))
                ? Ending()

@@ -6,7 +6,7 @@
 namespace stopline::trace {
 
 // Bits of MappingHeader::alsoNoted. They describe a job of the debugger, so recordings do not store them.
-/// breakpoint() stops the rank, and an uncaught exception is logged.
+/// breakpoint() stops the rank.
 inline constexpr std::uint32_t kDebugsPython = 32;
 /// A script waits for gdb before the user's first line, and not only in MPI_Init.
 inline constexpr std::uint32_t kPythonFromStart = 64;

@@ -157,7 +157,7 @@ void PythonCall::leave() {
         const LibraryScope library;
         const PythonScope scope;
         const std::uint32_t noted = rank.header->alsoNoted.load(std::memory_order_relaxed);
-        if ((noted & (trace::kDebugsPython | trace::kNoteChecks)) == trace::kDebugsPython) {
+        if ((noted & trace::kNoteChecks) == 0) { // the checks have a hook of their own
             watchPythonExceptions(PythonCallSites::logException);
         }
         python.addAuditHook(stopAtUncaught, nullptr);
