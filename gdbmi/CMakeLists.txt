@@ -34,7 +34,11 @@ add_executable(stopline-agent ${agent_sources})
 set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD})
 stopline_compile_apart(stopline-agent agent/program "history;images;past" ${agent_sources})
 target_link_libraries(stopline-agent PRIVATE stopline_containment stopline_files stopline_history_files stopline_host stopline_warnings stopline_sanitizers ${CMAKE_DL_LIBS})
-stopline_precompile(stopline-agent standard)
+if(TARGET stopline_headers_standard_light)
+    stopline_precompile(stopline-agent standard_light) # its time goes to the kernel, zlib and zstd
+else()
+    stopline_precompile(stopline-agent standard)
+endif()
 stopline_join_units(stopline-agent)
 # It runs on compute nodes too: ask for as little as possible there.
 target_link_options(stopline-agent PRIVATE LINKER:--as-needed)

@@ -61,6 +61,7 @@ else()
     message(STATUS "OTF2 not found (libopen-trace-format2-dev): `stopline export --format otf2` says so")
 endif()
 
+stopline_join_units(stopline_races stopline_order stopline_analysis)
 stopline_join_units(stopline_findings)
 stopline_join_units(stopline_compare)
 stopline_join_units(stopline_job stopline_language)

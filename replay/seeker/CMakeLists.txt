@@ -51,6 +51,9 @@ target_link_libraries(stopline-seeker PRIVATE stopline_condition stopline_debug_
 stopline_precompile(stopline-seeker standard)
 add_dependencies(stopline-agent stopline-seeker)
 
+stopline_join_units(stopline_expression stopline_names)
+stopline_join_units(stopline_lines stopline_line_model)
+stopline_join_units(stopline_scan stopline_translation stopline_condition stopline_numbers stopline_dependences)
 stopline_join_units(stopline_probe stopline_search)
 stopline_join_units(stopline_origins stopline_registers stopline_seeker)
 stopline_join_units(stopline_experiment stopline_path stopline_peek stopline_debug_build)
