@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstring>
+#include <fcntl.h>
+#include <string_view>
 
 namespace stopline::preload {
 
@@ -31,6 +33,13 @@ class PythonReference {
   private:
     Object m_object;
 };
+
+/// Cython adds entries to a traceback, with paths from the folder in which their package was built.
+bool isAbsentCythonSource(const char* file) {
+    const std::string_view name(file);
+    return (name.ends_with(".pyx") || name.ends_with(".pxi")) &&
+           kernel(SYS_faccessat, AT_FDCWD, file, F_OK) != 0;
+}
 
 /// A traceback leads from the outermost frame to the one that has raised the exception.
 void readTraceback(Object traceback, ScriptStack& stack) {
@@ -83,7 +92,8 @@ void ScriptStack::add(Object code, int line) {
     }
     // The code object keeps both texts alive.
     const char* file = PythonReference(python.attribute(code, fileKey)).utf8();
-    if (file[0] != '\0' && file[0] != '<' && line > 0) { // not "<frozen importlib>"
+    if (file[0] != '\0' && file[0] != '<' && line > 0 &&
+        !isAbsentCythonSource(file)) { // not "<frozen importlib>"
         frames[count++] = {file, PythonReference(python.attribute(code, functionKey)).utf8(), line};
     }
 }
