@@ -60,8 +60,9 @@ void JobControl::start(const JobStart& how) {
         }
         emit configuring(rank, config);
     };
-    auto* job = new Job(how.replay ? withoutLauncherOutput(m_recording.execution().spec) : m_launch.next(),
-                        m_launch.installation(), Incarnation(m_launches), m_ranks.jobs(), configure, this);
+    const LaunchSpec spec = how.replay ? m_recording.execution().spec : m_launch.next();
+    auto* job = new Job(how.replay ? withoutLauncherOutput(spec) : spec, m_launch.installation(),
+                        Incarnation(m_launches), m_ranks.jobs(), configure, this);
     m_ranks.setJob(job);
     listenTo(job, how.replay);
     const auto launch = [this, guarded = QPointer<Job>(job)] {
@@ -70,7 +71,7 @@ void JobControl::start(const JobStart& how) {
             m_io.repeatInput(*guarded);
         }
     };
-    const Countdown due([this, job, launch, replay = how.replay, spec = m_launch.next()] {
+    const Countdown due([this, job, launch, replay = how.replay, spec] {
         if (m_ranks.job() == job) {
             m_files.beginJob(replay, spec, launch);
         }

@@ -447,6 +447,16 @@ class Tests(Case):
                         f"break {line('DIVIDE', 'late.py')}; reverse-continue; expect print divisor rank 1 = 0; "
                         "reverse-continue; expect print divisor rank 1 = 1", *OPEN)
 
+    def test_exception_before_a_hang(self) -> None:
+        self.record("--hang", 3, *job(self.python(), SOURCES / "wrong_root.py"))
+        exception = "Rank 1 ended with an uncaught Exception: MPI_ERR_ROOT: invalid root."
+        opened = self.script("wait; findings", *OPEN)
+        self.assertIn(f"{line('RAISE', 'wrong_root.py')}: error: {exception}", opened)
+        self.assertNotIn("re-execution", opened)
+        answer = self.stopline("explain", OPEN[-1], code=1)
+        self.assertIn(f"Symptom: {exception}", answer)
+        self.assertNotIn("without source lines", answer)
+
     def test_files_stay(self) -> None:
         """The ring's rank 0 appends to a file in each step."""
         self.record("--save", "all", *job(RING, 20, 10, "crash"))
