@@ -1,4 +1,5 @@
 # One folder per released format. Each .info file is the output of `stopline info` of the release that wrote the sample.
+# The flight recording lacks its images and data logs, because images hold third-party code.
 file(GLOB samples CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*.stopline)
 foreach(sample IN LISTS samples)
     string(REGEX REPLACE "(.*)/(.*)[.]stopline" "released.\\1.\\2" name ${sample})
