@@ -29,6 +29,12 @@ class CounterpartLinks {
             return m_result;
         }
         m_result.compared = true;
+        // Such a link has neither a statement nor operands.
+        if (last(Run::Bad).kind == Kind::Unknown || last(Run::Good).kind == Kind::Unknown) {
+            m_result.notes << u"the comparison ends here, because the writer is unknown in the %1 run"_s.arg(
+                last(Run::Bad).kind == Kind::Unknown ? u"bad"_s : u"good"_s);
+            return m_result;
+        }
         m_runs.chooseRanks({m_chains.bad.links.last().rank, m_chains.good.links.last().rank});
         if (explainConditions()) {
             return m_result;

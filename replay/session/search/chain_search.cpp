@@ -149,9 +149,11 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
         draft.chain.unanswered = draft.last->choice;
         links.push_back({LinkKind::Unknown, {}, draft.scalar.cell.bytes, answer.error});
     }
+    // A comparison marks a link that only passes its operand on as a copy.
     const auto isSame = [&, last = links.back()](const OriginLink& one) {
-        return one.rank == rank && one.kind == last.kind && one.moment == last.spot.moment &&
-               one.cell.address == answer.address && one.cell.bytes == last.value;
+        return one.rank == rank && (one.kind == last.kind || one.kind == LinkKind::Copied) &&
+               one.moment == last.spot.moment && one.cell.address == answer.address &&
+               one.cell.bytes == last.value;
     };
     if (links.back().kind >= LinkKind::Assigned && std::ranges::count_if(draft.chain.links, isSame) > 1) {
         links = {{LinkKind::Unknown,
