@@ -1,5 +1,4 @@
 // Another result than that of a good run.
-#include "replay/causes/compare/short_list.h"
 #include "replay/explain/comparison/result_comparison.h"
 #include "replay/explain/comparison/wrong_operand.h"
 #include "replay/explain/plans/plans.h"
@@ -323,18 +322,6 @@ class DifferencePlan {
     }
     void ruleOut(const QString& text) { m_inquest.ruleOut(text, Coverage::whole()); }
 
-    /// One sentence for all sites.
-    void ruleOutAt(const QString& form, const QString& site) {
-        QStringList& sites = m_harmlessSites[form];
-        std::erase_if(m_inquest.result.exclusions,
-                      [text = form.arg(compare::shortListText(sites))](const explain::Exclusion& one) {
-                          return one.subject == text;
-                      });
-        sites << site;
-        sites.removeDuplicates();
-        ruleOut(form.arg(compare::shortListText(sites)));
-    }
-
     Task<> compareMessages() {
         m_inquest.endQueries();
         m_inquest.setActivity(u"comparing with the good run"_s);
@@ -363,7 +350,7 @@ class DifferencePlan {
             if (m_report.sameRanks) {
                 m_inquest.ruleOut(u"Other differences beyond the tolerance in messages and collectives"_s,
                                   m_report.coverage);
-            } else {
+            } else if (m_options.excused == m_given.excused && m_options.ignored == m_given.ignored) {
                 ruleOut(u"Differences beyond the tolerance in the collectives that both runs make"_s);
             }
         }
@@ -414,7 +401,7 @@ class DifferencePlan {
         m_inquest.setActivity(u"testing the difference at "_s + site);
         const bool varies = co_await m_results->variesByItself(difference);
         if (varies) {
-            ruleOutAt(u"Differing data at %1: it comes from a clock, a seed or a process id"_s, site);
+            m_inquest.noteAbout(u"Differing data at %1 comes from a clock, a seed or a process id"_s, site);
         } else if (m_symptom && m_report.differences.size() == 1 && m_excuses[site] == kMostTests - 1) {
             co_return false; // a loop may use only its last result
         } else {
@@ -422,8 +409,7 @@ class DifferencePlan {
             if (!harmless) {
                 co_return false;
             }
-            ruleOutAt(u"Differing data that is sent at %1: the good data changes nothing in its receiver"_s,
-                      site);
+            m_inquest.noteAbout(u"In the tested calls at %1, the good data changes nothing"_s, site);
         }
         m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
         if ((varies || m_symptom) && ++m_excuses[site] == kMostTests) {
@@ -625,6 +611,7 @@ class DifferencePlan {
 
     /// Among integers, and in a field with equal values, a fault may only change how often each value occurs.
     Task<> addRareStore(RankId rank, std::uint64_t event) {
+        m_hasSoughtRareStore = true;
         const std::vector<RareStore> rare =
             co_await m_numbers.findRareStores(parting::Run::Bad, rank, event, true);
         if (!rare.empty()) {
@@ -693,6 +680,11 @@ class DifferencePlan {
             co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
         } else if (m_symptom && !isNumberInFile() && m_inquest.verdicts.empty()) {
             m_inquest.note(u"The result was not followed: "_s + printed.error().text);
+        }
+        // The contributions of another layout cannot be paired, so the chain ends at a reduction.
+        const QVector<OriginLink>& links = m_inquest.session.origin.chain().links;
+        if (!links.isEmpty() && links.last().isReduction && !m_report.sameRanks && !m_hasSoughtRareStore) {
+            co_await attempt(addRareStore(links.last().rank, links.last().event.value() - 2));
         }
         co_return Unit{};
     }
@@ -808,8 +800,8 @@ class DifferencePlan {
     SourceLocation m_printedAt;       ///< of the symptom, once it is located
     std::map<QString, int> m_excuses; ///< by site
     bool m_skipsGather = false;
+    bool m_hasSoughtRareStore = false;
     bool m_hasOpenDifference = false;
-    std::map<QString, QStringList> m_harmlessSites; ///< by the form of their sentence
 };
 
 } // namespace

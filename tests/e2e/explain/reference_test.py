@@ -133,6 +133,14 @@ class Tests(Case):
         reply = self.expect(command, "prints 11.0 instead of 5.5", "lead", "BUG")
         self.assertNotIn("cannot be replayed", str(reply))
 
+    def test_smaller_count_behind_a_reduction(self):
+        reply = self.explain(self.record("lost_at_border.c", ranks=1), 1, 2)
+        self.assertEqual(reply["verdicts"][0]["steps"][0]["text"], "27 reduced by MPI_Allreduce", reply)
+        fact, = [one for one in reply["facts"] if one["kind"] == "observation"]
+        self.assertIn("216 bytes on all ranks together, against 224", fact["text"])
+        self.assertEqual(fact["steps"][0]["source"], "atoms[cell] = 0.5 * cell;")
+        self.assertEqual(reply["ruledOut"], ["The memory errors that `check --memory` finds."])
+
     def test_python_of_another_version(self):
         self.record("local_mean.py")
         reply = self.expect(self.build("local_mean.py", ("mine.sum()", "mine.sum() + 3")),
