@@ -99,7 +99,8 @@ explain::WrittenNumber DifferingResult::written() const {
     return {output.file,
             difference.number.isEmpty() ? explain::elementValueText(element.type, element.value)
                                         : difference.number,
-            element, difference.kind == OutputDifference::Kind::Bytes ? 0 : difference.position + 1};
+            element, difference.kind == OutputDifference::Kind::Bytes ? 0 : difference.position + 1,
+            difference.line};
 }
 
 QString DifferingResult::text() const {

@@ -92,7 +92,7 @@ Task<> judgeDependences(Inquest& inquest) {
         u"a stale ghost cell, unset memory or an integer overflow"_s,
         Coverage::none(
             Coverage::Limit::Skipped,
-            u"none shows in %1 statements that the number depends on, but only samples of the messages and of distant values were followed. A good run (`--reference`) lets the search choose among all"_s
+            u"none shows in %1 statements that the number depends on, but only samples of the messages and of distant values were followed"_s
                 .arg(graph->nodes().size())));
     co_return Unit{};
 }

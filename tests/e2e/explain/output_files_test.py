@@ -141,6 +141,12 @@ class Tests(ExplainCase):
         self.expect_text("symptom", SYMPTOMS["out.nc"])
         self.expect_step("FIELD", "nc_put_var_double")
 
+    def test_command_for_a_differing_line(self):
+        self.keep_in_folder("out.txt")
+        self.explain("--reference", "good", *job(self.formats(WRONG), "out.txt"))
+        written = (self.folder / "out.txt").read_text().splitlines()[30].strip()
+        self.assertEqual(self.reply["verdicts"][0]["commands"][0], f'goto-output "{written}" in out.txt rank 0')
+
     def test_folder_without_a_symptom(self):
         files = ("out.nc", "out.nc4", "out.txt", "out.bin")
         program = self.keep_in_folder(*files, "out.unf")
