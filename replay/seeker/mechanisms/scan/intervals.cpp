@@ -135,9 +135,8 @@ std::vector<Window> intervalsOf(seek::Inquiry& inquiry, const seek::Replays& rep
 }
 
 bool doubtLateStart(seek::Inquiry& inquiry, const seek::Replays& replays, const seek::ScanRange& range) {
-    constexpr std::uint64_t kEndOfInit = 2;
     const std::uint64_t first = replays.roots().front().info.event;
-    const bool isLate = first > std::max(kEndOfInit, range.from.after);
+    const bool isLate = first > std::max(seek::kEndOfInit, range.from.after);
     if (isLate) {
         inquiry.doubts.insert("has no history before event " + std::to_string(first) +
                               seek::historyAdvice(inquiry.control));

@@ -371,11 +371,14 @@ Found HistorySearch::at(const Mark& moment) const {
 
 SearchError HistorySearch::nothingFound(const std::string& what) const {
     const Root& oldest = m_replays.roots().front();
-    return SearchError("has no " + what +
-                       (oldest.firstSegment == 0
-                            ? ""
-                            : " in its history, which starts at event " + std::to_string(oldest.info.event) +
-                                  historyAdvice(m_replays.control())));
+    if (oldest.firstSegment == 0) {
+        return SearchError("has no " + what);
+    }
+    if (oldest.info.event <= kEndOfInit) {
+        return SearchError("has no " + what + " in its history, which starts at MPI_Init");
+    }
+    return SearchError("has no " + what + " in its history, which starts at event " +
+                       std::to_string(oldest.info.event) + historyAdvice(m_replays.control()));
 }
 
 Spot spotOf(const Found& found) {
