@@ -14,16 +14,21 @@ using explain::Fact;
 
 namespace {
 
-/// The last few of each stream. A runtime's own backtrace would push the program's message out.
+/// The last few of each stream. A runtime's backtrace or the launcher's report would push the message out.
 QStringList lastLinesOf(const OutputLog& output, RankId rank) {
     constexpr int kMostLines = 4;
     static const QRegularExpression kBacktrace(
-        uR"(^(#\d+ +0x|\tat |Could not print backtrace|Error termination\. Backtrace|\s*$))"_s);
+        uR"(^(#\d+ +0x|\tat |Could not print backtrace|Error termination\. Backtrace|[-=]{74,}$|\s*$))"_s);
+    static const QRegularExpression kLauncher(
+        uR"(^(Primary job +term|MPI_ABORT was invoked|(mpirun|mpiexec|prterun) (noticed|detected)|= +BAD TERM))"_s);
     std::map<int, int> counts;
     QStringList lines;
     for (const OutputLog::Printed& line : std::views::reverse(output.lines())) {
-        if (line.rank == rank && counts[line.stream] < kMostLines &&
-            !QString::fromUtf8(line.text).contains(kBacktrace)) {
+        if (rank.value() < 0 && QString::fromUtf8(line.text).contains(kLauncher)) {
+            counts.clear();
+            lines.clear();
+        } else if (line.rank == rank && counts[line.stream] < kMostLines &&
+                   !QString::fromUtf8(line.text).contains(kBacktrace)) {
             ++counts[line.stream];
             lines.prepend(QString::fromUtf8(line.text));
         }

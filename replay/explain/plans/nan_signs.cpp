@@ -134,7 +134,7 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
     EventIndex start = loop.steps->bounds(1).first;
     // A loop around the time loop, as over the commands of an input, computes results too.
     for (const StepLoop& other : TimeSteps::of(StepSearch::Access(inquest.session)).loops(line.rank)) {
-        if (!other.isGuess() && endOf(other) > endOf(loop)) {
+        if (!other.isGuess() && endOf(other) >= endOf(loop)) {
             start = std::min(start, other.steps->bounds(1).first);
         }
     }

@@ -188,6 +188,15 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event) const {
 std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<SourceLocation>& stack) const {
     const std::uint32_t step = stepAt(rank, event);
     const StepLoop* loop = chosen(rank);
+    if (loop == nullptr) {
+        return step;
+    }
+    const auto isInLoop = [loop](const SourceLocation& frame) { return loop->holds(frame.file, frame.line); };
+    // A last call that no replay reaches, such as MPI_Abort, is not among the calls of the loop.
+    if (step > loop->steps->count() && m_timeline->isBegin(rank, event) &&
+        std::ranges::any_of(stack, isInLoop)) {
+        return stepAt(rank, EventIndex(event.value() - 1), stack);
+    }
     if (!isBetweenSteps(rank, event)) {
         return step;
     }

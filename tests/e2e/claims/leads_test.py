@@ -32,6 +32,28 @@ class Tests(ClaimsCase):
         self.assertEqual([step["text"] for step in verdict["steps"][:2]],
                          ["turns away, with age = 0", "goes on to its call, with age = 80"])
 
+    def test_history_from_the_start_needs_no_longer_one(self):
+        self.build("branch_before_wrapper.c")
+        self.stopline("record", "--last", "600s", "--hang", 2, "-o", "run.stopline", *job("./app"), code=None)
+        self.assertIn("The origin of age is unknown: rank 1 has no write to it in its history, "
+                      "which starts at MPI_Init.", self.explain("run.stopline")["notes"])
+
+    def test_infinity_between_commands(self):
+        self.build("commands.c")
+        reply = self.explain(*job("./app"))
+        self.assertEqual(reply["symptom"], 'Rank 0 prints "initial speed inf".')
+        self.assertEqual(sources(reply["verdicts"][0], "traced"),
+                         ["const double speed = total(aborts ? 1 : 1 / mass);"])
+
+    def test_recorded_abort_between_commands(self):
+        self.build("commands.c")
+        self.stopline("record", "--last", "600s", "-o", "run.stopline", *job("./app", "abort"), code=3)
+        facts = self.explain("run.stopline")["facts"]
+        self.assertCountEqual(facts[0]["lines"], ["initial speed 2", "the cell is empty"])
+        step = next(one for one in facts if one["kind"] == "step")
+        self.assertEqual((step["text"], step["lines"]), ("Rank 1 has failed in time step 4 of 4.",
+                                                         ["The steps are those of the loop at commands.c:15."]))
+
     def test_branch_before_a_wrapper(self):
         self.build("branch_before_wrapper.c")
         verdict = self.explain(*job("./app"))["verdicts"][0]
