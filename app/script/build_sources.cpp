@@ -83,7 +83,11 @@ void BuildSources::read(const QStringList& binaries) {
 
 /// A large program has thousands of files, perhaps on a slow file system.
 void BuildSources::checkAll() {
-    m_readers.tryStart([this, texts = m_texts] {
+    constexpr std::size_t kMostReaders = 4;
+    if (m_readers.running() >= kMostReaders) {
+        return;
+    }
+    m_readers.start([this, texts = m_texts] {
         for (auto one = texts.cbegin(); one != texts.cend(); ++one) {
             if (QFileInfo(one.key()).lastModified() != one->modified) {
                 QMetaObject::invokeMethod(this, [this, file = one.key()] { check(file); });

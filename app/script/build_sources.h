@@ -1,13 +1,13 @@
 #pragma once
 
 #include "replay/session/api/uses.h"
+#include "replay/timeline/background_tasks.h"
 
 #include <QDateTime>
 #include <QHash>
 #include <QObject>
 #include <QSet>
 #include <QTemporaryDir>
-#include <QThreadPool>
 
 #include <optional>
 
@@ -47,7 +47,7 @@ class BuildSources : public QObject {
     QHash<QString, Text> m_texts; ///< of the files that are unchanged so far
     std::optional<QTemporaryDir> m_folder;
     int m_run = 0;
-    QThreadPool m_readers; ///< last, so that they end first
+    replay::BackgroundTasks m_readers; ///< last, so that they end first
 };
 
 } // namespace stopline::app

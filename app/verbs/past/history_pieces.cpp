@@ -10,13 +10,13 @@
 #include "replay/history/describe/words.h"
 #include "replay/session/api/saved_rank_api.h"
 #include "replay/session/steps/time_steps.h"
+#include "replay/timeline/background_tasks.h"
 
 #include <QCoreApplication>
 #include <QFileInfo>
 #include <QJsonArray>
 #include <QProcess>
 #include <QScopeGuard>
-#include <QThreadPool>
 
 #include <future>
 
@@ -43,7 +43,7 @@ Task<QStringList> findPiece(Context& c, HistorySource source, PieceSearch search
     const auto task = std::make_shared<std::packaged_task<std::optional<HistoryPiece>()>>(
         [source, search] { return search(PieceFinder(source)); });
     std::future<std::optional<HistoryPiece>> found = task->get_future();
-    QThreadPool::globalInstance()->start([task] { (*task)(); });
+    BackgroundTasks::ofProgram().start([task] { (*task)(); });
     c.progress(u"Reading the older images"_s);
     co_await c.until([&] { return found.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
     c.progress({});

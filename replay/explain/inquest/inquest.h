@@ -9,10 +9,10 @@
 #include "replay/session/api/good_replays.h"
 #include "replay/session/api/query_api.h"
 #include "replay/session/api/run_api.h"
+#include "replay/timeline/background_tasks.h"
 
 #include <QDeadlineTimer>
 #include <QRegularExpression>
-#include <QThreadPool>
 #include <QTimer>
 
 #include <future>
@@ -137,7 +137,7 @@ class Inquest {
     static Task<T> inBackground(std::function<T()> work) {
         const auto task = std::make_shared<std::packaged_task<T()>>(std::move(work));
         std::future<T> result = task->get_future();
-        QThreadPool::globalInstance()->start([task] { (*task)(); });
+        BackgroundTasks::ofProgram().start([task] { (*task)(); });
         const Condition isReady = [&result] {
             return result.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
         };
