@@ -36,6 +36,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -85,14 +86,19 @@ class Job:
                     process.wait(10)
 
     def files(self) -> dict[str, str]:
-        """The hash of each file. Of a varying file only the name counts."""
+        """The hash of each file. Of a varying file only the name counts, and of dated files only their number."""
         found = {}
+        dated: Counter[str] = Counter()
         for path in self.folder.rglob("*"):
             name = str(path.relative_to(self.folder))
-            if path.is_file():
+            if not path.is_file():
+                continue
+            if patterns := [pattern for pattern in self.options.dated if fnmatch.fnmatch(name, pattern)]:
+                dated[patterns[0]] += 1
+            else:
                 varies = any(fnmatch.fnmatch(name, pattern) for pattern in self.options.varying)
                 found[name] = "" if varies else hashlib.sha256(path.read_bytes()).hexdigest()
-        return found
+        return found | {pattern: str(count) for pattern, count in dated.items()}
 
     def check_result(self, stage: Stage, output: str) -> None:
         for pattern in self.options.expect:
@@ -315,6 +321,8 @@ def parse_options() -> argparse.Namespace:
                         help="shell command that must succeed in the job's directory; its input is the job's output")
     parser.add_argument("--varying", action="append", default=[], metavar="GLOB",
                         help="files whose contents differ between plain runs, such as logs with times")
+    parser.add_argument("--dated", action="append", default=[], metavar="GLOB",
+                        help="files whose names differ between plain runs, such as reports named after the time")
     parser.add_argument("--alone", action="append", type=int, metavar="RANK", help="rank to replay alone (default 0)")
     parser.add_argument("--save-at", metavar="REGEX",
                         help="line of output, well before the job's end, at which the flight recorder saves the ranks")

@@ -61,6 +61,15 @@ class Tests(unittest.TestCase):
         stages = self.tour(*options, "--varying", "*.txt", "--", PROGRAM, "pid", code=0)
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; DIFFERS in verify-recording")
 
+    def test_dated_files(self):
+        options = ("--plain-only", "-n", "1", "--expect", "done")
+        one = ("--", "sh", "-c", "touch report-$$.txt; echo done")
+        one_more = ("--", "sh", "-c", "touch ../report-$$.txt; cp ../report-*.txt .; echo done")
+        self.assertRegex(self.tour(*options, *one, code=2)["plain"], "^FAILED files differ from the plain run: report-")
+        self.assertEqual(self.tour(*options, "--dated", "report-*", *one, code=0)["sh:"], "works without Stopline")
+        self.assertRegex(self.tour(*options, "--dated", "report-*", *one_more, code=2)["plain"],
+                         r"^FAILED files differ from the plain run: report-\*;")
+
     def test_several_programs(self):
         stages = self.tour("--expect", "total 600", "-n", "1", "--", PROGRAM, ":", "-n", "2", PROGRAM, code=0)
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
