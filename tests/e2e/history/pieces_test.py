@@ -106,6 +106,13 @@ class Tests(HistoryCase):
         self.assertIn("has no images of set 999", self.extract("--at", "set:999", "--save", "0", code=1))
         self.assertIn("begins with set 1", self.extract("--at", "set:1", "--save", "0", code=1))
 
+    def test_log_ends_at_the_set(self):
+        """A set is due during each sleep, so rank 1 writes its last image on entry to the call that hangs."""
+        self.record("--checkpoint-interval", "100ms", "--hang", "5", *job(STEPS, "hang=2", "ms=2000"), code=None)
+        self.assertRegex(self.extract("--at", f"set:{max(self.sets())}", "--save", "1"), EXACT)
+        self.script("focus 1; expect print step = 2; rollback; expect print step = 1; present; expect print step = 2",
+                    *OPEN)
+
     def test_verify_finds_another_value(self):
         """The halo has the thread's id, which no replay repeats."""
         self.record(*OFTEN, *job(STEPS, "steps=150", "noise=1"))

@@ -74,6 +74,8 @@ class RankReplay {
         std::optional<RestoredCut> end;
         if (m_plan.endSet != 0) {
             checkpoints.insert(checkpoints.begin(), &restoreEnd(end, *checkpoints.front()));
+            // The log can end at the set, before the call on whose entry the image stands.
+            m_goal.event = std::max(m_goal.event, firstEventAfter(end->place()));
         }
         m_result.images = writeExtractedImages({.plan = m_plan,
                                                 .original = m_start.state().image,
