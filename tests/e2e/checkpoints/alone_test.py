@@ -97,7 +97,8 @@ class Tests(Case):
     def test_departure(self) -> None:
         self.record(RING, 20, 10, "environment")
         self.environment["RING_OTHER"] = "1"
-        self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 47: MPI_Send sends other data")
+        self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 47: MPI_Send sends other data.* Either the "
+                                                 "environment, .* or an uninitialised variable had another value")
         self.assertIn("rank 1 sum", self.replay(1, "--ignore-sends"))
 
     def test_unset_bytes(self) -> None:

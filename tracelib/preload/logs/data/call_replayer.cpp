@@ -707,13 +707,12 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
         }
         const char* advice = "";
         if (verdict == SendJudge::Verdict::Departs && hasOtherThreads()) {
-            advice =
-                ". Two replays agree on that data, so its threads raced in the recorded run, or an input "
-                "that is not logged has changed";
+            advice = ". Two replays agree on that data. In the recorded run, its threads may have raced, "
+                     "or an uninitialised variable or an input that is not logged may have had another value";
         } else if (verdict == SendJudge::Verdict::Departs) {
-            advice = ". Two replays agree on that data, so the environment, "
-                     "a library or another input that is not "
-                     "logged has changed";
+            advice = ". Two replays agree on that data. Either the environment, a library or another input "
+                     "that is not logged has changed, or an uninitialised variable had another value in the "
+                     "recorded run (see `stopline check --memory`)";
         } else if (m_data->alone != 0) {
             advice = ". If only unset bytes or addresses differ, use --ignore-sends";
         }
