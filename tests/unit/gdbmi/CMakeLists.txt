@@ -37,6 +37,10 @@ add_dependencies(gdbmi_tests ${programs})
 stopline_unit_tests(history_tests FOLDERS history LIBRARIES stopline_history_files PkgConfig::ZSTD)
 target_compile_definitions(history_tests PRIVATE SAMPLES="${PROJECT_SOURCE_DIR}/tests/recordings")
 
+stopline_unit_tests(log_files_tests FOLDERS logs
+    SOURCES ${PROJECT_SOURCE_DIR}/gdbmi/agent/program/logs/data_log_files.cpp LIBRARIES stopline_history_files)
+set_target_properties(log_files_tests PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # they define `slots`
+
 stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo source LIBRARIES stopline_expression)
 target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
     FAKE_RANK_SOURCE="${PROJECT_SOURCE_DIR}/tests/unit/replay/seeker/search/fake_rank.cpp")

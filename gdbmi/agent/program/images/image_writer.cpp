@@ -145,7 +145,7 @@ void ImageWriter::writeTo(const Sink& sink) {
         add({m_image.checkpoint.position.bytes[stream], m_image.logEnd.bytes[stream]},
             [&](std::uint64_t at, std::span<char> to) {
                 if (m_log.read(stream, {at, to.size()}).copy(to.data(), to.size()) != to.size()) {
-                    throw ImageError("its data log has been discarded (raise --log-size)");
+                    throw ImageError("its data log cannot be read");
                 }
             });
     }

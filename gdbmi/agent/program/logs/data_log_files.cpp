@@ -47,9 +47,8 @@ constexpr auto kKernel = [](auto... arguments) {
 } // namespace
 
 DataLogFiles::~DataLogFiles() {
-    for (const int file : m_files) {
-        ::close(file);
-    }
+    std::ranges::for_each(m_files, ::close);
+    std::ranges::for_each(m_outputs, ::close);
 }
 
 void DataLogFiles::fail(int error) {
@@ -69,9 +68,14 @@ void DataLogFiles::create(const std::string& directory) {
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
         std::string path = directory + "/stopline-data-XXXXXX";
         adopt(stream, ::mkostemp(path.data(), O_CLOEXEC));
-        if (m_files[stream] >= 0) {
-            ::unlink(path.c_str());
+        if (m_files[stream] < 0) {
+            continue;
         }
+        m_outputs[stream] = ::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+        if (m_outputs[stream] < 0) {
+            fail(errno);
+        }
+        ::unlink(path.c_str());
     }
 }
 
@@ -114,7 +118,7 @@ void DataLogFiles::writeAt(std::size_t stream, std::uint64_t position, std::stri
     if (m_control.limit.load() == trace::DataLimit::Disk) {
         return;
     }
-    trace::LogOutput output(m_files[stream], m_control.streams[stream].route, kKernel);
+    trace::LogOutput output(m_outputs[stream], m_control.streams[stream].route, kKernel);
     if (const int error =
             output.write(reinterpret_cast<const std::byte*>(bytes.data()), bytes.size(), position);
         error != 0) {

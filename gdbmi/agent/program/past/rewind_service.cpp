@@ -132,8 +132,7 @@ void RewindService::keepLongHistory(history::RankSettings settings) {
     m_guard.reset();
     m_keptLogBytes = m_files.fitInto(m_space.share());
     m_control.everyEvents = m_control.logStep = m_control.logCeiling = kNever;
-    // The log is discarded before it would reach the disk. O_DIRECT would also break the reads of the
-    // writer, which shares the open files.
+    // The log is discarded before it would reach the disk.
     for (trace::StreamRing& ring : m_control.streams) {
         ring.route.refuseDirect();
     }
