@@ -63,7 +63,7 @@ class DataLogFiles {
 
     trace::DataControl& m_control;
     int m_files[trace::kDataStreams] = {-1, -1};
-    /// The same files, opened again. A direct write sets O_DIRECT, which would fail the reads of other threads.
+    /// The same files, opened again. A direct write sets O_DIRECT, which would fail concurrent reads.
     int m_outputs[trace::kDataStreams] = {-1, -1};
     std::optional<SharedBlock<trace::LargeChunkData>> m_largeData;
     std::uint64_t m_ringBytes = 0;

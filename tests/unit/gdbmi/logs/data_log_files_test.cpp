@@ -19,6 +19,7 @@ TEST(DataLogFiles, AreReadDuringDirectWrites) {
     };
     const auto pages = std::make_unique<Pages>();
     const agent::SharedBlock<trace::DataControl> control("stopline-test");
+    ASSERT_TRUE(control.valid());
     agent::DataLogFiles files(*control);
     files.create(std::filesystem::current_path());
     files.write(trace::kContentStream, 0, "a message");
