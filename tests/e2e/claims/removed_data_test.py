@@ -10,8 +10,8 @@ from claims_case import ClaimsCase, error, job, text
 
 RANKS, STEPS = 3, 1500
 REFERENCE = ("--reference", "good.stopline")
-QUALIFIED = (r"examined|in events \d+ to \d+ \(|no history before|starts at event|saved time|is incomplete|not checked|"
-             r"has covered .*(a part|nothing)|Note: the comparison .* ends|is not restored")
+QUALIFIED = (r"examined|in events \d+ to \d+ \(|no history before|starts at (event|MPI_Init)|saved time|"
+             r"is incomplete|not checked|has covered .*(a part|nothing)|Note: the comparison .* ends|is not restored")
 REFUSED = (r"is not stopped|no rank is stopped|has no process|no longer starts|has lost the start|has discarded|"
            r"cannot be|no message contents|wait or cancel|cannot tell equal lines")
 
