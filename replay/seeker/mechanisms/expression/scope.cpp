@@ -327,6 +327,10 @@ std::optional<Scope> ScopeFinder::at(const CodePoint& point, Dwarf_Die unit, con
         if (isFunction(*function) && !hasReturned) {
             own.offer(*function, placed != around.end() ? *placed : *function);
         }
+        // gfortran gives the `main` around an inlined program the line of the program's first USE.
+        if (isFunction(*function) && attributeOf(*function, DW_AT_main_subprogram)) {
+            break;
+        }
     }
     // No other call is nearer than one that has the address.
     for (const InlinedCall& call : callsIn(*owner)) {
