@@ -67,6 +67,7 @@ QString descriptorPath(const QTemporaryFile& file) {
 
 std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const RecordingFile& file,
                                                      const AloneOptions& options, QString& error) {
+    error.clear();
     if (options.rank >= file.rankCount()) {
         error = u"%1 has no rank %2; its ranks are 0 to %3."_s.arg(path)
                     .arg(options.rank)

@@ -322,6 +322,16 @@ class Tests(Case):
         self.verify_recording(PROGRAMS / "chance_f_O3", "nowhere", code=0)
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
 
+    def test_further_replays_with_many_blocks(self) -> None:
+        self.assertIn("[0] cannot be verified at MPI_Finalize: it has too many heap blocks for all to have hashes\n",
+                      self.verify_recording(PROGRAMS / "further_replays", "many", "unset", code=1))
+        self.assertIn("[0] differs from the live run at MPI_Finalize: total\n",
+                      self.verify_recording(PROGRAMS / "further_replays", "many", "random", code=1))
+
+    def test_further_replay_after_a_failed_one(self) -> None:
+        self.assertIn("[0] differs from the live run at MPI_Finalize: total\n",
+                      self.verify_recording(PROGRAMS / "further_replays", "zero", "random", code=1))
+
     def test_thread_keys(self) -> None:
         self.assertEqual(self.verify_recording(PROGRAMS / "thread_keys", code=0),
                          "[0] is verified at MPI_Finalize\n[1] is verified at MPI_Finalize\n")
