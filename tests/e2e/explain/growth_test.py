@@ -56,8 +56,9 @@ class Tests(ExplainCase):
         self.expect_vent("from step 500 on")
 
     def test_growth_before_the_saved_time(self):
-        """Steps 551 to 599 overflow the log."""
+        """Steps 551 to 599 overflow the log. The next ones sleep until the ranks can afford a checkpoint."""
         ballast = ("        exchange();",
+                   "int usleep(unsigned); if (step >= 600 && step < 610) usleep(300000);\n"
                    "static int ballast[150000]; ballast[0] = step; if (step > 550 && step < 600)\n"
                    "MPI_Allreduce(MPI_IN_PLACE, ballast, 150000, MPI_INT, MPI_MAX, MPI_COMM_WORLD); exchange();")
         self.stopline("record", "--last", "3600s", "--log-size", "16M", "-o", "run.stopline", *self.room(ballast),
