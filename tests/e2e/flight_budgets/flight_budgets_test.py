@@ -94,7 +94,7 @@ class Tests(Case):
 
     def test_full_log_forces_no_checkpoints_of_a_shadow(self) -> None:
         self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
-        output = self.record("60s", "--log-size", "16M", *job(FIELD, "mb=32", "halo=1024", "steps=200"))
+        output = self.record("60s", "--log-size", "16M", *job(FIELD, "mb=32", "halo=1024", "steps=1500"))
         self.expect_few_checkpoints(output)
         self.assertGreater(self.checkpoints()[-1], 100, "the shadow goes on without a checkpoint")
 
@@ -149,7 +149,7 @@ class Tests(Case):
 
     def expect_no_oom_kill(self, during_growth: Callable[[], contextlib.AbstractContextManager[None]]) -> None:
         """The ranks rewrite small fields, and then suddenly fill 92% of the limit."""
-        command = (STOPLINE, "record", "--last", "60s", *job(FIELD, "mb=48", "steps=300", "grow=320"))
+        command = (STOPLINE, "record", "--last", "60s", *job(FIELD, "mb=48", "steps=1200", "grow=320"))
         group = self.enterContext(memory_cgroup(self.folder.name, 800))
         if not group:
             self.skipTest("no memory cgroup of version 1 can be made")

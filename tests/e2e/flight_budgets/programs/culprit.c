@@ -52,6 +52,10 @@ int main(int argc, char** argv) {
             dt = smallest.value;
         }
     }
+    /* A rank that is saved inside the reduction has not logged its buffer. */
+    MPI_Request allHaveLeft;
+    MPI_Ibarrier(MPI_COMM_WORLD, &allHaveLeft);
+    await(1, &allHaveLeft);
     if (rank == 0) {
         MPI_Abort(MPI_COMM_WORLD, 7);
     }
