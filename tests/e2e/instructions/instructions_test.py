@@ -133,7 +133,7 @@ class Tests(Case):
 
     def test_logarithm_of_icx_avx512(self):
         self.check_logarithm("-O2", "icx")
-        self.check_logarithm("-O3 -xCORE-AVX512", "icx")
+        self.check_logarithm("-O3 -march=skylake-avx512", "icx")
 
     def test_negated(self):
         self.build("negated.c", "-O0")

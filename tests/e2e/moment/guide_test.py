@@ -35,7 +35,8 @@ class Tests(FrontEndCase):
     def test_every_demo_builds(self):
         names = re.findall(r"^\w+", self.call("demo", "--list")[0], re.M)
         demos = Path(__file__).resolve().parents[3] / "resources/demo"
-        self.assertCountEqual(names, [file.stem for file in demos.iterdir() if file.suffix in (".c", ".f90", ".py")])
+        programs = [file.stem for file in demos.iterdir() if file.suffix in (".c", ".f90", ".py")]
+        self.assertCountEqual([*names, "self_test"], programs)  # that one is the job of `doctor --self-test`
         for name in names:
             command = self.call("demo", "--build-only", name)[0].splitlines()[-1].split()
             for file in set(command[command.index("-n") + 2:]) - {"python3", "1000"}:
