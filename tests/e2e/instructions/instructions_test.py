@@ -144,6 +144,9 @@ class Tests(Case):
         output = self.run_app("explain", code=1, ranks=2)
         self.assertIn(self.place("4 - rank"), output)
         self.assertNotRegex(output, "written by ompi_allreduce|argument 5")
+        parted = self.script("run; expect findings contains different collectives within 60; -pause; wait; why",
+                             *job("./app"))
+        self.assertIn(f"[1] {self.place('MPI_Allreduce')} did not run", parted)
 
     def test_calls_of_mkl(self):
         prefix = toolchain("mkl")

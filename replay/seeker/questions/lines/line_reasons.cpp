@@ -168,7 +168,8 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     std::vector<Address> starts(addresses.begin(), addresses.end());
     const RangeCounts counts = asked.countFor(starts.front(), request.range);
     const auto hasRun = [&counts](Address start) { return counts.code.at(start) != 0; };
-    if (std::ranges::any_of(starts, hasRun)) {
+    const bool hasBegun = std::ranges::any_of(starts, hasRun);
+    if (hasBegun) {
         std::erase_if(starts, std::not_fn(hasRun));
     }
     const LineCount runs = countLine(lines, line.rows, counts.code);
@@ -193,6 +194,12 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     }
     findLastExecutions(asked, counts, statements, outcomes);
     std::ranges::transform(outcomes, std::back_inserter(reasons.outcomes), &OutcomeWays::outcome);
+    // A range that begins inside the line's call has only the end of that earlier execution.
+    const bool leadsOnlyAway =
+        !outcomes.empty() && std::ranges::none_of(reasons.outcomes, &BranchOutcome::leadsToLine);
+    if (!hasBegun && !runs.isBlurred && leadsOnlyAway) {
+        reasons.runs = 0;
+    }
     const bool hasNoReason = outcomes.empty() && reasons.uncalled.empty() && !branches.hasHandler();
     reasons.isUnreached = reasons.runs == 0 &&
                           (hasNoReason || std::ranges::any_of(reasons.outcomes, &BranchOutcome::leadsToLine));
