@@ -82,7 +82,9 @@ class Tests(Case):
         self.assertIn(len(self.checkpoints()), range(1, 5 + int(figure("seconds =", output) / 0.4)))
 
     def test_full_log_forces_no_checkpoints(self) -> None:
-        output = self.record("60s", "--log-size", "8M", *job(FIELD, "mb=32", "halo=1024", "steps=100", "logged=1"))
+        # The sleep keeps a fast host from sending many messages between two looks of the agent.
+        output = self.record("60s", "--log-size", "8M",
+                             *job(FIELD, "mb=32", "halo=1024", "steps=100", "ms=30", "logged=1"))
         self.expect_few_checkpoints(output)
         # After each checkpoint, the log fills its share, and the agent may be some messages late.
         self.assertLess(figure("logged", output), len(self.checkpoints()) * 10 * MIB)

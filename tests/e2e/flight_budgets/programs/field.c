@@ -39,9 +39,11 @@ static long loggedBytes(void) {
     snprintf(text, sizeof text, "/proc/%d/fd/*", getppid());
     glob(text, 0, NULL, &files);
     for (size_t i = 0; i < files.gl_pathc; ++i) {
-        struct stat status;
+        struct stat status, link;
         memset(text, 0, sizeof text);
-        if (readlink(files.gl_pathv[i], text, sizeof text - 1) > 0 &&
+        /* The agent has each file open a second time, only for writing. */
+        if (lstat(files.gl_pathv[i], &link) == 0 && (link.st_mode & S_IRUSR) != 0 &&
+            readlink(files.gl_pathv[i], text, sizeof text - 1) > 0 &&
             strstr(text, "/stopline-data-") != NULL && stat(files.gl_pathv[i], &status) == 0) {
             bytes += status.st_size;
         }
