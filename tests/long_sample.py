@@ -15,7 +15,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 TIMES = HERE / "long-times.txt"
-BUDGET_SECONDS = 950  # the sum of the estimates; 500 of them took 95 s on 2 idle cores, two tests at a time
+BUDGET_SECONDS = 400  # the sum of the times, which were measured on 2 busy cores, three tests at a time
 LONGEST_SECONDS = 60
 
 

@@ -16,7 +16,7 @@ class Tests(unittest.TestCase):
         self.assertNotEqual(choose(SHORT, "a"), choose(SHORT, "b"))
 
     def test_the_budget_is_filled(self):
-        self.assertEqual(len(choose(SHORT, "a")), 190)
+        self.assertEqual(len(choose(SHORT, "a")), 80)
 
     def test_all_but_the_slow_tests_get_their_turn(self):
         self.assertEqual({name for commit in range(40) for name in choose(SHORT + SLOW, str(commit))}, set(SHORT))
