@@ -421,12 +421,30 @@ bool OriginSearch::followOnce() {
     return false;
 }
 
+void OriginSearch::keepOtherBranches(const SharedStore& store, std::vector<int>& lines) const {
+    const Spot& spot = m_answer.links.back().spot;
+    const auto isMissing = [&](int line) {
+        return !store.hasCompared(line) && std::ranges::count(lines, line) == 0;
+    };
+    if (isMissing(spot.line)) {
+        lines.insert(lines.begin(), spot.line);
+    }
+    for (const Spot& rival : m_answer.computation.statements) {
+        if (rival.pc != 0 && isMissing(rival.line)) {
+            lines.push_back(rival.line);
+        }
+    }
+}
+
 void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
     const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     const SharedStore store(m_search.image(), unpatched, m_operands.code(), probe.registers().pc(),
                             m_value.size());
     Spot& spot = m_answer.links.back().spot;
     std::vector<int> lines = store.linesFor(cell, viewOfHit({}, probe));
+    if (!lines.empty() && !m_compares) {
+        keepOtherBranches(store, lines);
+    }
     const auto lineAt = [this](Address code) { return m_search.image().files().innermostLineAt(code).line; };
     if (const int own = lineAt(probe.registers().pc() - 1);
         store.isMisplaced() && spot.line == own && m_answer.computation.statements.empty()) {

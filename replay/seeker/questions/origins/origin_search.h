@@ -8,6 +8,8 @@
 
 namespace stopline::seek {
 
+class SharedStore;
+
 /// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
 class OriginSearch {
   public:
@@ -51,6 +53,9 @@ class OriginSearch {
     /// Gives the last link the statement that has assigned its cell, if several share the store. The probe
     /// stands after that store.
     void settleSharedStore(Probe& probe, Address cell);
+    /// Adds the last link's lines in other branches to the candidates. Their targets have the same addresses,
+    /// so an address cannot rule them out.
+    void keepOtherBranches(const SharedStore& store, std::vector<int>& lines) const;
 
     [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
     /// Replaces the operands that a library has written during the call in this line by their own operands.

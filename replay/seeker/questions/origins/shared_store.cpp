@@ -191,10 +191,14 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     }
 }
 
+bool SharedStore::hasCompared(int line) const {
+    return std::ranges::count(m_targets, line, &Target::line) != 0;
+}
+
 std::vector<int> SharedStore::linesOfSameVariable(const Target& own) const {
     std::vector<int> lines;
     for (const Target& one : m_targets) {
-        if (!one.hasStore && !one.variable.empty() && one.variable == own.variable) {
+        if (!one.isOwn && !one.hasStore && !one.variable.empty() && one.variable == own.variable) {
             lines.push_back(one.line);
         }
     }

@@ -24,6 +24,8 @@ class SharedStore {
     /// The thread stands just after the store. Empty if nothing speaks against the store's own
     /// line. Several lines are candidates, and the likeliest comes first.
     [[nodiscard]] std::vector<int> linesFor(Address cell, const expression::ThreadView& thread) const;
+    /// linesFor() looks only at the assignments that run together with the one at the store's line.
+    [[nodiscard]] bool hasCompared(int line) const;
 
   private:
     struct Target {
