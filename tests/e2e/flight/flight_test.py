@@ -28,10 +28,10 @@ def line(marker: str, source: str = "late.c") -> str:
     return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*#] {marker}', text))}"
 
 
-def with_cause(failure: str) -> tuple[object, ...]:
+def with_cause(failure: str, busy_steps: int = 0) -> tuple[object, ...]:
     """A job whose saved time covers the three steps from the fault to the failure on a busy host too. It pauses in
-    its early steps, so their history is still dropped."""
-    return ("--last", "2s", *job(LATE, STEPS, failure, 1, 100, ranks=3))
+    its early steps, so their history can be dropped. That needs a checkpoint, which only processor time pays for."""
+    return ("--last", "2s", *job(LATE, STEPS, failure, 1, 100, busy_steps, ranks=3))
 
 
 class Tests(Case):
@@ -77,7 +77,7 @@ class Tests(Case):
         return output
 
     def test_crash(self) -> None:
-        output = self.record(*with_cause("crash"), code=139 if MPI == "openmpi" else 11)
+        output = self.record(*with_cause("crash", busy_steps=20), code=139 if MPI == "openmpi" else 11)
         self.assertIn("Rank 2 was killed by SIGSEGV (Segmentation fault). Saving the recent past.", output)
         self.assertIn("To debug the saved ranks: stopline open run.stopline", output)
         self.assertEqual((self.folder / "run.stopline").stat().st_mode & 0o777, 0o600)

@@ -1,6 +1,7 @@
 /* Ranks 0 to 2 pass an index around a ring. Rank 0 spoils it after STEPS steps, and rank 2 fails three steps
  * later. Further ranks only compute.
- * usage: late STEPS crash|abort|error|exit|nan|overrun|hang|spin|poll|timer|well [MEGABYTES [PAUSE_MS]] */
+ * usage: late STEPS crash|abort|error|exit|nan|overrun|hang|spin|poll|timer|well [MEGABYTES [PAUSE_MS [BUSY_STEPS]]]
+ * In the first half of the steps, the ranks pause. In the first BUSY_STEPS, rank 2 computes for that time instead. */
 #include <math.h>
 #include <mpi.h>
 #include <signal.h>
@@ -23,6 +24,19 @@ static long work(int step) {
         sum += (i + step) % 7;
     }
     return sum;
+}
+
+static long processorMilliseconds(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+    return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void workFor(long milliseconds) {
+    const long end = processorMilliseconds() + milliseconds;
+    while (processorMilliseconds() < end) {
+        work(0);
+    }
 }
 
 static void fail(const char* how, long index, int step) {
@@ -98,7 +112,9 @@ int main(int argc, char** argv) {
             }
             MPI_Send(&index, 1, MPI_LONG, 0, 0, MPI_COMM_WORLD); /* REPLY */
         }
-        if (argc > 4 && step < steps / 2) {
+        if (argc > 5 && rank == 2 && step < atoi(argv[5])) {
+            workFor(atol(argv[4]));
+        } else if (argc > 4 && step < steps / 2) {
             nanosleep(&(struct timespec){.tv_nsec = atol(argv[4]) * 1000000}, NULL);
         }
         if (rank == 0 && step == steps / 2) {
