@@ -16,6 +16,13 @@ namespace {
 /// Copies below this part of the memory hardly decide whether a job fits, so they need no margin.
 constexpr std::uint64_t kNegligiblePartOfHost = 64;
 
+/// The bytes per nanosecond that a host's ranks can allocate. Huge pages come as fast as a core clears them.
+std::uint64_t fastestGrowth(std::uint64_t ranks) {
+    constexpr std::uint64_t kOfCore = 64;
+    constexpr std::uint64_t kOfMemoryBus = 1024;
+    return std::min(kOfCore * ranks, kOfMemoryBus);
+}
+
 } // namespace
 
 MemoryGuard::~MemoryGuard() {
@@ -66,9 +73,8 @@ void MemoryGuard::run() {
 
 std::chrono::nanoseconds MemoryGuard::look() {
     using namespace std::chrono_literals;
-    constexpr std::chrono::nanoseconds kShortestPause = 2ms;
+    constexpr std::chrono::nanoseconds kShortestPause = 500us;
     constexpr std::chrono::nanoseconds kLongestPause = 500ms;
-    constexpr std::uint64_t kMostBytesPerNsAndRank = 4;
     const std::uint64_t bytes = copiedBytes() * m_localRanks;
     if (bytes <= m_hostBytes / kNegligiblePartOfHost) {
         return kLongestPause;
@@ -84,7 +90,7 @@ std::chrono::nanoseconds MemoryGuard::look() {
     }
     // Half of the margin is left for the time that a killed copy takes to return its memory.
     const std::uint64_t room = std::max(host.available, margin(host)) - margin(host) / 2;
-    return std::clamp(std::chrono::nanoseconds(room / kMostBytesPerNsAndRank / m_localRanks), kShortestPause,
+    return std::clamp(std::chrono::nanoseconds(room / fastestGrowth(m_localRanks)), kShortestPause,
                       kLongestPause);
 }
 
