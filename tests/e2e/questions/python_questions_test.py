@@ -72,6 +72,13 @@ class Tests(QuestionCase):
             self.assertEqual([one[:2] for one in writes(reply)], [
                 (value, line(marker)) for marker, values in truth.items() for value in values.split()], reply["text"])
 
+    def test_writes_to_arguments(self, python=PYTHON):
+        replies = self.decided(f"when step == 2 at {place('SIFTED')}; writes step; writes names; "
+                               f"when number == 0 at {place('CAUGHT')}; next; wait; writes number", python)
+        expected = ([("2", line("CALL"))], [("<tuple>", line("CALL"))],
+                    [("0", line("INVERT")), ("-1", line("CAUGHT"))])
+        self.assertEqual([[one[:2] for one in writes(reply)] for reply in replies], list(expected))
+
     def test_writes_to_an_array(self):
         source = "written.py"
         element, = self.ask(f"break {at('END', source)}; run; wait; writes u[1]",
@@ -81,7 +88,7 @@ class Tests(QuestionCase):
 
     def test_other_versions(self):
         for version in "python310", "python312", "python314":
-            for check in self.test_why_and_walk, self.test_writes:
+            for check in self.test_why_and_walk, self.test_writes, self.test_writes_to_arguments:
                 with self.subTest(version):
                     check(toolchain(version) / "bin/python")
 

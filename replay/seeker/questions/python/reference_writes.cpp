@@ -161,6 +161,9 @@ class ReferenceSearch {
             }
         }
         probe.reset();
+        // The last write before the call's first line passes an argument, or clears another variable.
+        const bool beginsCall = m_isLocal && earlier > 0;
+        earlier -= beginsCall ? 1 : 0;
         const std::size_t room = kMostWrites - m_list.writes.size();
         const bool overflows = writes - earlier > room;
         if (writes > earlier) {
@@ -169,7 +172,7 @@ class ReferenceSearch {
         if (overflows || isBorn) {
             m_list.begin = overflows ? WriteList::Begin::Limit : WriteList::Begin::Allocation;
         }
-        return !overflows && !isBorn;
+        return !overflows && !isBorn && !beginsCall;
     }
 
     void describeWrites(const Window& window, std::uint64_t skipped) {

@@ -59,7 +59,7 @@ for step in range(4):
     result = grid.sift(step, "a")  # CALL
     if result < 0:  # GUARD
         rescue()
-    inverse(step)
+    inverse(step)  # INVERT
     options.update({f"{step}.{k}": k for k in range(4)})
     tally[1] += step  # COUNT
 options["mode"] = factorial(4)  # SECOND
