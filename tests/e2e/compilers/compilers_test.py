@@ -51,6 +51,16 @@ class Tests(Case):
     def test_unrolled_by_clang(self):
         self.check_unrolled("clang")
 
+    def test_unrolled_calls_of_clang(self):
+        if "fma" not in Path("/proc/cpuinfo").read_text():
+            self.skipTest("the processor lacks FMA")
+        self.build("clang", "unrolled_calls.c", "-O3", "-mfma", "-mtune=znver4")
+        output = self.debug(f'log {self.at("SINE")} "sine {{i}}"; log {self.at("PRODUCT")} "product {{i}}"; '
+                            "run; wait exited; logs")
+        self.assertEqual(re.findall(r"^\[0\] sine (.*)", output, re.M), list("01234567"), output)
+        # This counter has a location only after the increment.
+        self.assertEqual(re.findall(r"^\[0\] product (.*)", output, re.M), ["<optimized out>"] * 8, output)
+
     def check_single_stops(self, family):
         self.build(family, "statements.cpp", "-O2")
         markers = re.findall(r"// ([A-Z]+)$", self.source.read_text(), re.M)

@@ -15,12 +15,23 @@ bool isFork(const flow::Instruction& one) {
     return one.branch == flow::Instruction::Branch::Jump && (one.fallsThrough || one.target() == 0);
 }
 
+/// Otherwise that register can point to data.
+bool setsFramePointer(const StatementOrder& order) {
+    return std::ranges::any_of(order.steps(), [](const auto& one) {
+        const auto& arguments = one.second.instruction.arguments;
+        return arguments.size() == 2 && arguments[0].kind == flow::Argument::Kind::Register &&
+               arguments[0].base == flow::generalRegister(processor::kFramePointer) &&
+               arguments[1].base == flow::generalRegister(processor::kSp) &&
+               arguments[1].kind == flow::Argument::Kind::Register;
+    });
+}
+
 /// The bytes that it stores, apart from those in slots of the frame.
-std::uint64_t bytesStoredBy(const flow::Instruction& instruction) {
-    const bool isData = std::ranges::any_of(instruction.arguments, [](const flow::Argument& one) {
-        const bool isSlot =
-            one.base == flow::generalRegister(processor::kSp) ||
-            (one.base == flow::generalRegister(processor::kFramePointer) && std::int64_t(one.constant) < 0);
+std::uint64_t bytesStoredBy(const flow::Instruction& instruction, bool hasFramePointer) {
+    const bool isData = std::ranges::any_of(instruction.arguments, [=](const flow::Argument& one) {
+        const bool isSlot = one.base == flow::generalRegister(processor::kSp) ||
+                            (hasFramePointer && one.base == flow::generalRegister(processor::kFramePointer) &&
+                             std::int64_t(one.constant) < 0);
         return one.kind == flow::Argument::Kind::Memory && one.writes && (one.index != 0 || !isSlot);
     });
     if (!isData) {
@@ -54,7 +65,7 @@ bool marksStatements(Dwarf_Die unit) {
 
 LineCopies::LineCopies(const StatementOrder& order, const Scope& scope)
     : m_order(order), m_graph(order.graph()), m_text(order, scope), m_fortran(scope.fortran),
-      m_hasMarks(marksStatements(scope.unit)) {
+      m_hasMarks(marksStatements(scope.unit)), m_hasFramePointer(setsFramePointer(order)) {
     findWork(scope);
     const bool loopsItself = m_text.beginsLoop || hasOwnLoop();
     if ((!m_vectorised.empty() || isVectorisedUnderOtherLine() || isChoiceVectorised()) &&
@@ -84,7 +95,7 @@ void LineCopies::findWork(const Scope& scope) {
         }
         const std::vector<flow::Flow> flows = unmaskedFlows(step.instruction);
         const auto lanes = std::ranges::count_if(flows, isArithmetic);
-        const std::uint64_t stored = bytesStoredBy(step.instruction);
+        const std::uint64_t stored = bytesStoredBy(step.instruction, m_hasFramePointer);
         const bool tests = isFork(step.instruction) ||
                            std::ranges::count(flows, flow::Operation::Compare, &flow::Flow::operation) != 0;
         Work work{step.row.line != scope.line || step.row.file != m_order.file(), Other, step.row.line};
@@ -124,7 +135,7 @@ bool LineCopies::isVectorisedUnderOtherLine() const {
         const bool isMasked = one.second.instruction.lanes && m_text.choice &&
                               m_text.choice->firstLine <= line && line <= m_text.choice->lastLine;
         return (line == m_text.loops.front().firstLine || isMasked) &&
-               bytesStoredBy(one.second.instruction) >= 2 * sizeof(double);
+               bytesStoredBy(one.second.instruction, m_hasFramePointer) >= 2 * sizeof(double);
     });
 }
 
@@ -256,9 +267,20 @@ LineCopies::Addresses LineCopies::anchorsIn(std::uint64_t start, const Addresses
     return splits ? anchors : Addresses{start};
 }
 
+bool LineCopies::isOfStatement(std::uint64_t address) const {
+    const int line = m_order.lineInFunction(address);
+    return line != 0 && std::ranges::none_of(m_text.loops, [line](const Construct& loop) {
+               return loop.firstLine <= line && line <= loop.endOfHead;
+           });
+}
+
 LineCopies::Copy LineCopies::copyAt(std::uint64_t anchor, const Addresses& anchors) const {
     const std::uint64_t block = blockOf(anchor);
     Copy copy{anchor, anchor, anchor};
+    // Clang also marks where a line resumes after the loop's increment or after code without a line. The
+    // counter can have its next value there.
+    const bool marksResumptions = !m_hasMarks && !m_fortran && m_text.repeats;
+    bool isInterrupted = false; // by another statement, between the address and the stop
     for (auto step = m_order.steps().find(anchor); step->first != block;) {
         const std::uint64_t address = (--step)->first;
         const bool isOwn = m_order.isOfLine(address);
@@ -266,8 +288,12 @@ LineCopies::Copy LineCopies::copyAt(std::uint64_t anchor, const Addresses& ancho
             break;
         }
         copy.from = address;
-        if (isOwn && (step->second.row.begins || !m_order.steps().at(copy.stop).row.begins)) {
+        if (!isOwn) {
+            isInterrupted = isInterrupted || isOfStatement(address);
+        } else if (step->second.row.begins || !m_order.steps().at(copy.stop).row.begins ||
+                   (marksResumptions && !isInterrupted)) {
             copy.stop = address;
+            isInterrupted = false;
         }
     }
     // GCC can schedule the work before the statement's mark. Only at the mark are the earlier stores done.

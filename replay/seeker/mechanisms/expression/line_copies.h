@@ -61,6 +61,8 @@ class LineCopies {
     [[nodiscard]] Addresses runFrom(std::uint64_t start) const;
     /// One instruction for each execution in a run.
     [[nodiscard]] Addresses anchorsIn(std::uint64_t start, const Addresses& run);
+    /// It has a line, which is not the head of a loop around this one.
+    [[nodiscard]] bool isOfStatement(std::uint64_t address) const;
     [[nodiscard]] Copy copyAt(std::uint64_t anchor, const Addresses& anchors) const;
     [[nodiscard]] bool continuesBlock(std::uint64_t address) const;
     [[nodiscard]] std::uint64_t blockOf(std::uint64_t address) const;
@@ -77,6 +79,7 @@ class LineCopies {
     LineText m_text;
     bool m_fortran;
     bool m_hasMarks;
+    bool m_hasFramePointer;
     std::map<std::uint64_t, Work> m_work;
     std::set<const FlowGraph::Loop*> m_vectorised;
     std::vector<Copy> m_copies;
