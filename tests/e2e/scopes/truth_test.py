@@ -192,6 +192,11 @@ class Tests(Case):
             self.skipTest("the processor lacks AVX2")
         self.check_slices("11-11", "-O3", "-mavx2", "-mtune=znver1")
 
+    def test_address_that_statements_share(self):
+        if "avx512vl" not in Path("/proc/cpuinfo").read_text():
+            self.skipTest("the processor lacks AVX-512")
+        self.check_slices("11-11", "-O3", "-march=znver3", "-mavx512f", "-mavx512vl", "-mavx512dq", "-mavx512bw")
+
     def test_slices_with_threads(self):
         self.check_slices("16-19", "-O2", "-fopenmp")
 

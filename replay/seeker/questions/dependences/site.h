@@ -46,6 +46,7 @@ class Site {
     Owner owner;
     bool savesRegister = false; ///< or restores one
     bool scrambles = false;
+    bool loadsFixedAddress = false;
     bool isSystemCall = false;
 
   private:

@@ -184,6 +184,10 @@ void Sweep::passFlow(const Taken& taken, Sample sample) {
     const flow::Location at = one.to.at + taken.offset;
     const bool stores = !flow::isRegister(at);
     const bool isOwn = site.owner == Owner::Author && !site.savesRegister;
+    // Statements share the register with a global's address. Its line is that of any one of them.
+    if (isOwn && site.loadsFixedAddress && taken.want.kind() != Kind::Value) {
+        return;
+    }
     const bool bytewise = one.operation <= Bitwise;
     // The compiler gives any line to a move between registers, or to the reload of a spilled value.
     const bool onlyMoves =

@@ -65,6 +65,8 @@ Site::Site(flow::Instruction decoded, Owner ownedBy, bool mayBeFaulty)
     const std::string& name = instruction.name;
     savesRegister = name == "push" || name == "pop" || name == "leave";
     scrambles = name == "xor" || name == "rol" || name == "ror" || name == "rorx";
+    loadsFixedAddress =
+        name == "lea" && instruction.arguments.back().base == 0 && instruction.arguments.back().index == 0;
     isSystemCall = name == "syscall";
     if (instruction.branch == Branch::Call || instruction.branch == Branch::Return) {
         record(flow::kRsp);
