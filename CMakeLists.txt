@@ -38,9 +38,11 @@ set(STOPLINE_SANITIZE "" CACHE STRING "Sanitizers (not in what is preloaded): ad
 
 # Every target links this interface; nothing else sets warning flags.
 add_library(stopline_warnings INTERFACE)
-target_compile_options(stopline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow
-    "$<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor;-Woverloaded-virtual>"
-    $<$<BOOL:${STOPLINE_WARNINGS_AS_ERRORS}>:-Werror>)
+if(STOPLINE_WARNINGS_AS_ERRORS OR NOT CMAKE_BUILD_TYPE STREQUAL Release) # they only slow a user's build down
+    target_compile_options(stopline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow
+        "$<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor;-Woverloaded-virtual>"
+        $<$<BOOL:${STOPLINE_WARNINGS_AS_ERRORS}>:-Werror>)
+endif()
 
 # For our own programs and libraries, never for what is loaded into the user's process.
 add_library(stopline_sanitizers INTERFACE)

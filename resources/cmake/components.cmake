@@ -23,7 +23,7 @@ function(stopline_header_set name)
     endif()
     target_link_libraries(stopline_headers_${name} INTERFACE ${arg_LIBRARIES} stopline_warnings stopline_sanitizers)
     # GCC otherwise collects its garbage from 128 MB on, many times in each unit.
-    target_compile_options(stopline_headers_${name} INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=400000>)
+    target_compile_options(stopline_headers_${name} INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=600000>)
     if(NOT STOPLINE_PRECOMPILED_HEADERS)
         return()
     endif()
