@@ -98,6 +98,7 @@ void sleepInReplay(long nanoseconds) {
 void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control, LogState& state) {
     if (m_data == nullptr) {
         m_start = m_afterEvent = state.position.bytes[trace::kCallStream];
+        m_vainSearches = {};
         if (data.alone != 0) {
             variedReplay.start();
         }
@@ -331,9 +332,10 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         name, recorded);
 }
 
-const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::uint64_t& cursor) const {
+const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::uint64_t& cursor) {
     const InputFinder finder{m_streams[trace::kCallStream], m_start, m_afterEvent,
-                             m_state->position.bytes[trace::kCallStream]};
+                             m_state->position.bytes[trace::kCallStream],
+                             isMainThread() ? &m_vainSearches : nullptr};
     return finder.find(query, m_state->event, cursor);
 }
 

@@ -28,7 +28,7 @@ class CallReplayer {
     /// Replays a clock reading, or random bytes into `buffer`. `current` is what the clock shows now.
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current);
     /// See InputFinder. Any thread may call this.
-    const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor) const;
+    const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor);
     /// Null unless a valid input lies at this position. Any thread may call this and the next three.
     [[nodiscard]] const trace::InputRecord* inputAt(std::uint64_t position) const;
     [[nodiscard]] std::span<const std::byte> callStream() const { return m_streams[trace::kCallStream]; }
@@ -115,6 +115,7 @@ class CallReplayer {
     std::uint64_t m_eventAfter = 0;            ///< of the call in progress
     std::uint64_t m_start = 0;                 ///< position in the call stream, as the next one
     std::uint64_t m_afterEvent = 0;            ///< of the end of the last call that made an event
+    VainSearches m_vainSearches;               ///< of the main thread
     std::uint64_t m_extraReadings = 0;         ///< of clocks, since the last logged call
     std::uint64_t m_releasedAt = 0;            ///< bytes of log
     std::uint64_t m_sendsLength = 0;

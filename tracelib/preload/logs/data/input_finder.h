@@ -3,6 +3,8 @@
 
 #include "tracelib/format/logs/input_record.h"
 
+#include <array>
+
 namespace stopline::preload {
 
 struct InputQuery {
@@ -14,12 +16,40 @@ struct InputQuery {
     bool onlyFailure = false; ///< the call has a record only if it failed
 };
 
-/// A view of the call stream at the replay's place. All members are positions in it.
+/// Parts of the call stream that one thread has searched in vain. A replay that has diverged can ask for a
+/// missing input thousands of times, and must not read the same records each time.
+class VainSearches {
+  public:
+    struct Search {
+        enum class Kind : std::uint8_t { KeyInEvent, OtherThreadInEvent, KeyAnywhere };
+        Kind kind = Kind::KeyInEvent;
+        std::uint64_t key = 0;
+        std::uint64_t event = 0;
+        std::uint64_t from = 0;
+    };
+    /// The position from which the search has to read.
+    [[nodiscard]] std::uint64_t resume(const Search& search) const;
+    /// The search has found nothing before `end`.
+    void note(const Search& search, std::uint64_t end);
+
+  private:
+    struct Entry {
+        Search search;
+        std::uint64_t end = 0;
+    };
+    [[nodiscard]] const Entry* covering(const Search& search) const;
+
+    std::array<Entry, 32> m_entries{};
+    std::size_t m_oldest = 0;
+};
+
+/// A view of the call stream at the replay's place. Its numbers are positions in it.
 struct InputFinder {
     std::span<const std::byte> stream;
     std::uint64_t start;      ///< of the replay
     std::uint64_t afterEvent; ///< the end of the last call that made an event
     std::uint64_t afterCall;
+    VainSearches* vain = nullptr; ///< of the calling thread, if it keeps them
 
     /// `cursor` belongs to the calling thread, and lies after the last input that it has taken. `event` is
     /// the replay's event number.
