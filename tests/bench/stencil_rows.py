@@ -70,6 +70,19 @@ def rollbacks(stopline: Path, rounds: int) -> Iterator[Row]:
                f"plain {median(plains):.2f} s; " + " ".join(f"{one:.2f}" for one in column))
 
 
+def long_run(stopline: Path, rounds: int) -> Row:
+    """The job runs long enough for periodic and interim checkpoints. The time includes the start of the debugger."""
+    command = job(200, 800)
+    ratios, plains, counts = [], [], []
+    for _ in range(rounds):
+        plains.append(run(*command).wall)
+        result = script(stopline, f"break stencil.f90:{LAST}; run; wait; echo; checkpoints 0", *command)
+        ratios.append(result.between("run")[0] / plains[-1])
+        counts.append(len(result.find(r"at events ([\d ]+)")[1].split()))
+    return ("Stencil of 800 steps: debugging run / plain", median(ratios),
+            f"plain {median(plains):.1f} s; {median(counts)} checkpoints; " + " ".join(f"{one:.2f}" for one in ratios))
+
+
 def all_searches(cells: int, steps: int) -> dict[str, str]:
     """The first ones end in the last step, and the others cover the whole run."""
     in_loop = f"stencil.f90:{LAST - 2}"

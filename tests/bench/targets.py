@@ -173,6 +173,9 @@ class Rows:
         for row in stencil_rows.rollbacks(self.stopline, self.options.repeat):
             show(*row)
 
+    def checkpoints(self) -> None:
+        show(*stencil_rows.long_run(self.stopline, self.options.repeat))
+
     def scaling(self) -> None:
         for row in stencil_rows.scaling(self.stopline):
             show(*row)
@@ -243,7 +246,7 @@ class Rows:
 
 
 ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
-        "search", "stencil", "rollbacks", "scaling", "symbols", "imports", "locks")
+        "search", "stencil", "rollbacks", "checkpoints", "scaling", "symbols", "imports", "locks")
 
 
 def main() -> None:
