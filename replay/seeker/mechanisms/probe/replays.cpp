@@ -348,7 +348,10 @@ Replays::Company Replays::companyOf(Probe& probe, const Mark& moment, Clock::dur
         return canReturn && canCaptureThreads(probe) ? Company::IsIgnored : Company::Works;
     }
     const bool rests = patience == Clock::duration() ? othersSleep(probe) : othersRest(probe, patience);
-    return rests ? Company::Rests : Company::Works;
+    if (!rests || (moment.hops.empty() && othersMayAwaitSegment(probe))) {
+        return Company::Works;
+    }
+    return Company::Rests;
 }
 
 bool Replays::keep(Probe& probe, const Mark& moment, Clock::time_point since, Company company) {

@@ -14,6 +14,13 @@ bool isAsleep(int thread) {
     return trace::statOfThread(thread).state() == 'S';
 }
 
+/// The library waits in this way for a segment or a turn. The pools of OpenMP and BLAS wait endlessly.
+bool waitsWithTimeout(int thread) {
+    constexpr std::size_t kTimeout = 4; // after the call's number, its word, operation and value
+    const std::vector<std::string> call = systemCallOf(thread);
+    return call.size() > kTimeout && call.front() == std::to_string(SYS_futex) && call[kTimeout] != "0x0";
+}
+
 bool allOthers(const Tracee& tracee, const std::function<bool(int)>& holds) {
     return std::ranges::all_of(tracee.allThreads(),
                                [&](int thread) { return thread == tracee.followed() || holds(thread); });
@@ -75,6 +82,10 @@ bool othersRest(Probe& probe, std::chrono::nanoseconds patience) {
 bool beginsAlone(Probe& probe) {
     return !probe.tracee().hasThreads() ||
            (probe.callsBesideThreads() == 0 && !probe.tracee().followsWorker());
+}
+
+bool othersMayAwaitSegment(Probe& probe) {
+    return !allOthers(probe.tracee(), [](int thread) { return !waitsWithTimeout(thread); });
 }
 
 bool countsInAllThreads(const Mark& moment) {

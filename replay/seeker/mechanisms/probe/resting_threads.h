@@ -12,6 +12,9 @@ namespace stopline::seek {
 [[nodiscard]] bool othersRest(Probe& probe, std::chrono::nanoseconds patience);
 /// For a probe at the start of a segment: only OpenMP has started threads, and no parallel region is open.
 [[nodiscard]] bool beginsAlone(Probe& probe);
+/// For a probe at the start of a segment: another thread may wait at the library's gate. A fork opens that
+/// gate, so the thread would do its work before a search observes it.
+[[nodiscard]] bool othersMayAwaitSegment(Probe& probe);
 /// A snapshot can hold its threads, wherever they are.
 [[nodiscard]] bool canCaptureThreads(Probe& probe);
 /// Its hops count the writes of all threads together.
