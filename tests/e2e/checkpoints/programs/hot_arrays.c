@@ -98,11 +98,12 @@ __attribute__((noinline)) static void sweep(void) {
 // It computes for a while in each block of 2 MiB, so that another process can keep up with it.
 static void sweep_slowly(void) {
     enum { PER_BLOCK = (2 << 20) / sizeof(double), DELAY_ROUNDS = 3000000 };
+    volatile double delay = 0; // some cores forward a stored integer at once
     for (int i = 0; i < N; ++i) {
         hot[i] = hot[i] + constant[i];
         if (i % PER_BLOCK == PER_BLOCK / 4 * 3)
-            for (volatile double round = 0; round < DELAY_ROUNDS; ++round) // some cores forward integers at once
-                continue;
+            for (int round = 0; round < DELAY_ROUNDS; ++round)
+                delay += 1;
     }
 }
 
