@@ -7,7 +7,8 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 from long_sample import choose, packages  # noqa: E402
 
 SHORT = [f"e2e.story.{number}" for number in range(400)]
-SLOW = ["e2e.production.openmpi.gromacs", "e2e.toolchain.conda_build", "e2e.cuts.mpich.fifty_programs"]
+# The last two have measured times, one below the budget and one above it. The first has an estimate.
+SLOW = ["e2e.toolchain.conda_build", "e2e.cuts.mpich.fifty_programs", "e2e.bundle.archive"]
 
 
 class Tests(unittest.TestCase):
