@@ -1,5 +1,6 @@
 #include "tracelib/files/journal.h"
 
+#include "tracelib/files/disk_space.h"
 #include "tracelib/files/record_locks.h"
 
 #include <algorithm>
@@ -146,7 +147,8 @@ Problem Journal::save(const Path& path, const FileState& original, Change change
     if (tooLarge || !sys::fitsSizeLimit(original.size)) {
         return Problem::TooLarge;
     }
-    if (sys::freeBytes(m_store.settings().root.c_str()) / 2 < original.size) {
+    if (original.size >
+        fairShare(DiskSpace::of(m_store.settings().root.c_str()).unclaimedBytes(&m_store), 0)) {
         return Problem::NoSpace; // the copy must not take the space that the program is about to use
     }
     const StorePath temporary = m_store.temporary();

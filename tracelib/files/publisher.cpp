@@ -1,5 +1,6 @@
 #include "tracelib/files/publisher.h"
 
+#include "tracelib/files/disk_space.h"
 #include "tracelib/files/staged_file.h"
 
 #include <algorithm>
@@ -84,7 +85,7 @@ const Provenance& Publisher::provenance() {
 
 bool Publisher::checkIntact() {
     if (!m_changed.empty() && !m_store.flag(publishedFlag(m_layer, m_store.settings().host)) &&
-        sys::freeBytes(m_store.settings().root.c_str()) < kFullDiskBytes) {
+        DiskSpace::of(m_store.settings().root.c_str()).freeBytes < kFullDiskBytes) {
         m_store.clearFlag(m_layer.intact());
     }
     if (m_store.flag(m_layer.intact())) {

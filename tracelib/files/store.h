@@ -135,6 +135,11 @@ class Store {
     explicit Store(const Settings& settings) : m_settings(settings) {}
     [[nodiscard]] const Settings& settings() const { return m_settings; }
 
+    [[nodiscard]] bool liesOn(dev_t device) const {
+        sys::Status root;
+        return sys::status(m_settings.root.c_str(), root) && root.st_dev == device;
+    }
+
     [[nodiscard]] StorePath at(std::string_view name) const {
         return StorePath(m_settings.root).descend(name);
     }

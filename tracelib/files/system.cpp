@@ -1,7 +1,6 @@
 #include "tracelib/files/system.h"
 
 #include <algorithm>
-#include <sys/vfs.h>
 
 namespace stopline::files::sys {
 
@@ -55,14 +54,6 @@ std::uint32_t sampleHash(int fd, std::uint64_t bytes) {
         hash = hashOf({block, length}, hash);
     }
     return static_cast<std::uint32_t>(hash ^ hash >> 32U) | 1U;
-}
-
-std::uint64_t freeBytes(const char* path) {
-    struct statfs info {};
-    if (syscall(SYS_statfs, path, &info) != 0 || info.f_blocks == 0) {
-        return UINT64_MAX; // the file system does not tell
-    }
-    return info.f_bavail * static_cast<std::uint64_t>(info.f_bsize);
 }
 
 void eraseTree(const StorePath& path) {

@@ -166,7 +166,6 @@ bool copyBytes(int from, int to, std::uint64_t bytes);
 void setAttributes(int fd, mode_t mode, std::int64_t modifiedNs);
 /// A hash of the first and last block of the first `bytes` bytes; 0 if they cannot be read.
 std::uint32_t sampleHash(int fd, std::uint64_t bytes);
-std::uint64_t freeBytes(const char* path);
 /// Removes a part of the store. It never follows a symbolic link.
 void eraseTree(const StorePath& path);
 

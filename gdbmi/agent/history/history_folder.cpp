@@ -10,6 +10,7 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace stopline::history {
@@ -53,14 +54,22 @@ RecordSignature signRecord(const std::string& key, std::uint64_t place, const Re
 
 void appendWhole(int file, std::string_view bytes, const std::string& path) {
     const ssize_t written = ::write(file, bytes.data(), bytes.size());
-    if (written != std::ssize(bytes)) {
-        throw HistoryError::ofSystem(path + " cannot be written", written < 0 ? errno : ENOSPC);
+    if (written == std::ssize(bytes)) {
+        return;
     }
+    const int error = written < 0 ? errno : ENOSPC;
+    // A write that crosses the size limit is cut short, as one on a full disk is.
+    if (rlimit limit{};
+        ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && rlim_t(::lseek(file, 0, SEEK_END)) >= limit.rlim_cur) {
+        throw HistoryError(path + " would exceed the limit on the size of files (raise `ulimit -f`)", EFBIG);
+    }
+    throw HistoryError::ofSystem(path + " cannot be written", error);
 }
 
 std::string HistoryFolder::pathOf(const SetFile& file) const {
-    constexpr const char* kEndings[] = {".images", ".states", ".counts", ".log"};
-    return path + "/set" + std::to_string(file.set) + "-host" + std::to_string(file.host) +
+    constexpr const char* kEndings[] = {".images", ".states", ".counts", ".log", ".sent"};
+    const char* subfolder = file.kind == FileKind::Handovers ? "/handovers" : "";
+    return path + subfolder + "/set" + std::to_string(file.set) + "-host" + std::to_string(file.host) +
            kEndings[std::size_t(file.kind)];
 }
 

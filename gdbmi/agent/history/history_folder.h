@@ -16,9 +16,19 @@ enum class FileKind : std::uint8_t {
     States, ///< records of the kinds Image, Ledger and FloatFlags
     Counts,
     Log, ///< from the set's cut to the next one
+    Handovers,
 };
 
-enum class RecordKind : std::uint32_t { Image = 1, Ledger, Counts, LogBlock, Index, FloatFlags };
+enum class RecordKind : std::uint32_t {
+    Image = 1,
+    Ledger,
+    Counts,
+    LogBlock,
+    Index,
+    FloatFlags,
+    Handover,
+    HandoverTotals
+};
 
 struct SetFile {
     std::uint64_t set = 0;

@@ -1,5 +1,6 @@
 #include "gdbmi/agent/history/history_index.h"
 
+#include "gdbmi/agent/history/handovers.h"
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/history/mapped_file.h"
 #include "gdbmi/agent/protocol/wire.h"
@@ -154,6 +155,7 @@ void removeHistory(const HistoryFolder& folder, const HistoryIndex& index) {
     for (const ImageSet& set : index.sets) {
         removeSet(folder, index, set.number);
     }
+    removeHandovers(folder);
     ::unlink((indexPathIn(folder.path) + ".new").c_str());
     ::unlink(indexPathIn(folder.path).c_str());
     ::rmdir(folder.path.c_str());

@@ -8,7 +8,7 @@
 
 namespace stopline::history {
 
-inline constexpr std::uint64_t kHistoryVersion = 1;
+inline constexpr std::uint64_t kHistoryVersion = 2;
 
 struct ImageSet {
     std::uint64_t number = 0;     ///< from 1

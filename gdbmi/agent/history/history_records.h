@@ -14,13 +14,25 @@ struct StoredChannel : trace::MessageChannel {
 struct ChannelCount {
     std::uint32_t receiver = 0; ///< of sent messages, in the job
     StoredChannel channel = {};
-    std::uint64_t count = 0;
+    /// A receiver's count is negative if it has been handed the counts of messages that have not arrived.
+    std::int64_t count = 0;
 
     auto fields() { return std::tie(receiver, channel, count); }
 };
 
-/// RecordKind::Counts: the messages that a rank has sent before its cut.
+/// RecordKind::Counts: the messages that a rank has sent before its cut, and has not handed over.
+/// RecordKind::Handover has the same for one receiver, packed as in log_packer.h.
 using SentCounts = std::vector<ChannelCount>;
+
+struct HandoverTotal {
+    std::uint32_t receiver = 0;
+    std::uint64_t records = 0;
+
+    auto fields() { return std::tie(receiver, records); }
+};
+
+/// RecordKind::HandoverTotals: the handovers that a rank has written between its start and its cut.
+using HandoverTotals = std::vector<HandoverTotal>;
 
 /// A receive whose ordinal is not known yet.
 struct UnsettledReceive {

@@ -299,4 +299,16 @@ std::vector<LogMark> unpackMarks(const LogBlock& block) {
     return std::move(*marks);
 }
 
+std::string packCounts(const SentCounts& counts) {
+    return compressBytes(wire::encode(counts), kContentLevel);
+}
+
+SentCounts unpackCounts(std::string_view packed) {
+    std::optional<SentCounts> counts = wire::decode<SentCounts>(expandBytes(packed, kMostUnpackedBytes));
+    if (!counts) {
+        throw HistoryError("the counts of its messages are damaged");
+    }
+    return std::move(*counts);
+}
+
 } // namespace stopline::history

@@ -54,6 +54,10 @@ class LogPacker {
 [[nodiscard]] std::string unpackContents(const LogBlock& block);
 [[nodiscard]] std::vector<LogMark> unpackMarks(const LogBlock& block);
 
+/// Counts of similar channels take a few bytes each. Both functions throw HistoryError.
+[[nodiscard]] std::string packCounts(const SentCounts& counts);
+[[nodiscard]] SentCounts unpackCounts(std::string_view packed);
+
 /// True if the payload's position is one in the content stream, or kAbsentContents.
 [[nodiscard]] constexpr bool hasContents(trace::EffectKind kind) {
     return trace::hasPayload(kind) && !trace::hasSignature(kind) && kind != trace::EffectKind::WindowTarget;

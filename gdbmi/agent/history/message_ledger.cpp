@@ -4,6 +4,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::history {
 
@@ -15,16 +16,41 @@ MessageLedger::MessageLedger(const SentCounts& sent, const ReceiveState& receive
       m_blocked(std::size_t(std::ranges::count(received.unsettled, 0U, &UnsettledReceive::request))),
       m_onReceive(std::move(onReceive)) {
     for (const ChannelCount& one : sent) {
-        m_sent[{one.receiver, one.channel}] = one.count;
+        m_sent[one.receiver][one.channel] = one.count;
     }
     for (const ChannelCount& one : received.counts) {
-        m_received[one.channel] = one.count;
+        addReceived(one.channel, one.count);
     }
 }
 
 std::uint64_t MessageLedger::countSend(const MessageLabel& label) {
     STOPLINE_ASSERT(label.kind == MessageLabel::Kind::Sent, "only sends have a receiver");
-    return m_sent[{label.partner, label.channel}]++;
+    return std::uint64_t(m_sent[label.partner][label.channel]++);
+}
+
+std::int64_t MessageLedger::addReceived(const MessageChannel& channel, std::int64_t messages) {
+    const auto entry = m_received.try_emplace(channel, 0).first;
+    const std::int64_t before = std::exchange(entry->second, entry->second + messages);
+    if (entry->second == 0) {
+        m_received.erase(entry);
+    }
+    return before;
+}
+
+std::vector<SentCounts> MessageLedger::takeSentCounts(std::size_t leastChannels) {
+    std::vector<SentCounts> tables;
+    for (auto& [receiver, counts] : m_sent) {
+        if (counts.size() >= leastChannels) {
+            appendCounts(receiver, std::exchange(counts, {}), tables.emplace_back());
+        }
+    }
+    return tables;
+}
+
+void MessageLedger::subtract(const SentCounts& handedOver) {
+    for (const ChannelCount& sent : handedOver) {
+        addReceived(sent.channel, -sent.count);
+    }
 }
 
 bool MessageLedger::isBlocked(std::size_t index) const {
@@ -40,7 +66,7 @@ void MessageLedger::settle(std::size_t index, bool isLowestPossible) {
     STOPLINE_ASSERT(receive.request == 0 && m_blocked > 0, "only a complete receive gets an ordinal");
     m_unsettled.erase(m_unsettled.begin() + std::ptrdiff_t(index));
     --m_blocked;
-    const std::uint64_t ordinal = m_received[receive.channel]++;
+    const std::int64_t ordinal = addReceived(receive.channel, 1);
     if (m_onReceive) {
         m_onReceive({.place = receive.place,
                      .channel = receive.channel,
@@ -95,7 +121,7 @@ void MessageLedger::settleAll() {
             continue;
         }
         if (channel.isExact()) {
-            ++m_received[channel];
+            addReceived(channel, 1);
         } else {
             wildcards.push_back(channel);
         }
@@ -103,24 +129,36 @@ void MessageLedger::settleAll() {
     }
 }
 
-std::uint64_t MessageLedger::receivedIn(const MessageChannel& channel) const {
+std::size_t MessageLedger::sentChannels() const {
+    std::size_t channels = 0;
+    for (const auto& [receiver, counts] : m_sent) {
+        channels += counts.size();
+    }
+    return channels;
+}
+
+std::int64_t MessageLedger::receivedIn(const MessageChannel& channel) const {
     const auto found = m_received.find(channel);
     return found != m_received.end() ? found->second : 0;
 }
 
-SentCounts MessageLedger::sentCounts() const {
-    SentCounts counts;
-    for (const auto& [to, count] : m_sent) {
-        counts.push_back({.receiver = to.first, .channel = {to.second}, .count = count});
+void MessageLedger::appendCounts(std::uint32_t receiver, const Counts& counts, SentCounts& all) {
+    for (const auto& [channel, count] : counts) {
+        all.push_back({.receiver = receiver, .channel = {channel}, .count = count});
     }
-    return counts;
+}
+
+SentCounts MessageLedger::sentCounts() const {
+    SentCounts all;
+    for (const auto& [receiver, counts] : m_sent) {
+        appendCounts(receiver, counts, all);
+    }
+    return all;
 }
 
 ReceiveState MessageLedger::receiveState() const {
     ReceiveState state{.unsettled = {m_unsettled.begin(), m_unsettled.end()}};
-    for (const auto& [channel, count] : m_received) {
-        state.counts.push_back({.channel = {channel}, .count = count});
-    }
+    appendCounts(0, m_received, state.counts);
     return state;
 }
 

@@ -1,5 +1,6 @@
 #include "replay/job/history/history_keeper.h"
 
+#include "gdbmi/agent/history/handovers.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
@@ -35,7 +36,8 @@ QString HistoryKeeper::start(const QString& recording, std::int64_t started) {
     if (const QString why = m_store.create(recording, started, m_options.budgetBytes); !why.isEmpty()) {
         return tr("No history can be kept, because %1.").arg(why);
     }
-    if (m_store.budget() < m_options.budgetBytes) {
+    m_holdsDisk.emplace(files::DiskFlag::Meaning::HoldsLog, m_store.device());
+    if (m_store.isLimitedByDisk()) {
         emit said(tr("The history takes at most %1, which is half of the free space.")
                       .arg(bytesText(m_store.budget())));
     }
@@ -121,8 +123,9 @@ void HistoryKeeper::onCutReport(RankId number, Rank& rank) {
     if (report.cut == Cut::Failed) {
         abandonSet(tr("rank %1 has written no image: %2").arg(rankText(number), fromNative(report.why)));
     } else if (report.cut == Cut::TooLarge) {
-        abandonSet(tr("the image of rank %1 takes %2, and --history has no room for that")
-                       .arg(rankText(number), bytesText(report.imageBytes)));
+        abandonSet(tr("the image of rank %1 takes %2, and %3 has no room for that")
+                       .arg(rankText(number), bytesText(report.imageBytes),
+                            m_store.isLimitedByDisk() ? tr("half of the free space") : tr("--history")));
     } else if (report.cut == Cut::Stored) {
         rank.isCounted = true;
         if (++m_countedRanks == m_jobSize) {
@@ -145,8 +148,12 @@ void HistoryKeeper::onTick() {
                        .arg(m_patience.count()));
         m_patience *= 2;
     }
-    if (!m_hasEnded && !m_store.makeRoom(0)) {
-        sayOnce(tr("The log has filled the budget of --history, so the history starts anew."));
+    measureDisk();
+    if (!m_hasEnded && !m_store.makeRoom(0) && m_store.stored().index.bytes() != 0) {
+        sayOnce(
+            m_store.isLimitedByDisk() || !m_store.hasInodesForSet()
+                ? tr("The disk is filling up, so the history is deleted. It starts anew when there is room.")
+                : tr("The log has filled the budget of --history, so the history starts anew."));
         abandonSet({});
         m_store.clear();
         m_nextSet.start(0ms);
@@ -163,6 +170,22 @@ std::uint64_t HistoryKeeper::estimateOf(const Rank& rank) {
     return std::max(rank.report.imageBytes, rank.memoryBytes + kLibraryBytes);
 }
 
+void HistoryKeeper::measureDisk() {
+    m_holdsDisk->raise();
+    m_store.measureDisk(m_fileStore ? &*m_fileStore : nullptr);
+}
+
+QString HistoryKeeper::whyNoRoomForSet(std::uint64_t bytes) const {
+    if (!m_store.hasInodesForSet()) {
+        return tr("the disk has too few free inodes");
+    }
+    if (m_store.isLimitedByDisk() || m_store.budget() < m_options.budgetBytes) {
+        return tr("the job may need the free space of the disk");
+    }
+    return tr("--history has no room for it beside the newest one. Give it at least %1")
+        .arg(bytesText(std::bit_ceil(3 * bytes)));
+}
+
 void HistoryKeeper::beginSet() {
     if (!m_cuts || m_openSet != 0) {
         return;
@@ -171,11 +194,9 @@ void HistoryKeeper::beginSet() {
     for (const auto& [number, rank] : m_ranks) {
         estimate += estimateOf(rank);
     }
+    measureDisk();
     if (!m_store.makeRoom(estimate)) {
-        sayOnce(tr("No further set of images is written, because --history has no room for it beside the "
-                   "newest one. "
-                   "Give it at least %1.")
-                    .arg(bytesText(std::bit_ceil(3 * estimate))));
+        sayOnce(tr("No further set of images is written, because %1.").arg(whyNoRoomForSet(estimate)));
         m_nextSet.start(m_period);
         return;
     }
@@ -238,6 +259,12 @@ void HistoryKeeper::closeSet() {
     m_nextSet.start(std::min<std::chrono::milliseconds>(m_period, 24h));
 }
 
+void HistoryKeeper::giveRoomOn(dev_t device) {
+    if (device == m_store.device()) {
+        giveRoom();
+    }
+}
+
 /// The program's write waits for 5 s.
 void HistoryKeeper::giveRoom() {
     if (!m_roomGiven.hasExpired() || m_store.stored().index.bytes() == 0) {
@@ -266,6 +293,7 @@ void HistoryKeeper::giveRoom() {
         order(rank, {.kind = Order::Kind::Discard});
     }
     m_store.clear();
+    history::removeHandovers(m_store.stored().folder);
     emit said(tr("The disk is full, so the history is deleted. The job goes on."));
 }
 
@@ -304,6 +332,7 @@ void HistoryKeeper::onRecordingFinished() {
     if (m_replaced) {
         history::removeHistory(m_replaced->folder, m_replaced->index);
     }
+    history::removeHandovers(m_store.stored().folder);
     m_store.measureLastLog();
     const QString range = m_store.stored().rangeText();
     if (range.isEmpty()) {

@@ -6,6 +6,7 @@
 #include "replay/job/history/history_options.h"
 #include "replay/job/history/history_store.h"
 #include "replay/job/recorder/flight_file.h"
+#include "tracelib/files/disk_flag.h"
 
 #include <QDeadlineTimer>
 #include <QTimer>
@@ -16,6 +17,11 @@ class HistoryKeeper : public QObject {
     Q_OBJECT
   public:
     explicit HistoryKeeper(const HistoryOptions& options);
+
+    /// The history leaves room for the mapped files that this store lists.
+    void setFileStore(const files::Store& store) { m_fileStore = store; }
+    /// The job's output waits for room on this file system.
+    void giveRoomOn(dev_t device);
 
     /// Before the launcher starts. Returns why no history can be kept, or nothing.
     [[nodiscard]] QString start(const QString& recording, std::int64_t started);
@@ -50,6 +56,8 @@ class HistoryKeeper : public QObject {
     void completeSet();
     void abandonSet(const QString& why);
     void closeSet();
+    void measureDisk();
+    [[nodiscard]] QString whyNoRoomForSet(std::uint64_t bytes) const;
     void giveRoom();
     void end(const QString& why);
     void order(const Rank& rank, const history::Order& order) const;
@@ -59,6 +67,8 @@ class HistoryKeeper : public QObject {
 
     HistoryOptions m_options;
     HistoryStore m_store;
+    std::optional<files::Store> m_fileStore;
+    std::optional<files::DiskFlag> m_holdsDisk; ///< This host may have no agent that raises the flag.
     std::optional<StoredHistory> m_replaced;
     std::int64_t m_started = 0;
     std::map<RankId, Rank> m_ranks;

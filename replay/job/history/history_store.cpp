@@ -1,8 +1,10 @@
 #include "replay/job/history/history_store.h"
 
+#include "gdbmi/agent/history/handovers.h"
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/recorder/recording_seal.h"
+#include "tracelib/files/disk_space.h"
 
 #include <QFileInfo>
 
@@ -19,6 +21,14 @@ namespace {
 constexpr std::uint64_t kPartsForLog = 16;
 /// Each set has a few files for each host.
 constexpr std::size_t kMostCompleteSets = 200;
+
+/// A host has a log for each set. A complete one also has its images, states and counts.
+constexpr std::uint64_t kFilesOfCompleteSet = 4;
+
+std::uint64_t fileCount(const history::HistoryIndex& index) {
+    const auto complete = std::uint64_t(std::ranges::count_if(index.sets, &ImageSet::isComplete));
+    return index.hosts * (index.sets.size() - complete + kFilesOfCompleteSet * complete);
+}
 
 /// As the store does it, without the files.
 void applySacrifice(history::HistoryIndex& index, const history::Sacrifice& victim) {
@@ -48,15 +58,44 @@ QString HistoryStore::create(const QString& recording, std::int64_t started, std
             return u"%1 cannot be created (%2)"_s.arg(fromNative(folder.string()), qt_error_string(errno));
         }
     }
-    std::error_code error;
-    const std::uint64_t free = std::filesystem::space(path, error).available;
-    m_budget = error || free == 0 ? budgetBytes : std::min(budgetBytes, free / 2);
+    m_budget = budgetBytes;
+    measureDisk(nullptr);
     return save();
 }
 
+void HistoryStore::measureDisk(const files::Store* fileStore) {
+    const history::HistoryIndex& index = m_stored.index;
+    const files::DiskSpace space = files::DiskSpace::of(m_stored.folder.path.c_str());
+    const std::uint64_t unclaimed = space.unclaimedBytes(fileStore);
+    std::uint64_t takenBytes = index.bytes();
+    std::uint64_t takenInodes = fileCount(index);
+    // The index learns the size of the images only when their set is complete.
+    if (!index.sets.empty() && !index.sets.back().isComplete) {
+        const std::uint64_t images = bytesOfFiles(index.sets.back().number, history::FileKind::Images);
+        takenBytes += images;
+        takenInodes += images != 0 ? index.hosts * (kFilesOfCompleteSet - 1) : 0;
+    }
+    m_device = space.device;
+    m_diskShare = files::fairShare(unclaimed, takenBytes);
+    m_inodeShare = files::fairShare(space.freeInodes, takenInodes);
+}
+
+bool HistoryStore::hasInodesForSet() const {
+    return m_inodeShare >= 2 * kFilesOfCompleteSet * m_stored.index.hosts;
+}
+
+std::uint64_t HistoryStore::bytesOfFiles(std::uint64_t set, history::FileKind kind) const {
+    std::uint64_t bytes = 0;
+    for (std::uint64_t host = 0; host < m_stored.index.hosts; ++host) {
+        const std::string path = m_stored.folder.pathOf({.set = set, .host = host, .kind = kind});
+        bytes += std::uint64_t(QFileInfo(fromNative(path)).size());
+    }
+    return bytes;
+}
+
 std::uint64_t HistoryStore::roomForImages() const {
-    const std::uint64_t taken = m_stored.index.bytes() + m_budget / kPartsForLog;
-    return m_budget - std::min(m_budget, taken);
+    const std::uint64_t taken = m_stored.index.bytes() + budget() / kPartsForLog;
+    return budget() - std::min(budget(), taken);
 }
 
 std::uint64_t HistoryStore::addRank(std::int32_t rank, const QString& host) {
@@ -91,6 +130,7 @@ void HistoryStore::completeSet(std::uint64_t number, std::int64_t timeNs) {
     } else if (const auto victim = index.nextSacrifice(); victim && complete.size() > kMostCompleteSets) {
         sacrifice(*victim);
     }
+    history::removeHandovers(m_stored.folder, number);
     for (const ImageSet& set : index.sets) {
         if (!set.isComplete && set.number + 1 == number) { // a late writer may have added a file again
             history::removeImages(m_stored.folder, index, set.number);
@@ -119,12 +159,7 @@ void HistoryStore::measureLastLog() {
         2; // the last one may have been given up before all ranks made their cuts
     std::vector<ImageSet>& sets = m_stored.index.sets;
     for (ImageSet& set : std::span(sets).last(std::min(sets.size(), kSetsInUse))) {
-        set.logBytes = 0;
-        for (std::uint64_t host = 0; host < m_stored.index.hosts; ++host) {
-            const std::string path =
-                m_stored.folder.pathOf({.set = set.number, .host = host, .kind = history::FileKind::Log});
-            set.logBytes += std::uint64_t(QFileInfo(fromNative(path)).size());
-        }
+        set.logBytes = bytesOfFiles(set.number, history::FileKind::Log);
     }
 }
 
@@ -150,12 +185,13 @@ void HistoryStore::sacrifice(const history::Sacrifice& victim) {
 }
 
 bool HistoryStore::makeRoom(std::uint64_t bytes) {
-    const std::uint64_t limit = m_budget - m_budget / kPartsForLog;
-    if (m_stored.index.bytes() + bytes <= limit) {
-        return true;
-    }
+    const std::uint64_t newFiles = bytes != 0 ? kFilesOfCompleteSet * m_stored.index.hosts : 0;
+    const auto fits = [&](const history::HistoryIndex& index) {
+        return index.bytes() + bytes <= budget() - budget() / kPartsForLog &&
+               fileCount(index) + newFiles <= m_inodeShare;
+    };
     std::vector<history::Sacrifice> victims;
-    for (history::HistoryIndex trial = m_stored.index; trial.bytes() + bytes > limit;) {
+    for (history::HistoryIndex trial = m_stored.index; !fits(trial);) {
         const std::optional<history::Sacrifice> victim = trial.nextSacrifice();
         if (!victim) {
             return false;

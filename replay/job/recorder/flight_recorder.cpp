@@ -32,6 +32,11 @@ FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
 
 void FlightRecorder::relayOutputOf(QProcess& launcher) {
     m_output = std::make_unique<OutputRelay>(launcher, m_options.savePattern);
+    connect(m_output.get(), &OutputRelay::said, this, &FlightRecorder::said);
+    if (m_history) {
+        connect(m_output.get(), &OutputRelay::needsRoom, m_history.get(), &HistoryKeeper::giveRoomOn,
+                Qt::DirectConnection);
+    }
     connect(m_output.get(), &OutputRelay::matched, this, [this] {
         const Request matched{.cause = tr("A line of the output has matched --save-on-output"),
                               .stopping = flight::Stopping::WithoutHistory};
@@ -41,6 +46,13 @@ void FlightRecorder::relayOutputOf(QProcess& launcher) {
             request(matched);
         }
     });
+}
+
+void FlightRecorder::setFileStore(const files::Store& store) {
+    m_output->setFileStore(store);
+    if (m_history) {
+        m_history->setFileStore(store);
+    }
 }
 
 void FlightRecorder::onJobOver() {

@@ -22,6 +22,10 @@ class FlightRecorder : public QObject {
     void setStepLimit(std::optional<std::chrono::minutes> limit) { m_stepLimit = limit; }
     /// Call it before the launcher starts.
     void relayOutputOf(QProcess& launcher);
+    /// Call it before the launcher starts, if the job has a file store.
+    void setFileStore(const files::Store& store);
+    /// Some of the job's output could not be written.
+    [[nodiscard]] bool hasLostOutput() const { return m_output && m_output->hasLostOutput(); }
     /// Null without a long history.
     [[nodiscard]] HistoryKeeper* history() const { return m_history.get(); }
     /// Stores the end of the output, if the job was saved. A long history also needs the program.

@@ -1,5 +1,7 @@
 #include "replay/job/recorder/output_relay.h"
 
+#include "tracelib/files/room_request.h"
+
 #include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,8 +17,8 @@ bool outputsShareFile() {
            out.st_dev == errors.st_dev && out.st_ino == errors.st_ino;
 }
 
-/// Returns an errno, or 0.
-int writeWhole(int descriptor, QByteArrayView bytes) {
+/// Returns an errno, or 0. The bytes that were not written stay in `bytes`.
+int writeWhole(int descriptor, QByteArrayView& bytes) {
     while (!bytes.empty()) {
         if (const ssize_t done = ::write(descriptor, bytes.data(), std::size_t(bytes.size())); done >= 0) {
             bytes = bytes.sliced(done);
@@ -44,8 +46,12 @@ OutputRelay::OutputRelay(QProcess& launcher, const QString& pattern) : m_pattern
 void OutputRelay::pass(QProcess& launcher, QProcess::ProcessChannel channel) {
     const bool errors = channel == QProcess::StandardError;
     const QByteArray bytes = errors ? launcher.readAllStandardError() : launcher.readAllStandardOutput();
-    if (writeWhole(errors ? STDERR_FILENO : STDOUT_FILENO, bytes) == EPIPE) {
+    const int error = writeWithRoom(errors ? STDERR_FILENO : STDOUT_FILENO, bytes);
+    if (error == EPIPE) {
         launcher.closeReadChannel(channel); // the launcher learns that its reader has gone
+    } else if ((files::isLackOfRoom(error) || error == EFBIG) && !std::exchange(m_hasLostOutput, true)) {
+        emit said(tr("A part of the job's output is lost, because it cannot be written (%1).")
+                      .arg(qt_error_string(error)));
     }
     m_tail += bytes;
     if (m_tail.size() > 2 * kKeptBytes) {
@@ -54,6 +60,23 @@ void OutputRelay::pass(QProcess& launcher, QProcess::ProcessChannel channel) {
     if (searches()) {
         search(m_unfinished.at(errors ? 1 : 0), bytes);
     }
+}
+
+/// Returns an errno, or 0. The launcher's pipe holds its further output back meanwhile.
+int OutputRelay::writeWithRoom(int descriptor, QByteArrayView bytes) {
+    int error = writeWhole(descriptor, bytes);
+    struct stat file {};
+    if (!files::isLackOfRoom(error) || ::fstat(descriptor, &file) != 0) {
+        return error;
+    }
+    files::RoomRequest request(file.st_dev, m_store ? &*m_store : nullptr);
+    while (files::isLackOfRoom(error) && request.awaitRoom()) {
+        error = writeWhole(descriptor, bytes);
+        if (files::isLackOfRoom(error)) {
+            emit needsRoom(file.st_dev);
+        }
+    }
+    return error;
 }
 
 void OutputRelay::search(QByteArray& unfinished, const QByteArray& bytes) {

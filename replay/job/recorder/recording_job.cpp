@@ -38,6 +38,7 @@ namespace {
 constexpr int kFetchStepMs = 5;
 /// So long after the launcher's end is waited for the last words of agents.
 constexpr int kPatienceMs = 4000;
+constexpr std::uint64_t kNegligibleFileBytes = 1 << 20;
 constexpr std::size_t kMostUnwrittenBytes = 1 << 20; ///< per rank
 
 std::string bytesOf(const QString& text) {
@@ -106,11 +107,10 @@ void RecordingJob::setFlight(const FlightOptions& options) {
                                                                  : tr("%1 cannot be written (%2)").arg(m_file, qt_error_string(m_writer.fault()));
     };
     const auto whyNoRoom = [this](std::uint64_t bytes, int error) {
-        const std::uint64_t free = files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str());
-        if (error != 0 || free < bytes) {
+        if (error != 0 || diskSpace().freeBytes < bytes) {
             return tr("%1 cannot be written (%2)").arg(m_file, qt_error_string(error != 0 ? error : ENOSPC));
         }
-        const bool crowds = m_flight->jobGoesOn() && free - bytes < m_writer.bytesWritten();
+        const bool crowds = m_flight->jobGoesOn() && crowdsDisk(bytes);
         return crowds ? tr("%1 has taken half of the free space").arg(m_file) : QString();
     };
     m_writer.addBookmarks();
@@ -122,8 +122,14 @@ void RecordingJob::setFlight(const FlightOptions& options) {
 }
 
 /// The program may need the disk for its results.
-bool RecordingJob::crowdsDisk() const {
-    return files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str()) < m_writer.bytesWritten();
+bool RecordingJob::crowdsDisk(std::uint64_t furtherBytes) const {
+    const std::optional<files::Store> store = m_files ? std::optional(m_files->ofRun(0)) : std::nullopt;
+    const std::uint64_t free = diskSpace().unclaimedBytes(store ? &*store : nullptr);
+    return m_writer.bytesWritten() + furtherBytes > files::fairShare(free, m_writer.bytesWritten());
+}
+
+files::DiskSpace RecordingJob::diskSpace() const {
+    return files::DiskSpace::of(toNative(QFileInfo(m_file).path()).c_str());
 }
 
 void RecordingJob::captureOutput() {
@@ -163,6 +169,9 @@ QString RecordingJob::start() {
     m_files = std::move(store.lease);
     if (m_files && !m_files->beginRun(0)) {
         m_files->ofRun(0).clearFlag(files::kJournalComplete);
+    }
+    if (m_flight && m_files) {
+        m_flight->setFileStore(m_files->ofRun(0));
     }
     if (!store.problem.isEmpty()) {
         emit said(store.problem);
@@ -446,6 +455,11 @@ void RecordingJob::keep(Rank& rank, bool last) {
     if (rank.wasCutOff && image.blocksFrom > m_writer.blocksWritten(rank.number)) {
         sayFault(tr("The recording lacks events of rank %1, whose trace buffer has overflowed. Raise --keep.")
                      .arg(rankText(RankId(rank.number))));
+    }
+    if (!last && m_writer.bytesWritten() > kNegligibleFileBytes && crowdsDisk()) {
+        rank.unwritten = true;
+        sayFault(tr("%1 has taken half of the free space. The job goes on; its further events are written when there is room, or at its end.").arg(m_file));
+        return;
     }
     rank.unwritten = !m_writer.addImage(rank.number, image, last);
     if (rank.unwritten) {

@@ -8,6 +8,7 @@
 #include "replay/job/job.h"
 #include "replay/recording/recording_writer.h"
 #include "replay/job/launch/launcher_watch.h"
+#include "tracelib/files/disk_space.h"
 
 #include <QElapsedTimer>
 #include <QObject>
@@ -106,7 +107,8 @@ class RecordingJob : public QObject {
     void keep(Rank& rank, bool last);
     void add(ChunkType type, std::int32_t rank, std::string bytes);
     void keepData(Rank& rank, agent::DataHeader header, std::string_view bytes);
-    [[nodiscard]] bool crowdsDisk() const;
+    [[nodiscard]] bool crowdsDisk(std::uint64_t furtherBytes = 0) const;
+    [[nodiscard]] files::DiskSpace diskSpace() const;
     void sayNoRoom();
     void complete(Rank& rank, int waitStatus);
     [[nodiscard]] QString endedBy(const Rank& rank) const;

@@ -196,7 +196,8 @@ void RecordingJob::writeFile() {
         emit said(QStringLiteral("%1 is not whole: %2. What is in it can be opened.")
                       .arg(m_file, QString::fromStdString(lost)));
     }
-    emit finished(m_exitCode == 0 && !wrong.empty() ? 1 : m_exitCode);
+    const bool hasLostOutput = m_flight && m_flight->hasLostOutput();
+    emit finished(m_exitCode == 0 && (!wrong.empty() || hasLostOutput) ? 1 : m_exitCode);
 }
 
 } // namespace stopline::replay

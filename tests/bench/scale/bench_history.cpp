@@ -39,7 +39,8 @@ void writeRecordsOfRanks(const history::HistoryFolder& folder, std::uint64_t set
     for (int rank = 0; rank < ranks; ++rank) {
         history::SentCounts counts;
         for (int i = 1; i <= kNeighbours; ++i) {
-            counts.push_back({.receiver = std::uint32_t((rank + i) % ranks), .count = 1000 * set});
+            counts.push_back(
+                {.receiver = std::uint32_t((rank + i) % ranks), .count = 1000 * std::int64_t(set)});
         }
         history::SetFile file{
             .set = set, .host = std::uint64_t(rank / kRanksOfHost), .kind = FileKind::Counts};

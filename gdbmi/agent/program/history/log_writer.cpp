@@ -29,7 +29,8 @@ HistoryError unreadableLocalLog() {
 
 LogWriter::LogWriter(history::RankSettings settings, LogWriterControl& control,
                      trace::HistoryControl& library, const DataLogFiles& files)
-    : m_settings(std::move(settings)), m_control(control), m_library(library), m_files(files) {}
+    : m_settings(std::move(settings)), m_control(control), m_library(library), m_files(files),
+      m_accounts(m_settings, history::MessageAccounts::handoverSizeFor(m_settings.ranks)) {}
 
 void LogWriter::run() {
     constexpr std::int64_t kShortestLookNs = 5'000'000;
@@ -115,6 +116,7 @@ void LogWriter::readCalls(std::uint64_t end) {
                 m_control.readBytes[kCallStream].store(at, std::memory_order_release);
             }
         }
+        m_accounts.trim(m_control.abandonedCut.load());
         wanted = kLogReadBytes;
         if (rest.size() == bytes.size()) { // the next record is a long one
             const auto* next = reinterpret_cast<const trace::CallRecord*>(rest.data());
@@ -128,12 +130,8 @@ void LogWriter::readCalls(std::uint64_t end) {
 
 void LogWriter::take(const trace::CallRecord& record) {
     if (const trace::InputRecord* labels = trace::asLabels(record)) {
-        trace::forEachLabel(*labels, [this](const trace::MessageLabel& label, const trace::Effect* sent) {
-            if (sent != nullptr) {
-                m_ledger.countSend(label);
-            } else {
-                m_ledger.noteReceive(label, 1);
-            }
+        trace::forEachLabel(*labels, [this](const trace::MessageLabel& label, const trace::Effect*) {
+            m_accounts.note(label);
         });
     } else if (trace::asInput(record) == nullptr) {
         m_read.position.calls = std::max(m_read.position.calls, record.call);
@@ -157,16 +155,13 @@ void LogWriter::mark() {
     }
 }
 
-void LogWriter::store(FileKind file, RecordKind kind, const std::string& payload) {
-    const history::SetFile place{.set = m_cut, .host = m_settings.host, .kind = file};
-    m_control.storedBytes +=
-        m_settings.folder.append(place, kind, m_settings.rank, payload, file == FileKind::Counts);
-}
-
 void LogWriter::storeBlock() {
     if (m_packer && !m_packer->isEmpty()) {
-        store(FileKind::Log, RecordKind::LogBlock, wire::encode(m_packer->takeBlock()));
+        m_logBytes += m_settings.folder.append({.set = m_cut, .host = m_settings.host, .kind = FileKind::Log},
+                                               RecordKind::LogBlock, m_settings.rank,
+                                               wire::encode(m_packer->takeBlock()), false);
     }
+    m_control.storedBytes = m_logBytes + m_accounts.storedBytes();
 }
 
 /// A checkpoint's position is the end of its last call. The inputs since then may already be in the previous
@@ -182,51 +177,32 @@ void LogWriter::cut(std::uint32_t number, const trace::LogPosition& at) {
     m_packer.emplace(at);
     m_control.logSet = m_cut = number;
     m_cutTime = monotonicNs();
-    m_countsOffsets.clear();
-    m_countedRanks.clear();
+    m_accounts.cut(number);
     if (m_control.abandonedCut.load() < number) {
-        store(FileKind::States, RecordKind::Ledger, wire::encode(m_ledger.receiveState()));
-        store(FileKind::Counts, RecordKind::Counts, wire::encode(m_ledger.sentCounts()));
+        m_accounts.storeCounts();
     }
 }
 
-/// The recorder numbers the hosts from 0, so the first one without a file is the last that needs a look.
 void LogWriter::readCounts() {
-    const auto takeCounts = [this](RecordKind, std::int32_t rank, std::string_view payload) {
-        for (const history::ChannelCount& sent :
-             wire::decode<history::SentCounts>(payload).value_or(history::SentCounts())) {
-            if (std::int32_t(sent.receiver) == m_settings.rank &&
-                sent.count > m_ledger.receivedIn(sent.channel)) {
-                m_owed[sent.channel] = sent.count;
-            }
-        }
-        m_countedRanks.insert(rank);
-        return true;
-    };
-    for (std::size_t host = 0; host == 0 || m_countsOffsets[host - 1] != 0; ++host) {
-        m_countsOffsets.resize(std::max(m_countsOffsets.size(), host + 1));
-        m_countsOffsets[host] =
-            m_settings.folder.read({.set = m_cut, .host = host, .kind = FileKind::Counts},
-                                   history::HistoryFolder::kAllRanks, takeCounts, m_countsOffsets[host]);
+    if (m_control.abandonedCut.load() >= m_cut ||
+        monotonicNs() > m_cutTime + 2 * m_settings.longestPauseNs + kCountsPatienceNs) {
+        m_accounts.abandonCut();
     }
+    const bool isCounted = m_accounts.settle();
     publishOwed();
-    const bool isCounted = std::ssize(m_countedRanks) == m_settings.ranks;
     if (isCounted) {
         m_control.countedCut = m_cut;
         ::kill(::getppid(), SIGCHLD);
     }
-    if (isCounted || m_control.abandonedCut.load() >= m_cut ||
-        monotonicNs() > m_cutTime + 2 * m_settings.longestPauseNs + kCountsPatienceNs) {
+    if (!m_accounts.hasOpenCut()) {
         m_library.settledCut.store(m_cut, std::memory_order_release);
     }
 }
 
 /// The bit of a channel that is still owed stays set throughout.
 void LogWriter::publishOwed() {
-    std::erase_if(m_owed,
-                  [this](const auto& owed) { return m_ledger.receivedIn(owed.first) >= owed.second; });
     std::uint64_t words[trace::HistoryControl::kOwedBits / 64] = {};
-    for (const auto& [channel, count] : m_owed) {
+    for (const trace::MessageChannel& channel : m_accounts.owedChannels()) {
         const std::uint64_t bit = trace::HistoryControl::owedBit(channel);
         words[bit / 64] |= std::uint64_t{1} << bit % 64;
     }

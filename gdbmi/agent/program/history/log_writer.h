@@ -4,12 +4,10 @@
 
 #include "gdbmi/agent/history/history_protocol.h"
 #include "gdbmi/agent/history/log_packer.h"
-#include "gdbmi/agent/history/message_ledger.h"
+#include "gdbmi/agent/history/message_accounts.h"
 #include "gdbmi/agent/host/common_ticks.h"
 #include "gdbmi/agent/program/history/writer_process.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
-
-#include <set>
 
 namespace stopline::agent {
 
@@ -49,7 +47,6 @@ class LogWriter {
     void readCounts();
     void publishOwed();
     void storeBlock();
-    void store(history::FileKind file, history::RecordKind kind, const std::string& payload);
     [[nodiscard]] bool awaitsCounts() const { return m_library.settledCut.load() != m_cut; }
 
     history::RankSettings m_settings;
@@ -57,7 +54,7 @@ class LogWriter {
     trace::HistoryControl& m_library;
     const DataLogFiles& m_files;
     std::optional<history::LogPacker> m_packer; ///< from the first cut on
-    history::MessageLedger m_ledger;
+    history::MessageAccounts m_accounts;
     history::LogMark m_read; ///< without a time
     history::LogMark m_marked;
     CommonTicks m_storeTicks{std::chrono::seconds(5)};
@@ -65,9 +62,7 @@ class LogWriter {
 
     std::uint32_t m_cut = 0;
     std::int64_t m_cutTime = 0;
-    std::vector<std::uint64_t> m_countsOffsets; ///< by host
-    std::set<std::int32_t> m_countedRanks;
-    std::map<trace::MessageChannel, std::uint64_t> m_owed; ///< the counts of the senders
+    std::uint64_t m_logBytes = 0;
 };
 
 } // namespace stopline::agent

@@ -43,11 +43,14 @@ std::uint64_t hashOfContents(std::span<const std::byte> contents, std::uint64_t 
 /// The counts of a set, as one rank needs them.
 struct CutCounts {
     history::SentCounts own;
-    std::map<trace::MessageChannel, std::uint64_t> toRank;
+    std::map<trace::MessageChannel, std::int64_t> toRank;
 
     CutCounts(const history::ReplayPlan& plan, std::int32_t ranks) {
         std::set<std::int32_t> seen;
-        const auto take = [&](history::RecordKind, std::int32_t rank, std::string_view payload) {
+        const auto take = [&](history::RecordKind kind, std::int32_t rank, std::string_view payload) {
+            if (kind != history::RecordKind::Counts) {
+                return true;
+            }
             const auto counts = wire::decode<history::SentCounts>(payload).value_or(history::SentCounts());
             for (const history::ChannelCount& sent : counts) {
                 if (std::int32_t(sent.receiver) == plan.rank) {
@@ -73,18 +76,18 @@ struct CutCounts {
     }
 
     /// Its sender's replay starts before it is sent.
-    [[nodiscard]] bool isRegenerated(const trace::MessageChannel& channel, std::uint64_t ordinal) const {
+    [[nodiscard]] bool isRegenerated(const trace::MessageChannel& channel, std::int64_t ordinal) const {
         return ordinal >= sentIn(channel);
     }
-    [[nodiscard]] std::uint64_t sentIn(const trace::MessageChannel& channel) const {
+    [[nodiscard]] std::int64_t sentIn(const trace::MessageChannel& channel) const {
         const auto found = toRank.find(channel);
         return found != toRank.end() ? found->second : 0;
     }
 };
 
 void refuseMessage(const trace::Exchange& exchange, const trace::MessageChannel& channel,
-                   std::uint64_t ordinal) {
-    if (!exchange.refuse({.channel = channel, .ordinal = ordinal})) {
+                   std::int64_t ordinal) {
+    if (!exchange.refuse({.channel = channel, .ordinal = std::uint64_t(ordinal)})) {
         throw HistoryError("there is no memory for its messages");
     }
 }
@@ -183,7 +186,7 @@ void UnpackedLog::nameMessages(const history::ReceiveState& received, const Wind
     };
     const CutCounts counts(m_plan, exchange.header().ranks);
     for (const history::ChannelCount& early : received.counts) {
-        for (std::uint64_t ordinal = counts.sentIn(early.channel); ordinal < early.count; ++ordinal) {
+        for (std::int64_t ordinal = counts.sentIn(early.channel); ordinal < early.count; ++ordinal) {
             refuseMessage(exchange, early.channel, ordinal);
         }
     }
@@ -200,7 +203,7 @@ void UnpackedLog::nameMessages(const history::ReceiveState& received, const Wind
         if (!isKept && !isRegenerated && !message.isLowestPossible) {
             throw HistoryError("its log lacks a message that was sent before the set");
         }
-        label.ordinal = std::max(message.ordinal, isKept ? 0 : counts.sentIn(message.channel));
+        label.ordinal = std::uint64_t(std::max(message.ordinal, isKept ? 0 : counts.sentIn(message.channel)));
         const bool isFlagged = isKept ? isRegenerated : message.isLowestPossible;
         label.isFlagged = isFlagged ? 1 : 0;
     });

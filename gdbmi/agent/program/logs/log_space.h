@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/files/disk_flag.h"
+#include "tracelib/files/store.h"
 
 #include <cstdint>
 #include <string>
@@ -25,6 +26,8 @@ class LogSpace {
 
   private:
     std::string m_directory;
+    dev_t m_device;
+    std::optional<files::Store> m_store; ///< The job's file store, if it lies on the same file system.
     files::DiskFlag m_holdsLog;
     files::DiskFlag m_needsRoom;
     std::uint64_t m_localRanks;

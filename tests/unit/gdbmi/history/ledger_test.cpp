@@ -17,13 +17,13 @@ struct ModelReceive {
     MessageChannel pattern;
     MessageChannel matched;
     bool isEmpty = false;
-    std::uint64_t ordinal = 0;
+    std::int64_t ordinal = 0;
 };
 
 /// Receives in their posting order, as MPI may have matched them.
 std::vector<ModelReceive> randomReceives(std::mt19937& random, std::size_t count) {
     std::vector<ModelReceive> receives(count);
-    std::map<MessageChannel, std::uint64_t> sent;
+    std::map<MessageChannel, std::int64_t> sent;
     for (ModelReceive& receive : receives) {
         receive.pattern = receive.matched = {.communicator = random() % 2,
                                              .source = std::int32_t(random() % 3),
@@ -83,7 +83,7 @@ TEST(MessageLedger, NumbersReceivesInPostingOrderAcrossACut) {
 }
 
 TEST(MessageLedger, MarksOrdinalsThatAnOpenWildcardLeavesInDoubt) {
-    std::vector<std::pair<std::uint64_t, bool>> found;
+    std::vector<std::pair<std::int64_t, bool>> found;
     MessageLedger ledger({}, {}, [&](const MessageLedger::Numbered& message) {
         found.emplace_back(message.ordinal, message.isLowestPossible);
     });
@@ -97,7 +97,7 @@ TEST(MessageLedger, MarksOrdinalsThatAnOpenWildcardLeavesInDoubt) {
     ledger.noteReceive({.channel = exact, .kind = MessageLabel::Kind::Absent}, 3);
     ledger.noteReceive({.channel = other, .kind = MessageLabel::Kind::Absent}, 4);
     EXPECT_TRUE(found.empty());
-    EXPECT_EQ(ledger.receivedIn(exact), 0U);
+    EXPECT_EQ(ledger.receivedIn(exact), 0);
     ledger.settleAll();
     EXPECT_EQ(found, (decltype(found){{1, false}, {0, true}}));
     EXPECT_THROW(ledger.noteReceive({.kind = MessageLabel::Kind::Empty, .partner = 9}, 5), HistoryError);

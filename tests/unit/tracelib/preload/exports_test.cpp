@@ -137,6 +137,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "symlinkat", "telldir", "timespec_get", "truncate", "truncate64", "unlink", "unlinkat", "utime", "utimensat",
         "utimes", "vdprintf", "write", "writev"});
     allowed.insert({"aio_error", "aio_error64", "fchmod", "fdatasync", "fsync", "futimens", "munmap"});
+    // An asynchronous write that has found the disk full.
+    allowed.insert({"aio_return", "aio_return64"});
     // The separate heap of MPI.
     allowed.insert({
         "aligned_alloc", "calloc", "free", "malloc", "malloc_usable_size", "memalign", "posix_memalign",

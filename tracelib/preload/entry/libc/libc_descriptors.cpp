@@ -101,6 +101,7 @@ void* mapFile(void* address, size_t length, int protection, int flags, int fd, o
     }
     if (mapping != MAP_FAILED && fd >= 0 && (flags & MAP_SHARED) != 0 && (protection & PROT_WRITE) != 0) {
         beginUnseenWrites(mapping, fd, static_cast<size_t>(offset) + length);
+        makeRoomForMapping(mapping, fd);
     }
     return mapping;
 }
@@ -189,12 +190,17 @@ STOPLINE_EXPORT ssize_t copy_file_range(int from, off64_t* fromOffset, int to, o
 STOPLINE_EXPORT int aio_write(aiocb* request) noexcept {
     beforeWrite(request->aio_fildes, request->aio_offset);
     beginUnseenWrites(request, request->aio_fildes, UINT64_MAX); // other requests may extend the file
+    beginAsynchronousWrite(*request);
     return STOPLINE_NEXT(aio_write)(request);
 }
 STOPLINE_ALIAS(aio_write64, aio_write);
 
 STOPLINE_EXPORT int aio_error(const aiocb* request) noexcept {
-    const int error = STOPLINE_NEXT(aio_error)(request);
+    int error = STOPLINE_NEXT(aio_error)(request);
+    if (error != EINPROGRESS) {
+        completeAsynchronousWrite(const_cast<aiocb&>(*request));
+        error = STOPLINE_NEXT(aio_error)(request);
+    }
     if (const View* view = error != EINPROGRESS ? View::current() : nullptr) {
         endUnseenWrites(request);
         view->noteWriteError(error);
@@ -202,6 +208,12 @@ STOPLINE_EXPORT int aio_error(const aiocb* request) noexcept {
     return error;
 }
 STOPLINE_ALIAS(aio_error64, aio_error);
+
+STOPLINE_EXPORT ssize_t aio_return(aiocb* request) noexcept {
+    completeAsynchronousWrite(*request);
+    return STOPLINE_NEXT(aio_return)(request);
+}
+STOPLINE_ALIAS(aio_return64, aio_return);
 
 STOPLINE_EXPORT int fallocate(int fd, int mode, off_t offset, off_t length) {
     return loggedDescriptors.change("fallocate", fd, [&] {
@@ -315,6 +327,7 @@ STOPLINE_ALIAS(mmap64, mmap);
 
 STOPLINE_EXPORT int munmap(void* address, size_t length) noexcept {
     endUnseenWrites(address);
+    releaseRoomOfMapping(address);
     rank.readable.forget(address, length);
     LoggedDescriptors::unmap({reinterpret_cast<std::uint64_t>(address), length});
     return nextMunmap != nullptr ? nextMunmap(address, length)

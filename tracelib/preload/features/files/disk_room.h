@@ -1,10 +1,13 @@
-// The data log and the journal's copies may lie on a disk that the program needs. When a write of the program
-// finds that disk full, they are given up and the write goes on.
+// Logs, histories and the journal may lie on a disk that the program needs. When an operation of the program
+// finds that disk full, they are given up and the operation goes on.
 #pragma once
 
 #include "tracelib/preload/base/function_ref.h"
+#include "tracelib/preload/features/files/past.h"
 
 #include <cstddef>
+
+struct aiocb;
 
 namespace stopline::preload::files {
 
@@ -20,5 +23,19 @@ inline long completed(int fd, std::size_t length, Call<std::size_t> call) {
                ? result
                : completeWithRoom(fd, result, length, call);
 }
+
+/// Runs `create`, which makes the entry `at` and returns a negative number if it fails. If the disk lacks
+/// space or inodes, it is run again once there is room.
+long createdWithRoom(At at, Call<> create);
+
+void beginAsynchronousWrite(aiocb& request);
+/// Writes the rest of a finished request that has stopped at a full disk, and corrects its result. Any other
+/// request stays as it is.
+void completeAsynchronousWrite(aiocb& request);
+
+/// The program has mapped a file for writing. This returns when the disk has room for the file's holes, or
+/// when Stopline has nothing more to give. Stopline then leaves that room free until the mapping goes.
+void makeRoomForMapping(const void* mapping, int fd);
+void releaseRoomOfMapping(const void* mapping);
 
 } // namespace stopline::preload::files

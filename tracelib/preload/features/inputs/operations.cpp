@@ -2,12 +2,15 @@
 
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/files/descriptors.h"
+#include "tracelib/preload/features/files/disk_room.h"
 #include "tracelib/preload/features/files/listing.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/file_copies.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/rank/process/rank.h"
+
+#include <utility>
 
 namespace stopline::preload::files {
 
@@ -311,10 +314,13 @@ int linkInView(At from, At to, Follow follow, Call<const char*, const char*> cal
     return performOnBoth(source, target, call);
 }
 
-int openDescriptor(At at, int flags, Access access, Call<const char*, int> call) {
+int openDescriptor(At at, int flags, Access access, Call<const char*, int> open) {
     if (isPast()) {
-        return static_cast<int>(withLivePath(at, [&](const char* path) { return call(path, flags); }));
+        return static_cast<int>(withLivePath(at, [&](const char* path) { return open(path, flags); }));
     }
+    const auto call = [&](const char* path, int used) {
+        return createdWithRoom({at.directory, path}, [&] { return open(path, used); });
+    };
     View* view = viewFor(at);
     const bool onlyReads = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == O_RDONLY;
     if (view != nullptr && (view->redirects() || !onlyReads || !isSystemFile(at.path))) {
@@ -326,9 +332,17 @@ int openDescriptor(At at, int flags, Access access, Call<const char*, int> call)
 }
 
 int createTemporaryInView(char* pattern, int suffixLength, Call<> viaLibc, Call<> createExclusively) {
+    constexpr std::string_view kBlanks = "XXXXXX";
+    const long start = static_cast<long>(std::strlen(pattern)) - suffixLength - std::ssize(kBlanks);
     View* view = viewFor({AT_FDCWD, pattern});
     if (view == nullptr || !view->redirects()) {
-        const auto result = static_cast<int>(viaLibc());
+        bool isRepeated = false;
+        const auto result = static_cast<int>(createdWithRoom({AT_FDCWD, pattern}, [&] {
+            if (std::exchange(isRepeated, true)) { // libc has accepted the pattern, and filled its blanks
+                kBlanks.copy(pattern + start, kBlanks.size());
+            }
+            return viaLibc();
+        }));
         if (view != nullptr && result >= 0) {
             const KeepErrno keep;
             endOwnWrites(result);
@@ -338,8 +352,6 @@ int createTemporaryInView(char* pattern, int suffixLength, Call<> viaLibc, Call<
         }
         return result;
     }
-    constexpr std::string_view kBlanks = "XXXXXX";
-    const long start = static_cast<long>(std::strlen(pattern)) - suffixLength - std::ssize(kBlanks);
     if (suffixLength < 0 || start < 0 || !std::string_view(pattern + start).starts_with(kBlanks)) {
         return failWith(EINVAL);
     }
@@ -376,7 +388,10 @@ int modify(At at, Follow follow, Change change, Call<const char*> call) {
 }
 
 int createEntry(At at, Call<const char*> call) {
-    return loggedChange("mkdir or symlink", at, [&] { return createInView(at, call); });
+    const auto create = [&](const char* path) {
+        return createdWithRoom({at.directory, path}, [&] { return call(path); });
+    };
+    return loggedChange("mkdir or symlink", at, [&] { return createInView(at, create); });
 }
 
 int removeEntry(At at, Removes removes, Call<const char*> call) {
@@ -384,7 +399,10 @@ int removeEntry(At at, Removes removes, Call<const char*> call) {
 }
 
 int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> call) {
-    const int result = loggedChange("rename", from, [&] { return renameInView(from, to, flags, call); });
+    const auto rename = [&](const char* source, const char* target) {
+        return createdWithRoom({to.directory, target}, [&] { return call(source, target); });
+    };
+    const int result = loggedChange("rename", from, [&] { return renameInView(from, to, flags, rename); });
     if (result == 0) {
         copies::renamed(from, to);
     }
@@ -392,7 +410,10 @@ int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> c
 }
 
 int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call) {
-    return loggedChange("link", to, [&] { return linkInView(from, to, follow, call); });
+    const auto link = [&](const char* source, const char* target) {
+        return createdWithRoom({to.directory, target}, [&] { return call(source, target); });
+    };
+    return loggedChange("link", to, [&] { return linkInView(from, to, follow, link); });
 }
 
 int openFile(At at, int flags, Access access, Call<const char*, int> call) {

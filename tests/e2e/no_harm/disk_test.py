@@ -1,0 +1,80 @@
+"""A history gives way to each kind of output, on a disk that the plain job nearly fills."""
+import re
+import unittest
+
+from tight_case import MIB, TightCase, mix, record
+
+HISTORY = ("--history", "2G", "--checkpoint-interval", "200ms")
+
+
+class Tests(TightCase):
+    def compare(self, *options: str, after: str = "Set 2 is complete", inodes: int = 100000) -> str:
+        """Returns the log of the recorded job."""
+        with self.disk(100 * MIB, inodes) as disk:
+            plain = self.run_on(disk, *mix(*options))
+        self.assertEqual(plain.code, 0, plain.log)
+        with self.disk(100 * MIB, inodes) as disk:
+            recorded = self.run_on(disk, *record(*HISTORY), *mix("gate=1", *options), after=after)
+        self.expect_same(recorded, plain)
+        self.assertRegex(recorded.log, after)
+        return recorded.log
+
+    def test_output(self):
+        self.assertIn("The disk is f", self.compare("stdout=92"))
+
+    def test_mapped_file(self):
+        """The file of each rank would fit by itself."""
+        self.assertIn("The disk is f", self.compare("mmap=92"))
+
+    def test_file_that_is_mapped_early(self):
+        self.compare("mmap=92", "early=1", "steps=150", after="the job may need the free space")
+
+    def test_mpi_iwrite(self):
+        self.assertIn("The disk is f", self.compare("iwrite=92"))
+
+    def test_aio_return(self):
+        self.assertIn("The disk is f", self.compare("aio=92"))
+
+    def test_inodes(self):
+        self.assertIn("The disk is f", self.compare("create=75", inodes=100))
+
+    def test_history_shrinks_beside_another_writer(self):
+        """A program without Stopline's library cannot wait for room, so half of the room must be there for it."""
+        def history_bytes() -> int:
+            return disk.used()[0] - other.stat().st_size
+
+        def fill() -> None:
+            other.touch()
+            self.assertGreater(history_bytes(), 60 * MIB)
+            self.assertLess(disk.used()[1], 80)
+            for _ in range(3):
+                with other.open("ab") as file:
+                    file.write(bytes(40 * MIB))
+                self.wait_until(lambda: history_bytes() <= (200 * MIB - other.stat().st_size) // 2)
+
+        with self.disk(200 * MIB, 120) as disk:
+            other = disk.view() / "other"
+            outcome = self.run_on(disk, *record(*HISTORY), *mix("gate=1"), after="Set 16 is complete", meanwhile=fill)
+        self.assertEqual(outcome.code, 0, outcome.log)
+        self.assertNotIn("The disk is full", outcome.log)
+
+    def test_lost_output_is_reported(self):
+        with self.disk(20 * MIB) as disk:
+            outcome = self.run_on(disk, *record("--last", "1s", "-o", self.folder / "run.stopline"), *mix("stdout=30"))
+        self.assertEqual(outcome.code, 1)
+        self.assertIn("A part of the job's output is lost, because it cannot be written (No space left", outcome.log)
+
+    def test_file_size_limit(self):
+        """The shared memory of Open MPI 5 would exceed the limit."""
+        self.environment.update(OMPI_MCA_btl="self,tcp", PMIX_MCA_gds="hash")
+        with self.disk(1000 * MIB) as disk:
+            outcome = self.run_on(disk, "prlimit", f"--fsize={20 * MIB}", *record(*HISTORY),
+                                  *mix("gate=1", "ballast=12"), after="Set 2 is given up")
+        self.assertEqual(outcome.code, 0, outcome.log)
+        self.assertRegex(outcome.log, r"set2-host0\.images would exceed the limit on the size of files "
+                                      r"\(raise `ulimit -f`\)")
+        self.assertIsNone(re.search("disk is full|Give it at least", outcome.log), outcome.log)
+
+
+if __name__ == "__main__":
+    unittest.main()
