@@ -1,6 +1,7 @@
 #include "gdbmi/agent/host/agent_mapping.h"
 
 #include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/agent/host/trace_buffer_size.h"
 #include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/format/control/library_notices.h"
 #include "tracelib/format/logs/values.h"
@@ -12,7 +13,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <utility>
 #include <unistd.h>
@@ -24,15 +24,6 @@ namespace {
 constexpr std::uint64_t kMaxBlockBytesPerFrame = 32u << 20;
 std::string sizeText(std::size_t bytes) {
     return std::to_string(bytes >> 20) + " MiB";
-}
-
-/// The buffer counts against the rank's limit of address space, which it inherits from the agent.
-std::uint64_t defaultBlockBytes() {
-    constexpr std::uint64_t kShare = 256;
-    rlimit limit{};
-    return ::getrlimit(RLIMIT_AS, &limit) == 0
-               ? std::clamp<std::uint64_t>(limit.rlim_cur / kShare, trace::kLeastBlockBytes, trace::kDefaultBlockBytes)
-               : trace::kDefaultBlockBytes;
 }
 
 int openUnnamedFile(const std::string& directory) {
@@ -122,7 +113,7 @@ std::string Mapping::noted(std::uint64_t from) const {
 
 std::optional<FaultText> Mapping::create(const std::string& directory, int rank, std::uint64_t blockBytes) {
     m_rank = rank;
-    m_ring = trace::blockBytesFor(blockBytes != 0 ? blockBytes : defaultBlockBytes());
+    m_ring = trace::blockBytesFor(blockBytes != 0 ? blockBytes : defaultTraceBufferBytes());
     const std::string place = directory.empty() ? "memory" : "\"" + directory + "\"";
     const auto fault = [&](const std::string& what, int error) {
         const std::string remedy =

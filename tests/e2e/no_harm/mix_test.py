@@ -13,7 +13,7 @@ from memory_cgroup import memory_cgroup  # noqa: E402
 SPARE = 1.1
 # Of each rank. A tenth of the job's memory must hold the processes of the debugger, which do not depend on it.
 RANK_MIB = 1000
-OFTEN = ("--checkpoint-interval", "1s")
+OFTEN = ("--checkpoint-interval", "3s")
 
 
 def program(seed: int, computes: str, writes: str) -> list[str]:

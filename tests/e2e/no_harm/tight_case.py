@@ -93,7 +93,7 @@ class TightCase(HistoryCase):
                  for path in disk.view().iterdir() if not path.name.startswith(("run.stopline", "job.out"))}
         printed = output.read_bytes()
         return Outcome(process.returncode, digest(b"\n".join(PROGRAM_LINE.findall(printed))), files,
-                       self.printed() + printed[-2000:].decode(errors="replace"))
+                       self.printed() + PROGRAM_LINE.sub(b"", printed).strip()[-2000:].decode(errors="replace"))
 
     def expect_same(self, outcome: Outcome, plain: Outcome) -> None:
         self.assertEqual((outcome.code, outcome.output), (plain.code, plain.output), outcome.log)

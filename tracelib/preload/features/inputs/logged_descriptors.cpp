@@ -299,6 +299,12 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     }
     struct stat status {};
     kernel(SYS_fstat, fd, &status);
+    // A new output is all zeros, and logging those would take the disk space that the program needs for it. A
+    // file system may keep a small file's data without a block.
+    if (constexpr off_t kMostInlineBytes = 64 << 10;
+        status.st_blocks == 0 && status.st_size > kMostInlineBytes && kindOf(fd) != Kind::LargeFile) {
+        status.st_size = 0;
+    }
     input.exchange(&status, sizeof status);
     enum class Peers : std::uint8_t { None, OfFile, OfMemory } peers = Peers::None; ///< that may change it
     if (shared && S_ISREG(status.st_mode) && InputCall::isCurrentLog()) {
@@ -320,7 +326,7 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     const long address = input.replayed() ? mapPrivately(live, length, flags, large ? fd : -1, offset) : live;
     const AddressRange range{std::uint64_t(address), length};
     unmap(range);
-    // A large output that has just been created is all zeros.
+    // The logs of earlier releases have the size of a new output, and its zeros unless it is large.
     const bool hasContents = !large && (protection != PROT_NONE || InputCall::isCurrentLog()) &&
                              status.st_size > offset &&
                              (status.st_blocks != 0 || status.st_size < kLargeFileBytes);

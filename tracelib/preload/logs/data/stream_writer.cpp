@@ -1,8 +1,10 @@
 #include "tracelib/preload/logs/data/stream_writer.h"
 
+#include "tracelib/files/disk_space.h"
 #include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/aside.h"
+#include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <algorithm>
@@ -25,6 +27,15 @@ bool makeHugePage(std::byte* chunk) {
     return kernel(SYS_madvise, chunk, trace::LargeChunks::kBytes, kCollapse) == 0;
 }
 
+/// The agent keeps the log within its share of the disk, but cannot stop a single large write. Other ranks
+/// may be making the same one.
+bool crowdsDisk(long file, std::size_t bytes) {
+    constexpr std::uint64_t kPartOfFreeSpace = 4;
+    const KeepErrno keep;
+    const auto link = stopline::files::sys::descriptorLink(static_cast<int>(file));
+    return bytes > stopline::files::DiskSpace::of(link.c_str()).freeBytes / kPartOfFreeSpace;
+}
+
 } // namespace
 
 void StreamWriter::open(trace::DataControl& control, std::size_t stream) {
@@ -45,6 +56,9 @@ int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uin
     }
     const long file = reopenDescriptor(m_agent, m_descriptor, O_WRONLY | O_CLOEXEC);
     int error = file < 0 ? static_cast<int>(-file) : 0;
+    if (error == 0 && size > StreamRing::kChunkBytes && crowdsDisk(file, size)) {
+        error = ENOSPC;
+    }
     trace::LogOutput output(file, m_ring->route, [](auto... arguments) { return kernel(arguments...); });
     trace::forEachFilePart(position, size, m_ring->ringBytes,
                            [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
