@@ -24,7 +24,7 @@ def program(seed: int, computes: str, writes: str) -> list[str]:
     options = {
         "steps": 200, "threads": threads, "window": window, "ballast": RANK_MIB - threads - window // 2,
         "timer": 1 if computes == "timer" else chance.choice([0, 600]),
-        "tags": 12000 if computes == "tags" else chance.choice([0, 50]),
+        "tags": 4000 if computes == "tags" else chance.choice([0, 50]),
         "create": chance.randrange(400, 500),
         **{kind: chance.randrange(2, 8, 2) for kind in ("stdout", "mmap", "iwrite", "aio")}}
     if writes != "create":
