@@ -27,6 +27,7 @@
 #include "app/window/window_main.h"
 #include "app/window/window_script.h"
 #include "gdbmi/agent/host/host_limits.h"
+#include "replay/job/launch/run_consent.h"
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/session/session.h"
@@ -196,6 +197,9 @@ int main(int argc, char* argv[]) {
     if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return app::kScriptWrong;
+    }
+    if (line.consents) {
+        replay::RunConsent::giveInAdvance();
     }
     std::optional<app::ChosenJob> chosen;
     if (const QString wrong = line.chosenJob.isEmpty() ? QString() : chosen.emplace(arguments).find(line); !wrong.isEmpty()) {

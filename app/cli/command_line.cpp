@@ -1,6 +1,7 @@
 #include "app/cli/command_line.h"
 
 #include "app/cli/command_table.h"
+#include "app/cli/consent_option.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/debugger_options.h"
 #include "app/cli/diff_options.h"
@@ -117,6 +118,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
 
     CommandLine result;
     result.debugLog = parser.value(debugLogOption());
+    result.consents = parser.isSet(consentOption());
     QStringList words = parser.positionalArguments();
     if (servesFile) {
         words.prepend(QStringLiteral("open"));

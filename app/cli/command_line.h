@@ -80,6 +80,7 @@ struct CommandLine {
     CheckOptions check;
     ServeOptions serve;
     replay::ExplainRequest explain;
+    bool consents = false;  ///< --yes
     bool secondJobs = true; ///< `explain` may start them
     compare::Options comparison;
     replay::RewindSettings rewind;

@@ -1,6 +1,7 @@
 #include "app/cli/command_table.h"
 
 #include "app/cli/check_options.h"
+#include "app/cli/consent_option.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/debugger_options.h"
 #include "app/cli/diff_options.h"
@@ -55,7 +56,7 @@ QList<OptionGroup> debuggerGroups(const QList<OptionGroup>& first, const QList<O
     return first +
            QList<OptionGroup>{{u"Prompt and scripts"_s, options.ofScripts()},
                               {u"Window"_s, options.ofWindow() + OptionList{servedWindowOption()}}} +
-           last + QList{generalGroup(OptionList{debugLogOption()} + general)};
+           last + QList{generalGroup(OptionList{consentOption(), debugLogOption()} + general)};
 }
 
 QList<OptionGroup> historyGroups() {
@@ -94,7 +95,7 @@ Subcommand explainEntry() {
                        launchGroup(),
                        traceGroup(),
                        {u"Memory and disk limits"_s, budgetOptions()},
-                       generalGroup({debugLogOption()})}};
+                       generalGroup({consentOption(), debugLogOption()})}};
 }
 
 Subcommand checkEntry() {
@@ -114,7 +115,7 @@ Subcommand checkEntry() {
                    launchGroup({eachJobOption()}),
                    traceGroup(),
                    {u"Limits of --memory and --threads"_s, budgetOptions()},
-                   generalGroup({debugLogOption()})}};
+                   generalGroup({consentOption(), debugLogOption()})}};
 }
 
 Subcommand diffEntry() {
@@ -235,7 +236,7 @@ Subcommand replayEntry() {
             .groups = {{u"Extracting a part of a history"_s, extractionOptions()},
                        {u"Replaying one rank"_s, aloneOptions() + OptionList{under}},
                        replayLauncherGroup({dataOption(), outputOption(u"The new recording."_s)}),
-                       generalGroup({debugLogOption()})}};
+                       generalGroup({consentOption(), debugLogOption()})}};
 }
 
 Subcommand verifyEntry() {
@@ -251,7 +252,7 @@ Subcommand verifyEntry() {
              u"the hashes that `stopline record --data=all` has stored. Sent data, output and files are compared too."_s,
              u"The exit code is 1 unless all ranks are verified."_s},
         .examples = {u"run.stopline"_s, u"run.stopline --rank 3"_s},
-        .groups = {{u"Verifying one rank"_s, options}, generalGroup({debugLogOption()})}};
+        .groups = {{u"Verifying one rank"_s, options}, generalGroup({consentOption(), debugLogOption()})}};
 }
 
 Subcommand infoEntry() {
@@ -308,7 +309,7 @@ Subcommand serveEntry() {
                                      traceGroup(),
                                      {u"Flight recordings"_s, {fromSaveOption()}},
                                      {u"Replaying one rank"_s, aloneOptions()}} +
-                  historyGroups() + QList{generalGroup({debugLogOption()})}};
+                  historyGroups() + QList{generalGroup({consentOption(), debugLogOption()})}};
 }
 
 Subcommand doEntry() {

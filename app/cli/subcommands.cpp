@@ -1,6 +1,7 @@
 #include "app/cli/subcommands.h"
 
 #include "app/cli/command_table.h"
+#include "app/cli/consent_option.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
 #include "app/cli/each_job_options.h"
@@ -291,7 +292,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
         if (!parseOptions(parser, arguments)) {
             return only(RunMode::Invalid, optionErrorText(parser, command));
         }
-        return parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
+        CommandLine result = parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
+        result.consents = parser.optionNames().contains(consentOption().names().first());
+        return result;
     }
     if (name == QLatin1StringView(jobs::kSubcommand) && arguments.size() >= 3) {
         CommandLine result = only(RunMode::EachJob, {});

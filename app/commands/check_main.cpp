@@ -174,6 +174,9 @@ bool hangsInInvalidCall(UsesAll session, MemoryCheckRun& run) {
 }
 
 QString trialsText(const RaceTrials& trials) {
+    if (trials.refused) {
+        return u"the other outcomes of races were not tried."_s;
+    }
     if (trials.tried == 0) {
         return u"no race has another outcome that can be tried."_s;
     }
@@ -252,7 +255,8 @@ int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present) 
     }
     const bool interrupted = end.interrupted || trials.interrupted;
     completeReport(line, trials.failed ? *trials.failed : run, report, interrupted);
-    return present(report, interrupted);
+    const int code = present(report, interrupted);
+    return code == kScriptOk && trials.refused ? kScriptWrong : code;
 }
 
 int runMemoryCheck(UsesAll session, const CommandLine& line) {

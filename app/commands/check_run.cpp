@@ -86,8 +86,8 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
                                               : Evidence::Activity::Free,
                                           link != nullptr ? link->values() : QByteArray()};
     }
-    FindingList unused;
-    const Deadlock deadlock = findDeadlock(evidence, unused);
+    FindingList found;
+    const Deadlock deadlock = findDeadlock(evidence, found);
     m_nextSearch.setRemainingTime(kPausePerWork * work.elapsed());
     if (deadlock.ranks.isEmpty()) {
         for (std::int32_t i = 0; m_stalls.allStuck() && i < evidence.timeline.rankCount(); ++i) {
@@ -101,6 +101,11 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
         if (m_stalls.allStuck() && m_stalls.anyPolls()) {
             m_repeatSearch.setRemainingTime(std::max(StallTracker::kStuckMs, kPausePerWork * work.elapsed()));
         }
+        return;
+    }
+    if (deadlock.mayResolve) {
+        warnOfPolling(found.sorted().front());
+        m_repeatSearch.setRemainingTime(std::max(kPollPatienceMs, kPausePerWork * work.elapsed()));
         return;
     }
     const qint64 shortest = waited(std::ranges::min(deadlock.ranks, {}, waited));
@@ -119,6 +124,14 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
         m_repeatSearch.setRemainingTime(patience - shortest + StallTracker::kStuckMs);
     } else {
         endJob(job, kEndedByDeadlock);
+    }
+}
+
+void CheckRun::warnOfPolling(const Finding& finding) {
+    if (m_outputMode != Output::Hidden && !m_warnings.contains(finding.text)) {
+        m_warnings << finding.text;
+        say(u"warning: %1 The job may be correct, so it runs on until it ends or until --timeout."_s.arg(
+            finding.text));
     }
 }
 

@@ -44,6 +44,7 @@ class CheckRun {
 
   private:
     void searchDeadlock(replay::RecordingJob& job);
+    void warnOfPolling(const replay::Finding& finding);
     void endJob(replay::RecordingJob& job, std::string_view why);
     void onOutput(int stream, const QByteArray& bytes);
 
@@ -56,6 +57,7 @@ class CheckRun {
     bool m_awaitsLauncher = false;
     bool m_ending = false;
     bool m_kept = false;
+    QStringList m_warnings; ///< that were shown while the job ran
     OutputTail m_output;
     SampledStacks m_stacks; ///< of the local ranks that were outside MPI
     replay::LoadedRecording m_loaded;

@@ -1,6 +1,6 @@
 #include "app/commands/race_trials.h"
 
-#include "app/commands/replay_main.h"
+#include "app/commands/trial_runner.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/order/replay_logs.h"
 
@@ -75,11 +75,8 @@ Finding describeOutcome(const CheckRun& first, const RaceOutcome& outcome) {
 
 } // namespace
 
-RaceTrials exploreRaces(CommandLine line, const CheckRun& first, const Suppressions& suppressions) {
-    using namespace std::chrono;
-    const milliseconds generous =
-        duration_cast<milliseconds>(10 * nanoseconds(first.loaded().file.took)) + seconds(15);
-    line.recordFile = first.file() + u".explore"_s;
+RaceTrials exploreRaces(const CommandLine& line, const CheckRun& first, const Suppressions& suppressions) {
+    TrialRunner runner(line, first);
     RaceTrials trials;
     for (const RaceOutcome& outcome : outcomesOf(first, line.check.explore)) {
         if (trials.tried == line.check.explore || trials.failed || trials.interrupted) {
@@ -89,17 +86,18 @@ RaceTrials exploreRaces(CommandLine line, const CheckRun& first, const Suppressi
         if (!logs) {
             continue;
         }
-        if (++trials.tried == 1) {
-            warnOfOutsideEffects(line.launch);
-        }
-        auto run = std::make_unique<CheckRun>(line.recordFile,
-                                              line.check.timeout.count() > 0 ? line.check.timeout : generous,
-                                              CheckRun::Output::Hidden);
-        const RunEnd end = recordAgain(
-            line, first.loaded(),
-            [&logs](RankId rank) { return logs->ranks[std::size_t(rank.value())].bytes; },
-            [&run](RecordingJob& job) { run->watch(job); });
+        auto [run, end] =
+            runner.run([&logs](RankId rank) { return logs->ranks[std::size_t(rank.value())].bytes; });
         trials.interrupted = end.interrupted;
+        if (runner.isRefused()) {
+            trials.refused = true;
+            break;
+        }
+        ++trials.tried;
+        if (!run) {
+            ++trials.undecided;
+            continue;
+        }
         const bool analysed = end.recorded && !end.interrupted && run->analyse(end).isEmpty();
         std::vector<Finding> found = run->findings();
         // A rank may wait for the enforced message in vain, which the program would not do by itself.

@@ -9,12 +9,13 @@ struct RaceTrials {
     int tried = 0;
     int undecided = 0; ///< of those, the runs that could not be brought to an end
     bool interrupted = false;
+    bool refused = false;             ///< the runs could not be contained, and had no consent
     std::unique_ptr<CheckRun> failed; ///< null if none has an error
     replay::Finding finding;          ///< names the outcome that failed
 };
 
 /// Reruns the job with other outcomes of the races of `first`, one changed per run, until a run has an error.
-[[nodiscard]] RaceTrials exploreRaces(CommandLine line, const CheckRun& first,
+[[nodiscard]] RaceTrials exploreRaces(const CommandLine& line, const CheckRun& first,
                                       const replay::Suppressions& suppressions);
 
 } // namespace stopline::app

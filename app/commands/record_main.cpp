@@ -78,6 +78,9 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     job.setFindRaces(line.findRaces);
     job.setFixedAddresses(line.fixedAddresses);
     job.setStoreData(line.recordData);
+    if (line.eachJob) {
+        job.makeAgentsOptional();
+    }
     if (line.flight) {
         startFlight(job, *line.flight);
     }

@@ -106,10 +106,14 @@ int addDataLog(CommandLine line) {
     }
     line.launch = replay::recordedLaunch(loaded.file, line.replayLauncher);
     line.fixedAddresses = true;
-    warnOfOutsideEffects(line.launch);
-    const RunEnd end = recordAgain(line, loaded, [&loaded](RankId rank) {
+    if (const QString effects = replay::outsideEffectsOf(line.launch); !effects.isEmpty()) {
+        say(effects);
+    }
+    const auto order = [&loaded](RankId rank) {
         return replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
-    });
+    };
+    const RunEnd end = recordAgain(line, loaded, order,
+                                   privateFiles(loaded.path, loaded.file, line.launch.workingDirectory));
     compareEnds(loaded, line.recordFile);
     return end.code;
 }
@@ -126,14 +130,8 @@ std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const repla
     return std::move(store.lease);
 }
 
-void warnOfOutsideEffects(const replay::LaunchSpec& launch) {
-    if (const QString effects = replay::outsideEffectsOf(launch); !effects.isEmpty()) {
-        say(effects);
-    }
-}
-
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
-                   const PrepareJob& prepare) {
+                   std::unique_ptr<files::StoreLease> lease, const PrepareJob& prepare) {
     QTemporaryFile input;
     if (!input.open() || input.write(QByteArray::fromStdString(loaded.file.input)) < 0 || !input.flush()) {
         say(u"The job's input cannot be unpacked: %1."_s.arg(input.errorString()));
@@ -147,7 +145,6 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
             break;
         }
     }
-    auto lease = privateFiles(loaded.path, loaded.file, line.launch.workingDirectory);
     const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank,
                                                                                  agent::RankConfig& config) {
         config.files = layer;

@@ -15,11 +15,8 @@ privateFiles(const QString& path, const replay::RecordingFile& file, const QStri
 int runReplay(const CommandLine& line);
 
 using OrderOfRank = std::function<std::vector<std::byte>(RankId)>;
-/// Records `line.launch` with these order logs, the inputs of a recording, and private copies of its files.
+/// Records `line.launch` with these order logs, the inputs of a recording, and the store of privateFiles().
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
-                   const PrepareJob& prepare = {});
-
-/// Call it before the first recordAgain().
-void warnOfOutsideEffects(const replay::LaunchSpec& launch);
+                   std::unique_ptr<files::StoreLease> lease, const PrepareJob& prepare = {});
 
 } // namespace stopline::app

@@ -2,7 +2,6 @@
 
 #include "app/commands/record_main.h"
 #include "replay/job/launch/run_consent.h"
-#include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/stored_rank.h"
 
 #include <QFile>
@@ -42,16 +41,22 @@ bool agreesAtTerminal(QString question) {
 
 TerminalConsent::TerminalConsent()
     : m_attended(::isatty(STDERR_FILENO) != 0 && ::tcgetpgrp(STDIN_FILENO) == ::getpgrp()) {
-    if (m_attended) {
-        replay::RunConsent::setAsker(
-            [this](const QString& question, const replay::RunConsent::Answer& answer) {
-                if (!m_refused && !agreesAtTerminal(question)) {
-                    m_refused = true;
-                    say(u"cancelled; nothing has run from that recording."_s);
-                }
-                answer(!m_refused);
-            });
+    replay::RunConsent::setAsker([this](const QString& question, const replay::RunConsent::Answer& answer) {
+        const bool isFirst = !m_refused;
+        const bool yes = agrees(question);
+        if (!yes && isFirst && m_attended) {
+            say(u"cancelled; nothing has run from that recording."_s);
+        }
+        answer(yes);
+    });
+}
+
+bool TerminalConsent::agrees(const QString& question) {
+    if (!m_refused && !m_attended) {
+        say(replay::RunConsent::refusalOf(question));
     }
+    m_refused = m_refused || !m_attended || !agreesAtTerminal(question);
+    return !m_refused;
 }
 
 TerminalConsent::~TerminalConsent() {
@@ -61,10 +66,10 @@ TerminalConsent::~TerminalConsent() {
 /// The later use of the file reports its faults.
 void TerminalConsent::askAhead(const QString& path) const {
     replay::RecordingFile file;
-    if (!m_attended || path.isEmpty() ||
+    if (path.isEmpty() ||
         !replay::readRecordingFile(QFile::encodeName(path).toStdString(), file, replay::BlocksIn::File)
              .empty() ||
-        replay::isOwnRecording(path, file)) {
+        !replay::RunConsent(path, file).needsAnswer()) {
         return;
     }
     replay::AloneOptions options;

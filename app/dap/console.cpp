@@ -166,11 +166,14 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
         }
     }
     co_await selected;
+    if (language.isAssignment(text)) { // as for `print`
+        const auto value = co_await c.ask<QString>(
+            [&](const auto& done) { m_session.inspector().assign(frame.rank, frame.id, text, done); });
+        co_await m_variables.refresh(c);
+        co_return textResult(value);
+    }
     const Variables::Place place{frame, text};
     const QJsonObject body = co_await m_variables.evaluate(c, place, Variables::Purpose::Look);
-    if (language.assigns(text)) {
-        co_await m_variables.refresh(c);
-    }
     co_return body;
 }
 

@@ -395,7 +395,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
             co_return body;
         }
     }
-    // A Python assignment cannot be opened, and a process in the past makes calls in a copy of itself.
+    // A process in the past makes calls in a copy of itself.
     auto text = co_await c.ask<QString>([&](const auto& done) {
         m_inspector.evaluate(
             rank, place.frame.id, place.expression,
@@ -427,7 +427,7 @@ Task<> Variables::refresh(Context& c) {
 Task<> Variables::assign(Context& c, Place place, QString value) {
     const QString assignment = place.expression + u" = "_s + value;
     co_await c.ask<QString>(
-        [&](const auto& done) { m_inspector.evaluate(place.frame.rank, place.frame.id, assignment, done); });
+        [&](const auto& done) { m_inspector.assign(place.frame.rank, place.frame.id, assignment, done); });
     co_await refresh(c);
     const QJsonObject now = co_await evaluate(c, place, Purpose::Hover);
     c.reply.set(u"value", now[u"result"]);

@@ -124,7 +124,10 @@ int serveRun(UsesAll session, const Registry& registry, const CommandLine& line,
     rescueOnTermination();
     RunServer server(session, registry, {.verbose = line.verbose}, claim);
     setUsersAsker(session, [&server](const Question& question, const NoticeApi::Answer& answer) {
-        if (ServedRequest* request = server.performer().current()) {
+        ServedRequest* request = server.performer().current();
+        if (request != nullptr && question.onlyForPeople && !request->asked.attended) {
+            QTimer::singleShot(0, &server, [answer] { answer(true); });
+        } else if (request != nullptr) {
             request->ask(question.text, question.acceptLabel, answer);
         } else {
             server.dispatcher().options().warn(u"warning: Declined, because no client could be asked: "_s +

@@ -1,9 +1,12 @@
 // `expect` and its conditions.
 #include "app/dispatch/invocation.h"
+#include "app/script/selected_frame.h"
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
+
+#include <QRegularExpression>
 
 namespace stopline::app {
 
@@ -79,6 +82,16 @@ Mismatch compareState(const Context& c, const QVector<RankId>& ranks, const QStr
     return std::nullopt;
 }
 
+/// A test must not change the job, least of all each time that `within` repeats it.
+Mismatch findAssignment(const Context& c, const ScriptLine& line) {
+    static const QRegularExpression kPrint(uR"(^p(rint)?\b)"_s);
+    const bool prints = line.name == u"print" || (line.name == u"console" && line.rest.contains(kPrint));
+    if (prints && !line.rest.startsWith(u"--block ") && selectedLanguage(c.session).assigns(line.rest)) {
+        return refusedAssignment(line.rest);
+    }
+    return std::nullopt;
+}
+
 Task<Mismatch> compareValue(Context& c, QString condition) {
     const qsizetype equals = condition.lastIndexOf(u" = ");
     if (equals < 0) {
@@ -86,6 +99,9 @@ Task<Mismatch> compareValue(Context& c, QString condition) {
     }
     ScriptLine print = c.dispatcher.line(u"print"_s, condition.left(equals).mid(6));
     print.within = c.line.within;
+    if (const Mismatch assignment = findAssignment(c, print)) {
+        co_return assignment;
+    }
     const Reply reply = co_await performNested(c, print);
     if (reply.error) {
         co_return Mismatch(reply.error);
@@ -104,6 +120,9 @@ Task<Mismatch> compareOutput(Context& c, QString command, QString wanted) {
     const Result<ScriptLine> line = c.dispatcher.parse(command);
     if (!line) {
         co_return Mismatch(line.error());
+    }
+    if (const Mismatch assignment = findAssignment(c, line.value())) {
+        co_return assignment;
     }
     const Reply reply = co_await performNested(c, line.value());
     c.reply.exitCode = reply.exitCode;

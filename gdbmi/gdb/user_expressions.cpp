@@ -7,8 +7,21 @@
 
 namespace stopline::mi {
 
-void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QStringList& arguments,
-                 const GdbSession::Handler<QString>& handler) {
+namespace {
+
+/// Only the helper can tell whether a text that matches `doubtful` assigns.
+Result<QString> withoutHelper(const QString& text, const QRegularExpression& doubtful) {
+    if (!text.contains(doubtful)) {
+        return text;
+    }
+    return Error{ErrorCode::Unavailable,
+                 QStringLiteral("%1 may change the program, and a gdb without Python cannot tell. Leave out "
+                                "keyword arguments, and compare with ==, != or .ne.")
+                     .arg(text)};
+}
+
+void askToRewrite(GdbSession& gdb, Scope scope, const char* helper, const QStringList& arguments,
+                  const QRegularExpression& doubtful, const GdbSession::Handler<QString>& handler) {
     const QPointer gate(&ResumeGate::of(gdb));
     gate->hold();
     callHelper(gdb, scope, helper, QJsonArray::fromStringList(arguments),
@@ -19,7 +32,7 @@ void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QString
                        const ErrorCode code = found.error().code;
                        const bool isUnasked =
                            gate && (code == ErrorCode::Unavailable || code == ErrorCode::NotStopped);
-                       handler(isUnasked ? Result<QString>(arguments.last()) : found.error());
+                       handler(isUnasked ? withoutHelper(arguments.last(), doubtful) : found.error());
                    }
                    if (gate) {
                        gate->release();
@@ -27,14 +40,26 @@ void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QString
                });
 }
 
+} // namespace
+
+void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QStringList& arguments,
+                 const GdbSession::Handler<QString>& handler) {
+    static const QRegularExpression keyword(QStringLiteral(R"([(,]\s*\w+\s*=(?!=))"));
+    askToRewrite(gdb, scope, helper, arguments, keyword, handler);
+}
+
 void insertWithCondition(GdbSession& gdb, const QString& location, const QString& condition,
                          const GdbSession::Handler<Breakpoint>& handler) {
     const auto insert = [=, &gdb](const Result<QString>& text) {
         text ? gdb.insertBreakpoint(location, text.value(), false, handler) : handler(text.error());
     };
-    condition.isEmpty() || condition.startsWith(u"$_stopline_")
-        ? insert(condition)
-        : rewriteText(gdb, {}, "rewriting.prepare", {location, condition}, insert);
+    if (condition.isEmpty() || condition.startsWith(u"$_stopline_")) {
+        insert(condition);
+        return;
+    }
+    static const QRegularExpression assignment(
+        QStringLiteral(R"(\+\+|--|<<=|>>=|(?:[=!<>]=|'=')(*SKIP)(*FAIL)|=)"));
+    askToRewrite(gdb, {}, "rewriting.prepare", {location, condition}, assignment, insert);
 }
 
 void qualifyCommand(GdbSession& gdb, Scope scope, const QString& command,

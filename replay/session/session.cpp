@@ -214,7 +214,7 @@ void Session::variables(RankId rank, int frame, Handler<QVector<mi::Variable>> h
 }
 
 void Session::evaluate(RankId rank, int frame, const QString& expression, Handler<QString> handler) {
-    api().inspector.evaluate(rank, FrameId::fromNumber(frame), expression, withoutDoubts(handler));
+    api().inspector.print(rank, FrameId::fromNumber(frame), expression, withoutDoubts(handler));
 }
 
 void Session::openValue(RankId rank, int frame, const QString& expression, Handler<mi::ValueTree> handler) {

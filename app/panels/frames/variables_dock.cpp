@@ -237,7 +237,7 @@ void VariablesDock::assign(const QString& expression, const QString& value) {
                                                  tr("%1 was not changed: %2").arg(expression, answer.error().text));
         }
     };
-    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()),
+    m_session.inspector().assign(m_look->rank(), m_look->frames().at(m_look->frame()),
                                 QStringLiteral("%1 = %2").arg(expression, value), done);
 }
 

@@ -151,9 +151,14 @@ Task<> disableVerb(Context& c) {
 Task<> conditionVerb(Context& c) {
     const UserBreakpoint before = co_await readBreakpoint(c.session, c.line.words.first());
     const auto settled = [&] { return c.session.breakpoints().settled(before.id); };
-    c.session.breakpoints().setCondition(before.id, c.line.rest.section(u' ', 1).trimmed());
+    const QString condition = c.line.rest.section(u' ', 1).trimmed();
+    const LastMessage refusal(c);
+    c.session.breakpoints().setCondition(before.id, condition);
     co_await c.until(settled);
     const UserBreakpoint after = co_await readBreakpoint(c.session, c.line.words.first());
+    if (after.condition != condition) {
+        co_return failure(refusal.text());
+    }
     if (!after.refused.isEmpty()) {
         c.session.breakpoints().setCondition(before.id, before.condition);
         co_await c.until(settled);

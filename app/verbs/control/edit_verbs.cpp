@@ -28,7 +28,7 @@ Task<> assignOnRanks(Context& c, QString expression) {
         co_return failure(u"needs an assignment, as in `set var n = 3`"_s);
     }
     const auto groups = co_await c.ask<QVector<AnswerGroup>>(
-        [&](const auto& done) { evaluateAcross(c.session.inspector(), ranks, {}, expression, done); });
+        [&](const auto& done) { assignAcross(c.session.inspector(), ranks, expression, done); });
     co_return checkEveryRank(c, groups);
 }
 

@@ -125,7 +125,7 @@ Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> pri
 Task<> printVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
-    // "--block" and "--block + 1" still decrement a variable of that name.
+    // "--block" alone still decrements a variable of that name.
     static const QRegularExpression option(uR"(^--block +(?=[\w&*(:]))"_s);
     if (expression.contains(option)) {
         co_await printBlocks(c, expression.remove(option), ranks);
@@ -134,7 +134,7 @@ Task<> printVerb(Context& c) {
     std::vector<Pending<QString>> answers;
     for (const RankId rank : ranks) {
         const ResultHandler<QString> done = answers.emplace_back(c.waiter);
-        c.session.inspector().evaluate(
+        c.session.inspector().print(
             rank, frameOf(c.session, rank), expression,
             [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
                 value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);

@@ -66,7 +66,12 @@ Task<> awaitDeadlockOrEnd(Context& c, FindingApi& monitor) {
     monitor.setWatching(true);
     co_await c.until(
         [&] {
-            return monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, true);
+            const auto isPossibleDeadlock = [](const Finding& one) {
+                return one.kind == FindingKind::Deadlock && one.level == FindingLevel::Warning;
+            };
+            return monitor.deadlock() != nullptr ||
+                   std::ranges::any_of(monitor.findings(), isPossibleDeadlock) ||
+                   !c.session.ranks().jobExists() || standsStill(c, true);
         },
         failure(u"the job has neither deadlocked nor ended"_s));
     co_return Unit{};

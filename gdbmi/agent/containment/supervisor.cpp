@@ -30,8 +30,9 @@ int giveReason(int report, const std::string& reason) {
 
 int refuseStart(int report, const char* step) {
     const std::string cause = std::strerror(errno);
-    return giveReason(report, std::string("was not started, because it cannot be contained here (") + step +
-                                  ": " + cause + ")");
+    giveReason(report, std::string("was not started, because it cannot be contained here (") + step + ": " +
+                           cause + ")");
+    return kCannotContain;
 }
 
 unsigned debuggerPort() {

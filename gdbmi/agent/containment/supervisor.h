@@ -12,6 +12,9 @@ namespace stopline::containment {
 /// stopline-agent --contain STORE REPORT COMMAND...
 inline constexpr const char* kContainOption = "--contain";
 
+/// The exit code, together with a report, if this host does not let the supervisor work.
+inline constexpr int kCannotContain = 124;
+
 /// Returns the command's exit code. If the supervisor has ended the job or could not start it, the file
 /// `report` has the reason, as the words after "the job". SIGTERM ends the job without a report.
 [[nodiscard]] int runContained(const char* store, const char* report, char** command);

@@ -1,5 +1,6 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
 #include "gdbmi/agent/containment/supervisor.h"
+#include "gdbmi/agent/protocol/optional_agent.h"
 #include "tracelib/format/mapping.h"
 #include "gdbmi/agent/program/connection/agent_diagnostics.h"
 #include "gdbmi/agent/program/connection/remote_dial.h"
@@ -215,10 +216,17 @@ int main(int argc, char** argv) {
         argc -= 2;
         argv += 2;
     }
+    const bool runsPlain = argc > 2 && std::strcmp(argv[1], kOptionalOption) == 0;
+    if (runsPlain) {
+        --argc;
+        ++argv;
+    }
+    const bool isOptional = runsPlain || !spawned.empty();
     const char* address = std::getenv(kConnectVariable);
     const char* token = std::getenv(kTokenVariable);
     const LauncherPlace place = launcherPlace();
-    if (!spawned.empty() && (address == nullptr || token == nullptr || place.rank < 0)) {
+    const bool lacksSize = place.size == 0 && std::getenv("PALS_RANKID") != nullptr;
+    if (isOptional && (address == nullptr || token == nullptr || place.rank < 0 || lacksSize)) {
         becomeProgram(argv + 1, before);
     }
     if (address == nullptr || token == nullptr) {
@@ -230,7 +238,7 @@ int main(int argc, char** argv) {
         return complain(
             "the launcher gave no rank (OMPI_COMM_WORLD_RANK, PMIX_RANK, PMI_RANK, PALS_RANKID, FLUX_TASK_RANK, SLURM_PROCID)");
     }
-    if (place.size == 0 && std::getenv("PALS_RANKID") != nullptr) {
+    if (lacksSize) {
         return complain("PALS does not tell the number of ranks. Give it to mpiexec with -n.");
     }
     std::string problem;
@@ -247,7 +255,7 @@ int main(int argc, char** argv) {
         const std::int64_t dialled = monotonicNs();
         DebuggerRoute route = reachDebugger(debugger, place.localSize > 1 ? hostName() : "", problem);
         connection = std::move(route.connection);
-        if (!connection && !spawned.empty()) {
+        if (!connection && isOptional) {
             becomeProgram(argv + 1, before);
         }
         if (!connection) {
@@ -300,7 +308,7 @@ int main(int argc, char** argv) {
     Connection& window = *connection;
     ::unsetenv(kConnectVariable);
     ::unsetenv(kTokenVariable);
-    if (!configured && !spawned.empty()) {
+    if (!configured && isOptional) {
         becomeProgram(argv + 1, before);
     }
     if (!configured) {
@@ -335,9 +343,14 @@ int main(int argc, char** argv) {
             Publisher::publish(lease.ofRun(lease.settings().run), Publisher::Pass::Final);
         };
     }
-    Session session(window, std::move(setup));
-    const int exitCode = session.run(config);
+    std::optional<Session> session(std::in_place, window, std::move(setup));
+    const int exitCode = session->run(config);
     fileStore.reset();
+    if (runsPlain && !session->hasStartedRank()) {
+        session.reset();
+        ::unsetenv(stopline::files::kFilesVariable);
+        becomeProgram(argv + 1, before);
+    }
     // Nothing is destroyed: the thread that waits for the mapping's state still looks at it.
     ::_exit(exitCode);
 }

@@ -60,6 +60,7 @@ class Session {
     Session& operator=(const Session&) = delete;
 
     [[nodiscard]] int run(const Fields& config);
+    [[nodiscard]] bool hasStartedRank() const { return m_child > 0; }
 
   private:
     [[nodiscard]] std::optional<FaultText> start(const Fields& config, int& exitCode);

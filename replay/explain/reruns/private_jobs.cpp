@@ -1,7 +1,6 @@
 #include "replay/explain/reruns/private_jobs.h"
 
 #include "gdbmi/agent/host/host_limits.h"
-#include "gdbmi/agent/launcher/job_hosts.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/explain/plans/nan_signs.h"
 #include "replay/explain/plans/written_values.h"
@@ -9,13 +8,13 @@
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch/launch_plan.h"
+#include "replay/job/launch/local_jobs.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/recording_job.h"
 
 #include <QFile>
 #include <QScopeGuard>
 
-#include <QProcessEnvironment>
 #include <unistd.h>
 
 namespace stopline::replay {
@@ -107,12 +106,7 @@ QString PrivateJobs::whyUnsafe() const {
     if (launch.alone || m_inquest.session.ranks.alone() || m_inquest.session.ranks.isExternal()) {
         return u"these ranks have no launcher"_s;
     }
-    // With --listen on the loopback address, the agents of other hosts can come through a tunnel.
-    const Result<agent::LauncherCommand> command = checkLaunch(launch, Installation::find()).command;
-    if (!command ||
-        agent::usesOtherHosts(command.value(), QProcessEnvironment::systemEnvironment(),
-                              launch.workingDirectory) ||
-        planLaunch(launch, Installation::find()).otherHosts) {
+    if (!staysOnThisHost(launch)) {
         return u"the job occupies an allocation or other hosts"_s;
     }
     std::uint64_t resident = 0;

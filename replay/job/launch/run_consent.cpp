@@ -21,6 +21,8 @@ RunConsent::Asker& consentAsker() {
     return asker;
 }
 
+bool isGivenInAdvance = false;
+
 } // namespace
 
 struct RunConsent::Decision {
@@ -42,11 +44,21 @@ struct RunConsent::Decision {
     }
 
     bool given = false;
+    bool refusalShown = false;
     std::vector<Request> waiting; ///< they share one question
 };
 
 void RunConsent::setAsker(Asker asker) {
     consentAsker() = std::move(asker);
+}
+
+void RunConsent::giveInAdvance() {
+    isGivenInAdvance = true;
+}
+
+QString RunConsent::refusalOf(QString question) {
+    return question.replace(QLatin1String("\n\n"), QLatin1String("\n")) +
+           QObject::tr("\nNobody can be asked here, so it has not run. The option --yes gives the consent.");
 }
 
 RunConsent::Decision& RunConsent::decisionOn(const RecordingFile& file) {
@@ -60,7 +72,7 @@ RunConsent::RunConsent(const QString& path, const RecordingFile& file)
 }
 
 void RunConsent::request(const QString& command, const QObject& requester, const Answer& then) const {
-    if (!m_decision->given && !consentAsker()) {
+    if (!m_decision->given && isGivenInAdvance) {
         std::fprintf(stderr, "stopline: Running the command stored in %s: %s\n",
                      qUtf8Printable(printable(m_path)), qUtf8Printable(command));
         m_decision->given = true;
@@ -69,21 +81,31 @@ void RunConsent::request(const QString& command, const QObject& requester, const
         then(true);
         return;
     }
+    const QString question =
+        QObject::tr(
+            "%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
+            "The recording can also supply the command's input and the contents of files. Run it only "
+            "if you trust its source.")
+            .arg(printable(QFileInfo(m_path).fileName()), command);
+    if (!consentAsker()) {
+        if (!std::exchange(m_decision->refusalShown, true)) {
+            std::fprintf(stderr, "stopline: %s\n", qUtf8Printable(refusalOf(question)));
+        }
+        then(false);
+        return;
+    }
     // These have given up on their question.
     std::erase_if(m_decision->waiting, [&requester](const Decision::Request& one) {
         return !one.requester || one.requester == &requester;
     });
     m_decision->waiting.push_back({&requester, then});
     if (m_decision->waiting.size() == 1) {
-        const QString question =
-            QObject::tr(
-                "%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
-                "The recording can also supply the command's input and the contents of files. Run it only if "
-                "you "
-                "trust its source.")
-                .arg(printable(QFileInfo(m_path).fileName()), command);
         consentAsker()(question, std::bind_front(&Decision::settle, m_decision));
     }
+}
+
+bool RunConsent::needsAnswer() const {
+    return !m_decision->given && !isGivenInAdvance;
 }
 
 bool RunConsent::requestNow(const QString& command) const {

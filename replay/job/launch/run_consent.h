@@ -20,14 +20,20 @@ class RunConsent {
     using Answer = std::function<void(bool yes)>;
     using Asker = std::function<void(const QString& question, const Answer&)>;
 
-    /// A process without a user sets none. It prints each command to standard error, and then runs it.
+    /// A process without a user sets none. It refuses, and says why on standard error.
     static void setAsker(Asker asker);
+    /// For --yes. From now on nobody is asked, and each command is printed to standard error before it runs.
+    static void giveInAdvance();
+    /// The text that takes the place of a question where nobody can be asked.
+    [[nodiscard]] static QString refusalOf(QString question);
 
     /// The user's own recording has the consent from the start.
     RunConsent(const QString& path, const RecordingFile& file);
 
     /// `command` is shown to the user. `then` may be called at once, and is dropped with `requester`.
     void request(const QString& command, const QObject& requester, const Answer& then) const;
+    /// request() would ask the user, or refuse.
+    [[nodiscard]] bool needsAnswer() const;
     /// For subcommands, whose asker answers before it returns.
     [[nodiscard]] bool requestNow(const QString& command) const;
     /// For a file that this process has just recorded. It has no seal if the user's key cannot be stored.

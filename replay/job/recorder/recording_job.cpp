@@ -1,6 +1,7 @@
 #include "replay/job/recorder/recording_job.h"
 
 #include "gdbmi/agent/containment/supervisor.h"
+#include "gdbmi/agent/protocol/optional_agent.h"
 #include "gdbmi/agent/host/background_processes.h"
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/agent/protocol/link_timeout.h"
@@ -147,7 +148,12 @@ const agent::AgentLink* RecordingJob::link(RankId rank) const {
 }
 
 QString RecordingJob::start() {
-    const LaunchPlan plan = planLaunch(m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec, m_installation);
+    LaunchPlan plan = planLaunch(m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec, m_installation);
+    for (qsizetype i = 0; m_agentsAreOptional && !m_configureReplay && i < plan.arguments.size(); ++i) {
+        if (plan.arguments[i] == m_installation.agent) {
+            plan.arguments.insert(++i, QString::fromLatin1(agent::kOptionalOption));
+        }
+    }
     if (!plan.error.isEmpty()) {
         return plan.remedy.isEmpty() ? plan.error : plan.error + u' ' + plan.remedy;
     }

@@ -54,6 +54,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] FlightRecorder* flight() const { return m_flight.get(); }
     /// The job replays a recording, whose file journal is in `files`. Before start().
     void setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure);
+    /// A rank whose agent cannot record it runs without one. Before start().
+    void makeAgentsOptional() { m_agentsAreOptional = true; }
     /// The job can change nothing outside this store; see containment::runContained(). Before start().
     void contain(const QString& store, const QString& report);
     /// How often each rank is fetched. Before start().
@@ -129,6 +131,7 @@ class RecordingJob : public QObject {
     agent::AgentServer m_server;
     QProcess m_launcher;
     std::unique_ptr<InputTee> m_input; ///< null: the launcher reads a file
+    bool m_agentsAreOptional = false;
     QStringList m_supervisorArguments; ///< if there are any, m_launcher is the supervisor of the real one
     qint64 m_launcherPid = 0;
     JobTable m_jobs;

@@ -67,7 +67,7 @@ void FindingMonitor::onTick() {
     m_watch.setInterval(std::max(kShortestTickMs, 5 * int(took.elapsed())));
     if (news) {
         m_follower.refresh([this] { searchDeadlock(); });
-    } else if (m_inDeadlock != (deadlock() != nullptr)) {
+    } else if (m_inDeadlock != (standstill() != nullptr)) {
         searchDeadlock();
     }
 }
@@ -79,6 +79,7 @@ void FindingMonitor::searchDeadlock() {
     FindingList list;
     const Deadlock hang = findDeadlock(m_evidence.collect(), list);
     m_certain = !hang.probable && !hang.threadMayHelp;
+    m_mayResolve = hang.mayResolve;
     const std::vector<Finding> found = list.sorted();
     const auto known = std::ranges::find(m_all, FindingKind::Deadlock, &Finding::kind);
     if ((found.empty() ? QString() : found.front().text) !=
@@ -91,7 +92,10 @@ void FindingMonitor::searchDeadlock() {
         m_analysed = 0;
         m_rest.start();
         publish();
-    } else if (m_inDeadlock != (deadlock() != nullptr)) {
+        if (m_mayResolve && standstill() != nullptr) {
+            emit problem(standstill()->text + tr(" The job may be correct, so it runs on."));
+        }
+    } else if (m_inDeadlock != (standstill() != nullptr)) {
         publish();
     }
 }
@@ -205,7 +209,7 @@ void FindingMonitor::publish() {
     }
     m_suppressed = rules.apply(m_findings);
     mergeRepeatedErrors(m_findings);
-    m_inDeadlock = deadlock() != nullptr;
+    m_inDeadlock = standstill() != nullptr;
     emit changed();
 }
 
@@ -222,6 +226,10 @@ CallStack FindingMonitor::stackAt(RankId rank, const std::vector<std::uint64_t>&
 }
 
 const Finding* FindingMonitor::deadlock() const {
+    return m_mayResolve ? nullptr : standstill();
+}
+
+const Finding* FindingMonitor::standstill() const {
     const auto found = std::ranges::find(m_findings, FindingKind::Deadlock, &Finding::kind);
     const auto stays = [&](const std::pair<int, int>& wait) {
         return m_evidence.isInside(*found->sides[std::size_t(wait.first)].call);

@@ -62,6 +62,8 @@ class FindingMonitor final : public QObject, public FindingApi {
     void start();
     void work();
     void publish();
+    /// As deadlock(), but also one that may resolve by itself.
+    [[nodiscard]] const Finding* standstill() const;
 
     const RankTable& m_ranks;
     ExecutionEvidence& m_evidence;
@@ -80,6 +82,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     bool m_shown = false;
     bool m_inDeadlock = false;
     bool m_certain = false;
+    bool m_mayResolve = false; ///< see Deadlock
     bool m_timedOut = false;
     QStringList m_unchecked;
     std::vector<Finding> m_all;

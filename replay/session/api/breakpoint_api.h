@@ -26,7 +26,7 @@ class BreakpointApi : public Interface {
     }
     virtual void remove(int id) = 0;
     virtual void setEnabled(int id, bool enabled) = 0;
-    /// An empty condition removes it.
+    /// An empty condition removes it. One that assigns is refused with a warning.
     virtual void setCondition(int id, const QString& condition) = 0;
     /// Each rank skips that many hits from now on.
     virtual void setIgnore(int id, int count) = 0;

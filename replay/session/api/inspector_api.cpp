@@ -1,11 +1,22 @@
 #include "replay/session/api/inspector_api.h"
 
+#include "replay/session/language/language.h"
+
 namespace stopline::replay {
 
 void InspectorApi::peek(RankId /*rank*/, const QString& /*function*/, const QString& /*expression*/,
                         const ResultHandler<QString>& handler,
                         const std::function<void(const ResultHandler<QString>&)>& askGdb) {
     askGdb(handler);
+}
+
+void InspectorApi::print(RankId rank, FrameId frame, const QString& expression,
+                         const ResultHandler<QString>& handler) {
+    if (languageOf(frame).isAssignment(expression)) {
+        assign(rank, frame, expression, handler);
+    } else {
+        evaluate(rank, frame, expression, handler);
+    }
 }
 
 FrameId currentFrame(const InspectorApi& inspector, const RankView& rank) {

@@ -24,8 +24,14 @@ class InspectorApi : public Interface {
                            const ResultHandler<QVector<mi::Variable>>& handler) = 0;
     /// One row for each Fortran module. openValue() accepts their names.
     virtual void modules(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
+    /// Refuses an expression that assigns, as do all functions that take one, except assign().
     virtual void evaluate(RankId rank, FrameId frame, const QString& expression,
                           const ResultHandler<QString>& handler) = 0;
+    /// Performs an assignment that the user has asked for, and gives the new value.
+    virtual void assign(RankId rank, FrameId frame, const QString& expression,
+                        const ResultHandler<QString>& handler) = 0;
+    /// As `print`: assign() if the whole expression is an assignment, and otherwise evaluate().
+    void print(RankId rank, FrameId frame, const QString& expression, const ResultHandler<QString>& handler);
     /// As evaluate() in the innermost frame of `function`, or else in the program's innermost one, but spares
     /// a rank of a large job the start of its gdb where it can. Otherwise it passes a handler to `askGdb`.
     virtual void peek(RankId rank, const QString& function, const QString& expression,

@@ -10,6 +10,8 @@ struct Question {
     QString title;
     QString text;
     QString acceptLabel; ///< names the action, as in "Re-execute"
+    /// It guards against a slip of the hand. A script or an assistant needs no consent for the action.
+    bool onlyForPeople = false;
 };
 
 /// Messages and questions for the user.

@@ -51,7 +51,7 @@ void JobCommands::replay() {
         m_notices.refuse(why);
         return;
     }
-    m_operation.surveyToEndJob(verbName(Verb::Replay), [this] {
+    const auto start = [this] {
         m_tracker.begin(Verb::Replay);
         JobStart how;
         how.replay = true;
@@ -60,7 +60,8 @@ void JobCommands::replay() {
             m_order.sayMarks();
         };
         m_jobControl.start(how);
-    });
+    };
+    m_operation.surveyToEndJob(verbName(Verb::Replay), start, StartCause::Replay);
 }
 
 void JobCommands::kill() {

@@ -46,14 +46,14 @@ RewindOperation::RewindOperation(Core& core, RecordSystem& record, StopSystem& s
     connect(&m_rewind, &RewindControl::finished, this, &RewindOperation::onMoved);
 }
 
-void RewindOperation::survey(std::function<void()> then) {
+void RewindOperation::survey(std::function<void()> then, StartCause cause) {
     // Checkpoints still run the old program. If they cannot serve the move, it is refused later.
     if (!m_guard.hasCheckpoints() && m_launchFiles.refusesProgram()) {
         return;
     }
     m_doneBefore = m_history.done();
     m_undoneBefore = m_history.undone();
-    m_jobControl.confirmReplay([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
+    m_jobControl.confirmReplay(cause, [this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
         if (confirmed) {
             m_targets.refresh(surveyed);
         } else {
@@ -69,10 +69,11 @@ void RewindOperation::confirmEndOfJob(const QString& command, const std::functio
     });
 }
 
-void RewindOperation::surveyToEndJob(const QString& command, const std::function<void()>& then) {
-    confirmEndOfJob(command, [this, then] {
+void RewindOperation::surveyToEndJob(const QString& command, const std::function<void()>& then,
+                                     StartCause cause) {
+    confirmEndOfJob(command, [this, then, cause] {
         if (!m_launchFiles.refusesProgram()) {
-            survey(then);
+            survey(then, cause);
         }
     });
 }

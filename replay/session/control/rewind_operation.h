@@ -6,6 +6,7 @@
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_view.h"
 #include "replay/rewind/rewinder.h"
+#include "replay/session/jobs/recording_importer.h"
 #include "replay/session/record/command_history.h"
 
 #include <functional>
@@ -39,11 +40,12 @@ class RewindOperation : public QObject {
 
     /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
     /// refused or cancelled.
-    void survey(std::function<void()> then);
+    void survey(std::function<void()> then, StartCause cause = StartCause::Move);
     /// Calls `then` unless the user prefers to keep the live job; see RestartGuard::askForCommand().
     void confirmEndOfJob(const QString& command, const std::function<void()>& then);
     /// confirmEndOfJob(), and then survey().
-    void surveyToEndJob(const QString& command, const std::function<void()>& then);
+    void surveyToEndJob(const QString& command, const std::function<void()>& then,
+                        StartCause cause = StartCause::Move);
     /// survey() for a move that leaves the live job behind: to the time before the launch, or else to another
     /// execution. The user is asked first, and the move is refused if the mode protects the job.
     void surveyToLeaveJob(Verb verb, bool beforeLaunch, const std::function<void()>& then);

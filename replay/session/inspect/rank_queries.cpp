@@ -85,6 +85,16 @@ void evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const
         handler);
 }
 
+void assignAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& expression,
+                  const ResultHandler<QVector<AnswerGroup>>& handler) {
+    gatherAnswers(
+        ranks,
+        [&](RankId rank, const ResultHandler<QString>& answer) {
+            inspector.assign(rank, {}, expression, answer);
+        },
+        handler);
+}
+
 void consoleAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& command,
                    const ResultHandler<QVector<AnswerGroup>>& handler) {
     if (const QString why = whyNotInConsole(command.trimmed()); !why.isEmpty()) {

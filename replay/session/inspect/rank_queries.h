@@ -16,6 +16,9 @@ void findFrame(InspectorApi& inspector, RankId rank, const QString& function,
 /// Each rank evaluates in its frame of `function`, or else in its default frame.
 void evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                     const QString& expression, const ResultHandler<QVector<AnswerGroup>>& handler);
+/// Each rank performs the assignment in its default frame.
+void assignAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& expression,
+                  const ResultHandler<QVector<AnswerGroup>>& handler);
 /// Refuses commands that would resume a rank, remove Stopline's breakpoints or wait for more input.
 void consoleAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& command,
                    const ResultHandler<QVector<AnswerGroup>>& handler);

@@ -32,8 +32,8 @@ JobControl::JobControl(Core& core, RecordSystem& record, ExecutionOutcome& outco
       m_follower(record.follower), m_importer(importer), m_files(files), m_pasts(core.pasts),
       m_scope(core.job), m_recording(record.recording) {}
 
-void JobControl::confirmReplay(const std::function<void(bool)>& then) {
-    m_importer.confirmCommand([this, then](bool yes) { yes ? m_files.confirm(then) : then(false); });
+void JobControl::confirmReplay(StartCause cause, const std::function<void(bool)>& then) {
+    m_importer.confirmCommand(cause, [this, then](bool yes) { yes ? m_files.confirm(then) : then(false); });
 }
 
 void JobControl::start(const JobStart& how) {

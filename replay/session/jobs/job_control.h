@@ -24,6 +24,7 @@ class ProgramIo;
 class RankTable;
 class RecordSystem;
 class RecordingImporter;
+enum class StartCause : std::uint8_t;
 class ReplayOrder;
 class RewindControl;
 class SessionEvents;
@@ -37,7 +38,7 @@ class JobControl : public QObject {
                JobFiles& files);
 
     /// Asks about a recording's command and about unprotected files. `then` learns whether to go on.
-    void confirmReplay(const std::function<void(bool)>& then);
+    void confirmReplay(StartCause cause, const std::function<void(bool)>& then);
     /// Ends the present job, if any, and starts another.
     void start(const JobStart& how);
     /// Kills the job without reading its last events.

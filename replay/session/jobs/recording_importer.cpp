@@ -28,6 +28,7 @@
 
 #include <QByteArray>
 #include <QFileInfo>
+#include <QPointer>
 
 #include <algorithm>
 #include <cstdint>
@@ -110,7 +111,6 @@ void RecordingImporter::leave() {
     const bool wasShown = std::exchange(m_previewing, false) || m_opener.opened() != nullptr;
     m_opener.close();
     m_stored.reset();
-    m_confirmed = false;
     ++m_openings;
     if (wasShown) {
         m_setup.resize(0);
@@ -118,19 +118,37 @@ void RecordingImporter::leave() {
     }
 }
 
-void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
+void RecordingImporter::confirmCommand(StartCause cause, const std::function<void(bool)>& then) {
     const LoadedRecording* loaded = m_opener.opened();
-    if (loaded == nullptr || m_confirmed) {
+    if (loaded == nullptr) {
         then(true);
         return;
     }
     const QString command = m_stored ? dynamic_cast<const GuardedRanks&>(*m_stored).launchLine()
                                      : recordedLaunchLine(loaded->file, m_launcher);
-    RunConsent(loaded->path, loaded->file)
-        .request(command, *this, [this, then, opening = m_openings](bool yes) {
-            m_confirmed = yes && opening == m_openings;
-            then(m_confirmed);
-        });
+    const auto answer = [this, then, opening = m_openings](bool yes) { then(yes && opening == m_openings); };
+    const RunConsent consent(loaded->path, loaded->file);
+    // Stored ranks run alone from their data logs, so they start no job.
+    const bool surprises = cause == StartCause::Move && !m_stored && m_notices.canAsk();
+    if (!surprises || consent.needsAnswer()) { // one question is enough
+        consent.request(command, *this, answer);
+        return;
+    }
+    const Question question{
+        .title = tr("Run the job again?"),
+        .text = tr("%1 is only a recording. To get there, Stopline must start its job again:\n\n%2\n\n"
+                   "The job's own files are protected. Commands that it starts and servers that it contacts "
+                   "are real.")
+                    .arg(printable(QFileInfo(loaded->path).fileName()), command),
+        .acceptLabel = tr("Run Again"),
+        .onlyForPeople = true};
+    m_notices.ask(question, [self = QPointer(this), consent, command, answer](bool yes) {
+        if (self && yes) {
+            consent.request(command, *self, answer);
+        } else if (self) {
+            answer(false);
+        }
+    });
 }
 
 void RecordingImporter::prepareReplay() {
@@ -304,7 +322,7 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
     if (m_ranks.restored() && isOwnRecording(m_opener.opened()->path, m_opener.opened()->file)) {
-        m_confirmed = true;
+        RunConsent(m_opener.opened()->path, m_opener.opened()->file).require();
         emit restorable(savedEnds());
         return;
     }

@@ -24,6 +24,12 @@ class RecordingOpener;
 class RecordingSetup;
 class SessionEvents;
 
+/// Why a job may have to start.
+enum class StartCause : std::uint8_t {
+    Move,  ///< the user wants to get to a place, and may not expect a job
+    Replay ///< the user has asked for the job
+};
+
 /// Shows a recording file in place of a job, and prepares its replay.
 class RecordingImporter : public QObject {
     Q_OBJECT
@@ -35,8 +41,8 @@ class RecordingImporter : public QObject {
     void setLauncher(const LauncherChoice& choice) { m_launcher = choice; }
     void open(const QString& file);
     void leave();
-    /// If somebody else's file is shown, asks whether its command may run.
-    void confirmCommand(const std::function<void(bool)>& then);
+    /// If a file is shown, asks whether its command may run: always for somebody else's, and else for a move.
+    void confirmCommand(StartCause cause, const std::function<void(bool)>& then);
     /// If a file is shown, takes its command, input and values for the job that is about to start.
     void prepareReplay();
     /// The end of each restored rank's saved time.
@@ -75,7 +81,6 @@ class RecordingImporter : public QObject {
     std::shared_ptr<const LoneRanks> m_stored;
     LauncherChoice m_launcher;
     int m_openings = 0;
-    bool m_confirmed = false;
     bool m_previewing = false; ///< the start of a file is shown while the rest is read
 };
 

@@ -1,5 +1,4 @@
 // C and C++, as gdb reads them. To gdb, the arguments of a template are part of its name.
-#include "gdbmi/gdb/user_expressions.h"
 #include "replay/session/language/language.h"
 
 namespace stopline::replay {
@@ -11,12 +10,6 @@ namespace {
 class CLanguage final : public Language {
   public:
     explicit CLanguage(const Traits& traits) : Language(traits) {}
-
-    /// Spells out the names that gdb would mistake, replaces accessors by their code, and finds the objects
-    /// that gdb loses in an OpenMP region.
-    void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
-        mi::rewriteText(in.gdb, in.scope, "evaluation.qualify", {expression}, handler);
-    }
 
     /// A row is opened and changed by its name. So a variable is left out until its declaration hides the
     /// others.
@@ -45,12 +38,16 @@ class CLanguage final : public Language {
 
 const Language& cLanguage() {
     static const CLanguage language(
-        {.skipped =
-             uR"( "(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+' | [=!<>]= | \b(?:sizeof|alignof|_*typeof_*|decltype)\b
+        {.literal = uR"( "(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+' )"_s,
+         .skipped = uR"( [=!<>]= | \b(?:sizeof|alignof|_*typeof_*|decltype)\b
                       | \boperator\s*+ [-+*/%&|^<>=!]++ (?!\s*\()
                       | (?<=\w) (?<list> < (?:[\w\s:,*]++|(?&list))*+ >) (?!\s*\() )"_s,
          .assignment = uR"( \+\+ | -- | <<= | >>= | = )"_s,
          .call = uR"( (?: [\w\]] | \w<[\w\s:,*<>]*> | \(\s*\*[^()]*\) | \boperator\W+ ) \s*\( )"_s,
+         .wholeAssignment = uR"( [^,?]*? (?: <<= | >>= | (?<![=!<>])=(?!=) ) [^,]*$
+                      | (?<place> (?: (?:::)?[\w$]+ | \(\) ) (?: \s* (?: \(\) | (?:\.|->|::) \s*\w+ ) )*+ )
+                        \s* (?:\+\+|--) $
+                      | (?:\+\+|--) [\s*]* (?&place) $ )"_s,
          .operatorWord = uR"( (?:sizeof|alignof|typeof|not|and|or|xor)\b )"_s,
          .path =
              uR"( (?<![\w.])(?<!->) (?: [A-Za-z_]\w* (?:\[\w+(?:\s*(?:->|[-+*/.])\s*\w+)*\])* (?:\.|->|::) )* )"_s});

@@ -1,6 +1,5 @@
 // Fortran adds modules to gdb's values. A module is a value whose expression and handle are both "module
 // NAME".
-#include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/countdown.h"
 #include "replay/session/language/language.h"
 
@@ -44,16 +43,23 @@ Result<QVector<mi::Variable>> variableRows(const QJsonValue& rows) {
 
 class FortranLanguage final : public Language {
   public:
-    /// gdb has no keyword arguments: size(a, dim=1) assigns to a variable dim. Parentheses count as
-    /// subscripts.
+    /// gdb has no keyword arguments, and would assign to `dim` in size(a, dim=1). For the intrinsics that are
+    /// skipped here, source/keywords.py removes the keywords. Parentheses count as subscripts.
     FortranLanguage()
-        : Language({.skipped = uR"( "[^"]*+" | '[^']*+' | [=/<>]= | => )"_s,
-                    .assignment = u"="_s,
-                    .call = u"(*FAIL)"_s,
-                    .operatorWord = uR"( \.[A-Za-z]+\. | sizeof\b )"_s,
-                    .path = uR"( (?<![\w%])(?<!\d\.) (?: [A-Za-z_]\w* (?:\([-+*\w, ]+\))? % )* )"_s,
-                    .handlePrefix = u"module "_s,
-                    .hasModules = true}) {}
+        : Language(
+              {.literal = uR"( "[^"]*+" | '[^']*+' )"_s,
+               .skipped =
+                   uR"( [=/<>]= | => | \b(?i:real|integer|logical|complex|character) \s*\(\s*(?i:kind)\s*=
+                        | (?<![\w%$]) (?i:size|[lu]bound|shape|allocated|associated|kind|rank|loc|sizeof|abs|sqrt|mod
+                                          |modulo|floor|ceiling|cmplx|maxval|minval|sum|any)
+                          \s* (?<list> \( (?: (?&text) | (?&list) | [^()'"]++ )*+ \) ) )"_s,
+               .assignment = u"="_s,
+               .call = u"(*FAIL)"_s,
+               .wholeAssignment = uR"( (?:[\w$%:\s]|\(\))++ = )"_s,
+               .operatorWord = uR"( \.[A-Za-z]+\. | sizeof\b )"_s,
+               .path = uR"( (?<![\w%])(?<!\d\.) (?: [A-Za-z_]\w* (?:\([-+*\w, ]+\))? % )* )"_s,
+               .handlePrefix = u"module "_s,
+               .hasModules = true}) {}
 
     /// gdb lists them unless the code is optimised or parallel, or one of them spoils its list.
     void variables(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {
@@ -82,7 +88,7 @@ class FortranLanguage final : public Language {
             handler(expression);
             return;
         }
-        mi::rewriteText(in.gdb, in.scope, "evaluation.qualify", {expression}, handler);
+        Language::qualify(in, expression, handler);
     }
 
     void modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {

@@ -1,6 +1,7 @@
 #include "replay/session/language/language.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/gdb/user_expressions.h"
 
 namespace stopline::replay {
 
@@ -8,8 +9,9 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-QRegularExpression outside(const QString& skipped, const QString& wanted) {
-    return QRegularExpression(u"(?x) (?:%1)(*SKIP)(*FAIL) | %2"_s.arg(skipped, wanted));
+QRegularExpression outside(const Language::Traits& traits, const QString& wanted) {
+    return QRegularExpression(
+        u"(?x) (?:(?<text>%1)|%2)(*SKIP)(*FAIL) | %3"_s.arg(traits.literal, traits.skipped, wanted));
 }
 
 /// A text that is too deeply nested to be searched counts as a match.
@@ -22,13 +24,22 @@ bool mayContain(const QString& text, const QRegularExpression& pattern) {
 } // namespace
 
 Language::Language(const Traits& traits)
-    : m_traits(traits), m_assignment(outside(traits.skipped, traits.assignment)),
-      m_call(outside(traits.skipped, traits.call)),
+    : m_traits(traits), m_assignment(outside(traits, traits.assignment)),
+      m_call(outside(traits, traits.call)),
+      m_enclosed(
+          uR"((?x) (?<text>%1) | (?<group> [(\[{] (?: (?&text) | (?&group) | [^()\[\]{}'"]++ )*+ [)\]}] ))"_s
+              .arg(traits.literal)),
+      m_wholeAssignment(u"(?x) ^ (?:%1)"_s.arg(traits.wholeAssignment)),
       m_operatorWord(u"(?x) ^(?:%1)"_s.arg(traits.operatorWord)),
       m_path(uR"((?x) %1 [A-Za-z_]\w*$)"_s.arg(traits.path)) {}
 
 bool Language::assigns(const QString& expression) const {
     return mayContain(expression, m_assignment);
+}
+
+bool Language::isAssignment(const QString& expression) const {
+    const QString outline = expression.trimmed().replace(m_enclosed, u"()"_s);
+    return assigns(outline) && outline.contains(m_wholeAssignment);
 }
 
 bool Language::calls(const QString& expression) const {
@@ -49,9 +60,25 @@ void Language::locate(FrameContext in, const char* helper, const QJsonArray& arg
     mi::callHelper(in.gdb, in.scope, helper, arguments, handler);
 }
 
+/// gdb's helper spells out the names that gdb would mistake, and looks for assignments in macros too.
+void Language::qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const {
+    mi::rewriteText(in.gdb, in.scope, "evaluation.qualify", {expression}, handler);
+}
+
+void Language::qualifyChange(FrameContext in, const QString& expression,
+                             const Handler<QString>& handler) const {
+    mi::rewriteText(in.gdb, in.scope, "evaluation.qualify_change", {expression}, handler);
+}
+
 void Language::modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const {
     QMetaObject::invokeMethod(&in.gdb, std::bind_front(handler, QVector<mi::Variable>()),
                               Qt::QueuedConnection);
+}
+
+Error refusedAssignment(const QString& expression) {
+    return {
+        ErrorCode::Unavailable,
+        u"%1 would change the program. To compare, write ==. To assign, use `set var`."_s.arg(expression)};
 }
 
 const Language& languageOf(FrameId frame) {

@@ -21,9 +21,11 @@ class Language {
 
     /// The strings are regular expressions, in which spaces are ignored.
     struct Traits {
-        QString skipped; ///< tokens in which the next two are not looked for
+        QString literal; ///< a string or a character
+        QString skipped; ///< further tokens in which the next two are not looked for
         QString assignment;
         QString call;
+        QString wholeAssignment; ///< it sees () in the place of each literal and each pair of brackets
         QString operatorWord;
         QString path; ///< from a variable to one of its members, without the member's name
         QString handlePrefix = {};
@@ -35,6 +37,8 @@ class Language {
 
     /// An operator in it would change the rank.
     [[nodiscard]] bool assigns(const QString& expression) const;
+    /// The whole expression is an assignment or an increment, so `print` may perform it.
+    [[nodiscard]] bool isAssignment(const QString& expression) const;
     /// It may run a function of the program in the rank itself.
     [[nodiscard]] bool calls(const QString& expression) const;
     [[nodiscard]] bool startsWithOperatorWord(const QString& text) const {
@@ -53,12 +57,12 @@ class Language {
     /// Calls a helper that finds memory, such as "arrays.describe", or the language's counterpart of it.
     virtual void locate(FrameContext in, const char* helper, const QJsonArray& arguments,
                         const Handler<QJsonValue>& handler) const;
-    /// Completes the names in an expression for evaluate() and open(). It may answer at once, as may
-    /// update().
-    virtual void qualify(FrameContext /*in*/, const QString& expression,
-                         const Handler<QString>& handler) const {
-        handler(expression);
-    }
+    /// Completes the names in an expression for evaluate() and open(), and fails if it would assign. It may
+    /// answer at once, as may update().
+    virtual void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const;
+    /// The same for assign().
+    virtual void qualifyChange(FrameContext in, const QString& expression,
+                               const Handler<QString>& handler) const;
     // These are as in InspectorApi.
     virtual void variables(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const {
         in.gdb.variables(in.scope.thread, in.scope.frame, handler);
@@ -66,6 +70,9 @@ class Language {
     virtual void modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const;
     virtual void evaluate(FrameContext in, const QString& expression, const Handler<QString>& handler) const {
         in.gdb.evaluate(expression, in.scope.thread, in.scope.frame, handler);
+    }
+    virtual void assign(FrameContext in, const QString& expression, const Handler<QString>& handler) const {
+        evaluate(in, expression, handler);
     }
     virtual void open(FrameContext in, const QString& expression,
                       const Handler<mi::ValueTree>& handler) const {
@@ -82,12 +89,15 @@ class Language {
 
   private:
     Traits m_traits;
-    QRegularExpression m_assignment, m_call, m_operatorWord, m_path;
+    QRegularExpression m_assignment, m_call, m_enclosed, m_wholeAssignment, m_operatorWord, m_path;
 };
 
 [[nodiscard]] const Language& cLanguage();
 [[nodiscard]] const Language& fortranLanguage();
 [[nodiscard]] const Language& pythonLanguage();
+
+/// The error for an expression that assigns where it may only look.
+[[nodiscard]] Error refusedAssignment(const QString& expression);
 
 /// C if it is unknown.
 [[nodiscard]] const Language& languageOf(FrameId frame);

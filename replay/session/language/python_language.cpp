@@ -40,6 +40,12 @@ Language::Handler<QJsonValue> convertingRows(T (*convert)(const QJsonValue&),
     };
 }
 
+Language::Handler<QJsonValue> takingText(const Language::Handler<QString>& handler) {
+    return [handler](const Result<QJsonValue>& text) {
+        handler(text ? Result<QString>(text.value().toString()) : text.error());
+    };
+}
+
 /// The expression is a helper's last argument, or the first one of those that it passes on.
 QString whyBanned(const QJsonArray& arguments) {
     if (!mi::EffectBan::isActive() || arguments.isEmpty()) {
@@ -51,17 +57,20 @@ QString whyBanned(const QJsonArray& arguments) {
 
 class PythonLanguage final : public Language {
   public:
-    /// A copy of the rank evaluates each expression, so neither := nor a call changes the rank. Only a
-    /// statement does, whose = is outside all brackets.
+    /// A copy of the rank evaluates each expression, so a call does not change the rank. An = in brackets
+    /// belongs to a keyword argument, unless it is part of :=.
     PythonLanguage()
-        : Language({.skipped = uR"re( (?<text> "(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+' )
-                        | (?<group> [(\[{] (?: (?&text) | (?&group) | [^()\[\]{}'"]++ )*+ [)\]}] )
-                        | [=!:]= | (?<![<>])[<>]= | \blambda\b.* | \#.* )re"_s,
-                    .assignment = u"="_s,
-                    .call = u"(*FAIL)"_s,
-                    .operatorWord = uR"( (?:not|and|or|in|is|if|lambda)\b )"_s,
-                    .path = uR"( (?<![\w.]) (?: [A-Za-z_]\w* (?:\[[-+*\w, '"]+\])* \. )* )"_s,
-                    .handlePrefix = u"python "_s}) {}
+        : Language(
+              {.literal = uR"( "(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+' )"_s,
+               .skipped =
+                   uR"re( (?<group> [(\[{] (?: (?&text) | (?&group) | [^()\[\]{}'":]++ | :(?!=) )*+ [)\]}] )
+                        | [=!]= | (?<![<>])[<>]= | \blambda\b.* | \#.* )re"_s,
+               .assignment = u"="_s,
+               .call = u"(*FAIL)"_s,
+               .wholeAssignment = u"(?!.*:=)"_s,
+               .operatorWord = uR"( (?:not|and|or|in|is|if|lambda)\b )"_s,
+               .path = uR"( (?<![\w.]) (?: [A-Za-z_]\w* (?:\[[-+*\w, '"]+\])* \. )* )"_s,
+               .handlePrefix = u"python "_s}) {}
 
     [[nodiscard]] mi::Scope gdbScope(mi::Scope scope) const override { return {scope.thread, 0}; }
 
@@ -79,12 +88,23 @@ class PythonLanguage final : public Language {
         callInFrame(in, "python.global_variables", {}, convertingRows(variableOfRow, handler));
     }
 
+    void qualify(FrameContext /*in*/, const QString& expression,
+                 const Handler<QString>& handler) const override {
+        handler(expression);
+    }
+
+    void qualifyChange(FrameContext /*in*/, const QString& expression,
+                       const Handler<QString>& handler) const override {
+        handler(expression);
+    }
+
     void evaluate(FrameContext in, const QString& expression,
                   const Handler<QString>& handler) const override {
-        const char* helper = assigns(expression) ? "python.assign" : "python.evaluate";
-        callInFrame(in, helper, {expression}, [handler](const Result<QJsonValue>& text) {
-            handler(text ? Result<QString>(text.value().toString()) : text.error());
-        });
+        callInFrame(in, "python.evaluate", {expression}, takingText(handler));
+    }
+
+    void assign(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
+        callInFrame(in, "python.assign", {expression}, takingText(handler));
     }
 
     void open(FrameContext in, const QString& expression,

@@ -4,6 +4,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/language/source_expressions.h"
 #include "replay/session/search/scans.h"
 
 namespace stopline::replay {
@@ -52,6 +53,11 @@ Task<> VisitCollector::collectInto(PastValues& values, const std::function<void(
 
 Task<> VisitCollector::ask(const VisitQuery& query, RankVisits& visits,
                            const std::function<void()>& changed) const {
+    for (const QString& expression : QStringList{query.expression, query.condition} + query.further) {
+        if (visits.error = whyAssignsAt(query.file, expression); !visits.error.isEmpty()) {
+            co_return Unit{};
+        }
+    }
     seek::Query question = questionFor(query, visits.rank);
     RankProcess* live = m_ranks.live(visits.rank);
     if (live != nullptr && !live->ended()) {

@@ -11,6 +11,7 @@
 #include "replay/session/core/core.h"
 #include "replay/session/core/launch_settings.h"
 #include "replay/session/core/notices.h"
+#include "replay/session/language/source_expressions.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -38,6 +39,18 @@ QString refusalRemedy(const QString& error, bool conditional) {
     return conditional && !place ? QStringLiteral("Check the condition. It is evaluated in the scope of the "
                                                   "breakpoint.")
                                  : QStringLiteral("Check the location: FILE:LINE or a function.");
+}
+
+QString whyAssigns(const BreakpointSpec& spec) {
+    const bool isWatch = spec.kind == BreakpointKind::Watch;
+    const QString file = isWatch ? QString() : spec.location.section(u':', 0, -2);
+    for (QString why : {whyAssignsAt(file, spec.condition), whyMessageAssignsAt(file, spec.message),
+                        whyAssignsAt(file, isWatch ? spec.location : QString())}) {
+        if (!why.isEmpty()) {
+            return why;
+        }
+    }
+    return {};
 }
 
 constexpr std::size_t kLogEntries = 100'000;
@@ -118,6 +131,9 @@ QString BreakpointTable::whyNot(const BreakpointSpec& spec) const {
     if (spec.kind == BreakpointKind::Mpi && mpiEntries(spec).isEmpty()) {
         return QObject::tr("no traced MPI function has this name and these arguments. Name a function such "
                            "as MPI_Send, or send, recv or message.");
+    }
+    if (QString why = whyAssigns(spec); !why.isEmpty()) {
+        return why;
     }
     // How many ranks a launcher's own command line gives is known only when they are there.
     const bool told =
@@ -211,6 +227,13 @@ void BreakpointTable::amend(int id, const std::function<void(BreakpointState&)>&
 }
 
 void BreakpointTable::setCondition(int id, const QString& condition) {
+    const BreakpointState* known = find(id);
+    BreakpointSpec wanted = known != nullptr ? known->shown : BreakpointSpec();
+    wanted.condition = condition;
+    if (const QString why = whyAssigns(wanted); !why.isEmpty()) {
+        m_notices.say(Severity::Warning, why, QObject::tr("The breakpoint is unchanged."));
+        return;
+    }
     amend(id, [&](BreakpointState& state) { state.shown.condition = condition; });
 }
 

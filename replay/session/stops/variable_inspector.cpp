@@ -65,6 +65,11 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
         context, [handler, error = Error{code, why}] { handler(error); }, Qt::QueuedConnection);
 }
 
+template <typename T>
+void refuse(QObject* context, const ResultHandler<T>& handler, const Error& error) {
+    refuse(context, handler, error.code, error.text);
+}
+
 /// A helper's texts about some expressions, or about all variables. They arrive before the answer to gdb's
 /// next request.
 std::shared_ptr<QJsonObject> askAbout(const Language& language, FrameContext in, const char* helper,
@@ -76,6 +81,32 @@ std::shared_ptr<QJsonObject> askAbout(const Language& language, FrameContext in,
         });
     }
     return texts;
+}
+
+void lookAtValue(const Language& language, FrameContext in, const QString& expression,
+                 const ResultHandler<QString>& handler) {
+    const auto doubts = askAbout(language, in, "statement_order.doubts", {expression});
+    const auto marked = [=](const Result<QString>& value) {
+        handler(value ? Result<QString>(withDoubt(value.value(), doubts->value(expression).toString()))
+                      : value);
+    };
+    language.qualify(in, expression, [=, &language](const Result<QString>& text) {
+        if (text) {
+            language.evaluate(in, text.value(), marked);
+        } else {
+            handler(text);
+        }
+    });
+}
+
+/// The expression of a command of gdb that shows a value, if it assigns and must not. Otherwise it is empty.
+QString hiddenAssignment(const Language& language, const QString& command) {
+    static const QRegularExpression kShows(QStringLiteral(
+        R"(^\s*(?:(p|print|inspect)|printf|output|x|display)\b\s*(?:/\w+|-\w.*?\s--\s)?\s*(.*))"));
+    const QRegularExpressionMatch match = kShows.match(command);
+    const QString expression = match.captured(2);
+    const bool isAllowed = match.hasCaptured(1) && language.isAssignment(expression);
+    return language.assigns(expression) && !isAllowed ? expression : QString();
 }
 
 /// Appends the changes of each language to `found`. Only the first one, which is gdb itself, can fail the
@@ -211,17 +242,29 @@ void VariableInspector::modules(RankId rank, FrameId frame,
 
 void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression,
                                  const ResultHandler<QString>& handler) {
+    inFrame(rank, frame, handler, [=, this](RankProcess*, const Language& language, FrameContext in) {
+        if (language.assigns(expression)) {
+            refuse(this, handler, refusedAssignment(expression));
+        } else {
+            lookAtValue(language, in, expression, handler);
+        }
+    });
+}
+
+void VariableInspector::assign(RankId rank, FrameId frame, const QString& expression,
+                               const ResultHandler<QString>& handler) {
     inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
-        const ResultHandler<QString> marked = [=, doubts =
-                                                      askAbout(language, in, "statement_order.doubts",
-                                                               {expression})](const Result<QString>& value) {
-            handler(value ? Result<QString>(withDoubt(value.value(), doubts->value(expression).toString()))
-                          : value);
-        };
-        language.qualify(in, expression, [=, this, &language](const Result<QString>& text) {
-            text ? language.evaluate(in, text.value(),
-                                     loggingAssignment(process, language, in.scope, text.value(), marked))
-                 : handler(text);
+        if (!language.assigns(expression)) { // such as n /= 0, which the caller has read as C
+            lookAtValue(language, in, expression, handler);
+            return;
+        }
+        language.qualifyChange(in, expression, [=, this, &language](const Result<QString>& text) {
+            if (text) {
+                language.assign(in, text.value(),
+                                loggingAssignment(process, language, in.scope, text.value(), handler));
+            } else {
+                handler(text);
+            }
         });
     });
 }
@@ -229,7 +272,8 @@ void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expr
 void VariableInspector::peek(RankId rank, const QString& function, const QString& expression,
                              const ResultHandler<QString>& handler, const UnknownNames::AskGdb& askGdb) {
     RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !Peeker::spares(*process, m_ranks) || selectedFrame(rank)) {
+    if (process == nullptr || !Peeker::spares(*process, m_ranks) || selectedFrame(rank) ||
+        cLanguage().assigns(expression)) {
         askGdb(handler);
         return;
     }
@@ -261,10 +305,16 @@ void VariableInspector::openValue(RankId rank, FrameId frame, const QString& exp
         };
         const Language& language =
             languageOfHandle(expression).hasModules() ? languageOfHandle(expression) : own;
-        language.qualify(in, expression, [=, this, &language](const Result<QString>& text) {
-            text ? language.open(in, text.value(),
-                                 loggingAssignment(process, language, in.scope, text.value(), opened))
-                 : opened(text.error());
+        if (language.assigns(expression)) {
+            refuse(this, handler, refusedAssignment(expression));
+            return;
+        }
+        language.qualify(in, expression, [=, &language](const Result<QString>& text) {
+            if (text) {
+                language.open(in, text.value(), opened);
+            } else {
+                opened(text.error());
+            }
         });
     });
 }
@@ -313,6 +363,10 @@ void VariableInspector::callHelper(RankId rank, FrameId frame, const char* name,
 
 void VariableInspector::console(RankId rank, const QString& command, const ResultHandler<QString>& handler) {
     inFrame(rank, {}, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
+        if (const QString hidden = hiddenAssignment(language, command); !hidden.isEmpty()) {
+            refuse(this, handler, refusedAssignment(hidden));
+            return;
+        }
         const mi::Scope scope = language.gdbScope(in.scope);
         in.gdb.loadCxxLibrary();
         const auto run = [=, this, &gdb = in.gdb](const QString& qualified,
@@ -407,9 +461,26 @@ void VariableInspector::gdbCommand(RankId rank, const QString& command, ResultHa
         refuse(this, handler, ErrorCode::Unavailable, tr("the rank has no gdb"));
         return;
     }
-    process->gdb()->console(command,
-                            loggingAssignment(process, cLanguage(), {}, AssignmentLog::expressionOf(command),
-                                              std::move(handler), AssignmentLog::isCall(command)));
+    const auto run = [=, this] {
+        process->gdb()->console(command, loggingAssignment(process, cLanguage(), {},
+                                                           AssignmentLog::expressionOf(command), handler,
+                                                           AssignmentLog::isCall(command)));
+    };
+    if (hiddenAssignment(cLanguage(), command).isEmpty()) {
+        run();
+        return;
+    }
+    // No helper removes keyword arguments here, so in Fortran only /= differs from C.
+    findLanguage({*process->gdb(), {}}, LanguageId::Unknown, [=, this](const Language& used) {
+        const QString asC = &used == &cLanguage()
+                                ? command
+                                : QString(command).replace(QStringLiteral("/="), QStringLiteral("!="));
+        if (const QString hidden = hiddenAssignment(cLanguage(), asC); !hidden.isEmpty()) {
+            refuse(this, handler, refusedAssignment(hidden));
+        } else {
+            run();
+        }
+    });
 }
 
 void VariableInspector::findUserFrame(RankProcess* rank, const std::function<void(FrameId)>& handler) {

@@ -29,6 +29,8 @@ class VariableInspector final : public QObject, public InspectorApi {
     void variables(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
     void evaluate(RankId rank, FrameId frame, const QString& expression,
                   const ResultHandler<QString>& handler) override;
+    void assign(RankId rank, FrameId frame, const QString& expression,
+                const ResultHandler<QString>& handler) override;
     void peek(RankId rank, const QString& function, const QString& expression,
               const ResultHandler<QString>& handler,
               const std::function<void(const ResultHandler<QString>&)>& askGdb) override;

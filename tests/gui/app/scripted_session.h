@@ -112,6 +112,9 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) override;
     void variables(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) override;
     void evaluate(RankId, FrameId, const QString& expression, const ResultHandler<QString>& handler) override;
+    void assign(RankId rank, FrameId frame, const QString& expression, const ResultHandler<QString>& handler) override {
+        evaluate(rank, frame, expression, handler);
+    }
     void openValue(RankId, FrameId, const QString& expression, const ResultHandler<mi::ValueTree>& handler) override;
     void valueParts(RankId, const QString& handle, int from, int to, const ResultHandler<QVector<mi::ValueTree>>& handler) override;
     void updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) override;

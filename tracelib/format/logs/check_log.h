@@ -157,9 +157,10 @@ struct CheckRecord {
 inline constexpr std::size_t kMostCommunicatorRecords = 1 << 16;
 
 enum class PollState : std::uint8_t {
-    Works, ///< the rank has other work again
-    Hangs, ///< it has done nothing but poll for so long that its loop is unlikely to end by itself
-    Idles, ///< it has done nothing but poll for a shorter time
+    Works,  ///< the rank has other work again
+    Hangs,  ///< it has done nothing but poll for so long that its loop is unlikely to end by itself
+    Idles,  ///< it has done nothing but poll for a shorter time
+    MayEnd, ///< it has polled for long, but something other than MPI can end its loop
 };
 
 // Some records hold a list of signed varints in their text.

@@ -94,10 +94,13 @@ QString anySourceSentence(const QVector<RankId>& ranks) {
                                  ranksPhrase(ranks).mid(1), ranks.size() == 1 ? u"receives"_s : u"receive"_s);
 }
 
-/// `cutShort`: the time limit has ended polling loops that might have ended by themselves.
+/// Why polling loops might end by themselves.
+enum class LoopDoubt : std::uint8_t { None, OtherExit, TimeLimit };
+
 Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, FindingList& findings,
-                        bool cutShort = false) {
+                        LoopDoubt doubt = LoopDoubt::None) {
     Deadlock found;
+    found.mayResolve = doubt == LoopDoubt::OtherExit;
     QVector<RankId> anySource;
     WaitGraph graph;
     std::map<CollectiveIndex, QString> details;
@@ -135,8 +138,11 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
         }
     }
     QString verdict = u"Deadlock"_s;
-    if (cutShort) {
+    if (doubt == LoopDoubt::TimeLimit) {
         verdict = u"Possible deadlock at the time limit"_s;
+    } else if (doubt == LoopDoubt::OtherExit) {
+        verdict =
+            u"Possible deadlock, unless a file, a clock, a counter, a thread or a signal ends the polling"_s;
     } else if (found.probable) {
         verdict = u"Probable deadlock"_s;
     }
@@ -145,26 +151,41 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
         verdict + (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s) +
             anySourceSentence(anySource),
         {u"waits"_s, u"wait"_s}, findings);
-    finding.level = cutShort ? FindingLevel::Warning : finding.level;
+    finding.level = doubt != LoopDoubt::None ? FindingLevel::Warning : finding.level;
     return found;
+}
+
+std::vector<RankId> ranksThatPoll(const Evidence& evidence, std::initializer_list<trace::PollState> states) {
+    std::vector<RankId> polling;
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        const bool stuck = evidence.activity(RankId(i)) == Evidence::Activity::Stuck;
+        if ((stuck || evidence.timedOut) &&
+            std::ranges::count(states, pollStateOf(evidence, RankId(i))) > 0) {
+            polling.emplace_back(i);
+        }
+    }
+    return polling;
 }
 
 } // namespace
 
 Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
-    Deadlock certain = reportDeadlock(evidence, searchDeadlock(evidence, {}), findings);
-    std::vector<RankId> polling;
-    for (std::int32_t i = 0; certain.ranks.isEmpty() && i < evidence.timeline.rankCount(); ++i) {
-        const bool stuck = evidence.activity(RankId(i)) == Evidence::Activity::Stuck;
-        const auto state =
-            stuck || evidence.timedOut ? pollStateOf(evidence, RankId(i)) : trace::PollState::Works;
-        if (state == trace::PollState::Hangs || (evidence.timedOut && state == trace::PollState::Idles)) {
-            polling.emplace_back(i);
+    using enum trace::PollState;
+    Deadlock found = reportDeadlock(evidence, searchDeadlock(evidence, {}), findings);
+    const auto assumeEndless = [&](std::initializer_list<trace::PollState> states, LoopDoubt doubt) {
+        const std::vector<RankId> polling =
+            found.ranks.isEmpty() ? ranksThatPoll(evidence, states) : std::vector<RankId>();
+        if (!polling.empty()) {
+            found = reportDeadlock(evidence, searchDeadlock(evidence, polling), findings, doubt);
         }
+    };
+    if (evidence.timedOut) {
+        assumeEndless({Hangs, Idles, MayEnd}, LoopDoubt::TimeLimit);
+    } else {
+        assumeEndless({Hangs}, LoopDoubt::None);
+        assumeEndless({Hangs, MayEnd}, LoopDoubt::OtherExit);
     }
-    return polling.empty()
-               ? certain
-               : reportDeadlock(evidence, searchDeadlock(evidence, polling), findings, evidence.timedOut);
+    return found;
 }
 
 bool usesWildcards(const Timeline& timeline, RankId rank) {

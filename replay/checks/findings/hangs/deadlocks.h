@@ -8,6 +8,8 @@ struct Deadlock {
     QVector<RankId> ranks; ///< that wait for ever; empty if none does
     bool threadMayHelp = false;
     bool probable = false; ///< some of them poll
+    /// Something other than MPI can end a polling loop. The job may be correct, so it must not be ended.
+    bool mayResolve = false;
 };
 
 /// Reports the ranks whose calls cannot return, whatever the free ranks do. It looks only at the end of the

@@ -103,7 +103,11 @@ std::span<const MPI_Request> requestsOf(const CheckedCall& call) {
 /// Passes each call to the checks that apply to it.
 class RankChecker {
   public:
-    explicit RankChecker(const RuntimeWatch* watch) : m_memory(watch), m_hasThreads(watch == nullptr) {}
+    explicit RankChecker(const RuntimeWatch* watch) : m_memory(watch), m_hasThreads(watch == nullptr) {
+        if (m_hasThreads) { // the start of a thread cannot be seen
+            LoopExits::noteFirstThread();
+        }
+    }
 
     void before(const CheckedCall& call, bool continuesPoll) {
         current.requestCount = 0;
@@ -242,6 +246,7 @@ class RankChecker {
 
     void onThread() {
         if (!std::exchange(m_hasThreads, true)) {
+            LoopExits::noteFirstThread();
             CheckRecord record;
             record.kind = CheckRecord::Kind::Threaded;
             Reporter::write(record);

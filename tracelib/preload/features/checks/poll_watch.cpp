@@ -1,8 +1,10 @@
 #include "tracelib/preload/features/checks/poll_watch.h"
 
+#include "tracelib/format/control/python_control.h"
 #include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/features/checks/memory.h"
+#include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/process/rank.h"
 
@@ -18,7 +20,7 @@ constexpr std::int64_t kNsPerMs = 1'000'000;
 constexpr std::int64_t kSamplePeriodNs = 5 * kNsPerMs;
 /// A single longer gap between samples means that a debugger has held the rank.
 constexpr std::int64_t kLongestGapNs = 1500 * kNsPerMs;
-/// A loop that sleeps, counts or reads a clock often ends by itself, so it gets more time.
+/// A loop that sleeps gets more time, and so does one that may end by itself before it earns a warning.
 constexpr std::int64_t kSpinPatienceNs = 3000 * kNsPerMs;
 constexpr std::int64_t kSleepPatienceNs = 15'000 * kNsPerMs;
 constexpr std::int64_t kIdleNs = 1000 * kNsPerMs;
@@ -32,6 +34,11 @@ long countSleeps() {
     rusage usage{};
     kernel(SYS_getrusage, RUSAGE_THREAD, &usage);
     return usage.ru_nvcsw;
+}
+
+/// Grows with each use of a file, a socket or a process, and with each reading of a clock.
+std::uint64_t countLooks() {
+    return InputCall::countOfThread() + valuesNoted();
 }
 
 /// Of the registers that an entry point has saved below its frame address, and of the stack above it.
@@ -49,7 +56,6 @@ void PollWatch::after() {
     if (m_polls == m_nextSample && m_polls > 0) {
         m_sleeps = countSleeps();
         m_sampledAt = clockNow();
-        m_values = valuesNoted();
         m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     }
 }
@@ -91,25 +97,56 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
         limit = kNapWorkNs;
     }
     m_workShare += ((used > limit ? 1000 : 0) - m_workShare) / kWeight;
-    const std::uint64_t variables = hashOfVariables(frame);
-    m_changeShare +=
-        ((std::exchange(m_variables, variables) != variables ? 1000 : 0) - m_changeShare) / kWeight;
     // A slow loop has too few samples for the averages.
-    m_mayEnd = m_mayEnd || (napped && gap > kSamplePeriodNs) || m_sleepShare > 500 || m_changeShare > 900 ||
-               valuesNoted() != m_values;
-    m_idleNs = m_workShare > 500 || used > 4 * kSamplePeriodNs ? 0 : m_idleNs + period;
-    using enum trace::PollState;
-    const auto patienceNs = m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs;
-    trace::PollState state = Works;
-    if (m_idleNs >= patienceNs) {
-        state = Hangs;
-    } else if (m_idleNs >= kIdleNs) {
-        state = Idles;
+    m_naps = m_naps || (napped && gap > kSamplePeriodNs) || m_sleepShare > 500;
+    noteActivity(frame);
+    if (m_workShare > 500 || used > 4 * kSamplePeriodNs) {
+        m_idling = {.mayEnd = m_idling.mayEnd, .exits = {}};
+    } else {
+        m_idling.ns += period;
     }
+    const trace::PollState state = judge(poll);
     if (std::exchange(m_reported, state) != state) {
         Reporter::write(CheckRecord::Kind::Polling, {rank.recorder.lastEvent(), poll.thread, 0, false},
                         std::uint64_t(state));
     }
+    m_looks = countLooks(); // the record is a value too
+}
+
+void PollWatch::noteActivity(const void* frame) {
+    const std::uint64_t variables = hashOfVariables(frame);
+    const bool isFirst = m_variables == 0 && m_looks == 0;
+    const bool changed = std::exchange(m_variables, variables) != variables;
+    if (!isFirst) {
+        ++m_idling.samples;
+        m_idling.changes += changed ? 1 : 0;
+        m_idling.mayEnd = m_idling.mayEnd || countLooks() != m_looks;
+    }
+}
+
+trace::PollState PollWatch::judge(const CallMark& poll) {
+    using enum trace::PollState;
+    Idling& idling = m_idling;
+    if (idling.ns < kIdleNs) {
+        return Works;
+    }
+    if (!idling.exits.hasBegun()) {
+        idling.exits.begin(trace::isPythonSite(poll.site));
+        return Idles;
+    }
+    if (idling.ns < (m_naps ? kSleepPatienceNs : kSpinPatienceNs)) {
+        return Idles;
+    }
+    if (!idling.mayEnd && idling.ns >= idling.nextLookNs) {
+        constexpr std::uint64_t kLeastPercentOfCounter = 90;
+        idling.nextLookNs = idling.ns + kIdleNs;
+        idling.mayEnd =
+            100 * idling.changes >= kLeastPercentOfCounter * idling.samples || idling.exits.exist();
+    }
+    if (!idling.mayEnd) {
+        return Hangs;
+    }
+    return idling.ns >= kSleepPatienceNs ? MayEnd : Idles;
 }
 
 } // namespace stopline::preload

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "tracelib/preload/features/checks/loop_exits.h"
 #include "tracelib/preload/features/checks/reporter.h"
 
 namespace stopline::preload {
@@ -21,6 +22,19 @@ class PollWatch {
 
   private:
     void examine(const CallMark& poll, const void* frame);
+    /// Notes whether the loop has looked at the outside or a clock, and whether it counts.
+    void noteActivity(const void* frame);
+    [[nodiscard]] trace::PollState judge(const CallMark& poll);
+
+    /// Since the thread last had other work.
+    struct Idling {
+        std::int64_t ns = 0;
+        std::int64_t nextLookNs = 0; ///< at the exits
+        std::uint64_t samples = 0;
+        std::uint64_t changes = 0; ///< samples in which the caller's variables had changed
+        bool mayEnd = false;       ///< although the polls keep failing
+        LoopExits exits;
+    };
 
     std::uint64_t m_polls = 0;
     std::uint64_t m_nextSample = 0; ///< number of a poll
@@ -31,14 +45,13 @@ class PollWatch {
     long m_sleeps = 0;
     std::int64_t m_sampledAt = 0;
     std::int64_t m_processorTime = 0;
-    std::uint64_t m_values = 0;
 
+    std::uint64_t m_looks = 0;     ///< at the outside and at clocks, up to the last sample
     std::uint64_t m_variables = 0; ///< hash of the caller's
     int m_sleepShare = 0;          ///< of the recent samples, in thousandths
     int m_workShare = 0;
-    int m_changeShare = 0;
-    std::int64_t m_idleNs = 0; ///< since the thread last had other work
-    bool m_mayEnd = false;     ///< the loop sleeps, counts or reads a clock
+    bool m_naps = false;
+    Idling m_idling;
     trace::PollState m_reported = trace::PollState::Works;
 };
 

@@ -28,6 +28,7 @@ constinit bool inputsEnabled = false;
 constinit std::int64_t versionOfInputs = 0; ///< of the log; version 2 has 0 here
 constinit LogRevision revisionOfInputs = LogRevision::First;
 __thread std::uint64_t inputCursor __attribute__((tls_model("initial-exec")));
+__thread std::uint64_t inputCount __attribute__((tls_model("initial-exec")));
 
 void setInInput(bool inside) {
     std::atomic_signal_fence(std::memory_order_seq_cst); // no checkpoint may switch the mode from here on
@@ -54,6 +55,10 @@ bool InputCall::isCurrentLog() {
 
 bool InputCall::logHas(LogRevision revision) {
     return revisionOfInputs >= revision;
+}
+
+std::uint64_t InputCall::countOfThread() {
+    return inputCount;
 }
 
 void InputCall::enable() {
@@ -87,6 +92,7 @@ InputCall::InputCall(const char* function)
     : m_function(function), m_outermost(!thread.inInput),
       m_active(inputsEnabled && m_outermost && !thread.inLibrary && dataLog.isUsable() && !isDisplaced()) {
     setInInput(true);
+    inputCount += thread.depth == 0 && !thread.inLibrary ? 1 : 0;
     if (m_active) {
         m_query.key = trace::contentHash(function, std::strlen(function));
         m_query.function = static_cast<std::uint32_t>(m_query.key);

@@ -54,6 +54,9 @@ class InputCall {
     [[nodiscard]] static bool isCurrentLog();
     [[nodiscard]] static bool logHas(LogRevision revision);
 
+    /// How many such calls this thread has made outside MPI, also without a log.
+    [[nodiscard]] static std::uint64_t countOfThread();
+
     /// False if run() just makes the call: there is no log, or the caller is not the program.
     [[nodiscard]] bool active() const { return m_active; }
     /// After run(): the call was not made.

@@ -22,6 +22,13 @@ void HandlerCounter::start() {
     }
 }
 
+sighandler_t HandlerCounter::handlerOf(int number) const {
+    SignalAction action{};
+    kernel(SYS_rt_sigaction, number, 0, &action, sizeof(SignalMask));
+    const auto installed = reinterpret_cast<sighandler_t>(action.handler);
+    return installed == countingHandler() ? m_handlers[number].load() : installed;
+}
+
 /// A replay repeats faults by itself. The signals between SIGSYS and SIGRTMIN belong to libc.
 bool HandlerCounter::counts(int number) const {
     constexpr int kFaults[] = {SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV};

@@ -25,6 +25,8 @@ class HandlerCounter {
         return previous == countingHandler() ? before : previous;
     }
 
+    /// The handler that the signal reaches in the end, or SIG_DFL or SIG_IGN.
+    [[nodiscard]] sighandler_t handlerOf(int number) const;
     [[nodiscard]] std::uint64_t runs() const { return m_runs.load(std::memory_order_relaxed); }
     [[nodiscard]] int lastSignal() const { return m_lastSignal.load(std::memory_order_relaxed); }
 

@@ -4,8 +4,10 @@ from typing import List
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import evaluate, qualify
+from stopline_gdb.expressions.evaluation import evaluate, qualify, qualify_change
+from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.statement_order import doubts
+from stopline_gdb.source.statements import assigns
 
 _THREAD_APPLY = re.compile(r"\s*thread\s+apply\s+(?:all|[-\d ]+)\s+")
 _COMMAND = re.compile(r"""\s*(?:printf\s*"(?:\\.|[^"\\])*"|set\s+var(?:iable)?\s|set\s(?=\s*\w+\s*[=(\[%.])|"""
@@ -36,7 +38,11 @@ def _rewritten(command: str) -> str:
     head = _COMMAND.match(command)
     if head is None:
         return command
-    text = qualify(command[head.end():])
+    expression = command[head.end():]
+    # The debugger lets only a whole assignment pass to `print`, but it cannot see into macros.
+    changes = head[1] == "call" or head[0].lstrip().startswith("set") or (
+        head[1] in ("print", "p") and assigns(expression, in_fortran()))
+    text = qualify_change(expression) if changes else qualify(expression)
     if head[1] in ("whatis", "ptype") and "$_stopline_" in text:  # gdb takes such a function's result for an int
         gdb.set_convenience_variable("_stopline_typed", gdb.Value(0).cast(evaluate(text).type.pointer()))
         text = "*$_stopline_typed"

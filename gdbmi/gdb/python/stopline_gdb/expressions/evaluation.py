@@ -6,6 +6,7 @@ from typing import Any, Dict, Iterator, List, Optional
 import gdb  # type: ignore
 
 from stopline_gdb.expressions import last_operands, reductions
+from stopline_gdb.expressions.effects import checked, checked_change
 from stopline_gdb.expressions.literals import with_default_reals
 from stopline_gdb.expressions.pointers import with_plain_pointers
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
@@ -13,7 +14,7 @@ from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.lost_records import is_lost, is_readable
 from stopline_gdb.frames.viewpoint import Viewpoint
-from stopline_gdb.source.statements import assigns, closing, masked, tokens
+from stopline_gdb.source.statements import closing, masked, tokens
 
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
 _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
@@ -173,17 +174,24 @@ def _through_classes(text: str) -> str:
 
 
 def qualify(expression: str) -> str:
-    """The expression as gdb can evaluate it in the selected frame, in any language."""
+    """The expression as gdb can evaluate it in the selected frame, in any language. It must not assign."""
     operands = last_operands.unmarked(expression)
     if operands is not None:
         return qualify(last_operands.substituted(operands))
+    return _respelled(checked(expression, in_fortran()))
+
+
+def qualify_change(expression: str) -> str:
+    """As qualify(), for the user's explicit assignment or call."""
+    return _respelled(checked_change(expression, in_fortran()))
+
+
+def _respelled(expression: str) -> str:
     view, fortran = Viewpoint.of_frame(), in_fortran()
     view = view if view is not None and view.fortran == fortran else None
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
-        if not gdb.parameter("may-call-functions"):  # under an EffectBan, which cannot see into macros
-            refuse_assignment(gdb.execute(f"macro expand {expression}", to_string=True).partition(": ")[2].strip())
         text = expand(respelled(view, expression))
         return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
@@ -192,11 +200,6 @@ def qualify(expression: str) -> str:
     _check_components(qualified)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
     return _through_classes(qualified) if "%" in qualified or "(" in qualified else qualified
-
-
-def refuse_assignment(text: str) -> None:
-    if assigns(text, in_fortran()):
-        raise ValueError(f"{text} would change the program. Leave out assignments and increments.")
 
 
 def evaluate(expression: str) -> Any:

@@ -256,7 +256,14 @@ class _Output:
 _output: "Any" = _Output()
 
 
+def _binds_a_name(node: "Any") -> bool:
+    parts = node if isinstance(node, list) else [getattr(node, field, None) for field in getattr(node, "_fields", ())]
+    return type(node).__name__ == "NamedExpr" or any(map(_binds_a_name, parts))
+
+
 def _evaluate(level: int, expression: "Any") -> "Any":
+    if _binds_a_name(expression):
+        raise _Refusal("An expression with := would change the program. To assign, use `set var`.")
     frame = _stack[level][0]
     # A comprehension would not see separate local variables.
     names = {**frame.f_globals, **frame.f_locals}

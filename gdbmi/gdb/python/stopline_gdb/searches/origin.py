@@ -8,7 +8,8 @@ from typing import Any, Dict, List, Optional
 import gdb  # type: ignore
 
 from stopline_gdb.expressions import last_operands
-from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
+from stopline_gdb.expressions.effects import reading_only
+from stopline_gdb.expressions.evaluation import evaluate
 from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.expressions.shapes import value_at
 from stopline_gdb.frames.language import in_fortran
@@ -51,17 +52,13 @@ def cell_of(text: str, value: Any) -> Cell:
 
 def read(text: str) -> Any:
     """Evaluates without changing the process."""
-    refuse_assignment(text)
-    allowed = gdb.parameter("may-call-functions")
-    gdb.execute("set may-call-functions off")
-    try:
-        return evaluate(text)
-    except gdb.error:
-        if in_fortran() or not re.search(r"]$|(]|->).*\w$", text):
-            raise
-        return arrays.element(text)  # the operators of containers and smart pointers
-    finally:
-        gdb.execute(f"set may-call-functions {'on' if allowed else 'off'}")
+    with reading_only():
+        try:
+            return evaluate(text)
+        except gdb.error:
+            if in_fortran() or not re.search(r"]$|(]|->).*\w$", text):
+                raise
+            return arrays.element(text)  # the operators of containers and smart pointers
 
 
 def try_read(text: str) -> Any:

@@ -7,7 +7,7 @@ _FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
 # As in replay/session/language. Only the group is an assignment; the other alternatives skip tokens.
 _C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
                         r"(\+\+|--|<<=|>>=|=)")
-_FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|(=)")
+_FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|\b(?i:real|integer|logical|complex|character)\s*\(\s*(?i:kind)\s*=|(=)")
 _NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
 _C_TOKEN = re.compile(r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\.?\d(?:[eEpP][-+]|[\w.])*|"""
                       r"(?:::\s*)?[A-Za-z_$][\w$]*(?:\s*::\s*\w+)*|"

@@ -5,7 +5,7 @@ from typing import Any, Dict, List, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment, remembering
+from stopline_gdb.expressions.evaluation import evaluate, qualify, remembering
 from stopline_gdb.expressions.scopes import resolve_together
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.frames.viewpoint import Viewpoint, in_shown_frame, select_frame_of
@@ -193,7 +193,6 @@ def locate(expression: str) -> Dict[str, Any]:
     plain = PLAIN_MEMORY.fullmatch(expression)
     if plain:
         return {"memory": expression, "bytes": C_SIZES[plain[2]], "address": int(plain[3], 16), "local": False}
-    refuse_assignment(expression)
     value = evaluate(expression)
     if value.address is None:
         raise ValueError(f"{expression} is not in memory. Watch a variable, or compile with -O0.")

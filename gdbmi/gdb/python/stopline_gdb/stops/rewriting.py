@@ -6,6 +6,7 @@ from typing import Any, List, Optional, Set, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.accessors import may_expand
+from stopline_gdb.expressions.effects import checked_at
 from stopline_gdb.expressions.evaluation import evaluate, load_unwinders
 from stopline_gdb.expressions.literals import compared_literals
 from stopline_gdb.expressions.locals import may_be_misread, may_recover
@@ -28,6 +29,11 @@ def _check_names(view: Viewpoint, condition: str) -> None:
             with contextlib.suppress(gdb.error):
                 if not is_member and (symbol or gdb.parse_and_eval(name)).type.code == gdb.TYPE_CODE_FUNC:
                     raise ValueError(f'No symbol "{name}" is a variable at this line. Only a function has that name.')
+
+
+def _checked(address: int, condition: str) -> str:
+    view = Viewpoint.of_address(address)
+    return checked_at(address, condition, view is not None and view.fortran)
 
 
 def _for_gdb(address: int, condition: str) -> Optional[str]:
@@ -55,7 +61,7 @@ def _in_python(condition: str) -> str:
 
 def _adapted(addresses: List[int], condition: str) -> str:
     """gdb's own evaluation is several times faster."""
-    text, *others = {_for_gdb(address, condition) for address in addresses} or {condition}
+    text, *others = {_for_gdb(address, _checked(address, condition)) for address in addresses} or {condition}
     if text is None or others:
         text = _in_python(condition)
     _prepared.update((address, text) for address in addresses)
@@ -80,7 +86,7 @@ def prepare(location: str, condition: str) -> str:
     with contextlib.suppress(IndexError, RuntimeError):
         places = [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
         if any(_begins_with_inlined_call(one) for one in places):
-            return _in_python(condition)
+            return _in_python(_checked(places[0].pc, condition))
         view = Viewpoint.of_address(places[0].pc)
         is_c = bool(re.match(r"GNU C\d", places[0].symtab.producer or ""))
         with gdb.with_parameter("language", "fortran" if view and view.fortran else "c" if is_c else "c++"):

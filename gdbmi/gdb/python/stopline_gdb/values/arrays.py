@@ -6,7 +6,8 @@ from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
+from stopline_gdb.expressions.effects import checked
+from stopline_gdb.expressions.evaluation import READER, evaluate
 from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.expressions.slices import (Axis, Shape, UnknownLength, address_of, fortran_slice, last_group,
                                              member_of, select, split)
@@ -167,8 +168,8 @@ def _bare_pointer(text: str) -> Optional[Dict[str, int]]:
 
 
 def describe(text: str) -> Dict[str, Any]:
-    refuse_assignment(text)
-    fortran, text = in_fortran(), text.strip()
+    fortran = in_fortran()
+    text = checked(text, fortran).strip()
     member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
     try:
         blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)

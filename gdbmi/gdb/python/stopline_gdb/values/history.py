@@ -4,13 +4,13 @@ from typing import Any
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
+from stopline_gdb.expressions.effects import reading_only
+from stopline_gdb.expressions.evaluation import evaluate
 
 
 def _read_again(expression: str) -> Any:
     """Raises an error instead of repeating a side effect."""
-    refuse_assignment(expression)
-    with gdb.with_parameter("may-call-functions", False):
+    with reading_only():
         value = evaluate(expression)
         value.fetch_lazy()
         return value

@@ -1,0 +1,10 @@
+#pragma once
+
+#include <QCommandLineOption>
+
+namespace stopline::app {
+
+/// --yes, for each command that can run another person's recording, or a job that cannot be contained.
+[[nodiscard]] QCommandLineOption consentOption();
+
+} // namespace stopline::app

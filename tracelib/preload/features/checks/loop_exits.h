@@ -1,0 +1,28 @@
+#pragma once
+
+#include <cstdint>
+
+namespace stopline::preload {
+
+/// Looks for the ways in which a thread's polling loop can end although its polls keep failing. Any sign is
+/// enough, because a wrong verdict would end a correct job.
+class LoopExits {
+  public:
+    /// Before the program starts its first thread. The threads so far belong to MPI or to a library's pool.
+    static void noteFirstThread();
+
+    /// When the loop has begun to idle. It makes system calls and reads memory, as does exist().
+    void begin(bool isPython);
+    [[nodiscard]] bool hasBegun() const { return m_hasBegun; }
+    /// The loop has read a descriptor or changed a static variable since begin(), or another thread or a
+    /// signal handler can change its condition.
+    [[nodiscard]] bool exist();
+
+  private:
+    bool m_hasBegun = false;
+    bool m_isPython = false;
+    std::uint64_t m_reads = 0;
+    std::uint64_t m_statics = 0; ///< their hash
+};
+
+} // namespace stopline::preload
