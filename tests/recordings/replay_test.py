@@ -46,7 +46,7 @@ with tempfile.TemporaryDirectory() as folder:
     if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):
         print("This compiler does not make the recorded program.")
         sys.exit(SKIPPED)
-    alone = (sample, "--rank", "1", "--executable", f"{folder}/program")
+    alone = (sample, "--rank", "1", "--executable", f"{folder}/program", "--yes")
     assert run(stopline, "replay", *alone) == printed
     if source.stem == "threaded":  # the first sample with hashes
         assert run(stopline, "verify", *alone) == "[1] is verified at MPI_Finalize\n"
@@ -58,4 +58,4 @@ with tempfile.TemporaryDirectory() as folder:
     if source.stem == "neighbours":  # the older trace counts the bytes of MPI_PROC_NULL, unlike a re-execution
         Path("/tmp/sample").mkdir(exist_ok=True)
         os.environ["PATH"] = f"{folder}:{os.environ['PATH']}"
-        run(stopline, "--batch", "-", "open", sample, script="replay\nwait\nexpect state all exited\n")
+        run(stopline, "--batch", "-", "open", sample, "--yes", script="replay\nwait\nexpect state all exited\n")

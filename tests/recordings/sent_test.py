@@ -12,7 +12,7 @@ stopline, mpicc, sample = sys.argv[1:]
 Path("/tmp/sample").mkdir(exist_ok=True)
 with tempfile.TemporaryDirectory() as folder:
     def replay(state: str, **variables: str) -> str:
-        done = subprocess.run([stopline, "--batch", "-", "open", sample],
+        done = subprocess.run([stopline, "--batch", "-", "open", sample, "--yes"],
                               input=f"replay\nwait\nexpect state 0 {state}\n",
                               env=dict(os.environ, PATH=f"{folder}:{os.environ['PATH']}", **variables), text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=50)

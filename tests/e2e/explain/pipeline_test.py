@@ -123,7 +123,7 @@ class Tests(ExplainCase):
         launch = job(self.program, ranks=3)
         either = "-take 0 3 1 3; -wait exited; -take 0 3 2 3; -wait exited"  # the message that came is refused
         self.assertIn(COMMANDS, self.script(f"run; wait exited; {either}", *launch))
-        self.assertIn(COMMANDS, self.stopline("check", "--explore", 1, *launch))
+        self.assertNotIn(COMMANDS, self.stopline("check", "--explore", 1, *launch))  # its runs are contained
         self.assertNotIn(COMMANDS, self.stopline("record", "-o", "run.stopline", *launch))
         self.assertIn(COMMANDS, self.stopline("replay", "--data=all", "-o", "full.stopline", "run.stopline"))
 

@@ -1,4 +1,4 @@
-// The window asks before it runs the command of somebody else's recording.
+// The window asks before it runs the command of somebody else's recording, and before a move runs any.
 #include "app/window/main_window.h"
 #include "app/window/question_dialog.h"
 #include "replay/session/session.h"
@@ -48,6 +48,33 @@ class QuestionWindowTest : public QObject {
             QVERIFY(QTest::qWaitFor([&] { return !box && session.allStopped() == consents; }, 60000));
             QCOMPARE(session.openedRecording().isEmpty(), consents);
         }
+    }
+
+    void aMoveInAnOwnRecordingAsksButReplayDoesNot() {
+        const QTemporaryDir folder;
+        QProcess recorder;
+        recorder.setWorkingDirectory(folder.path());
+        recorder.start(QStringLiteral(STOPLINE), {u"record"_s, u"-n"_s, u"1"_s, QStringLiteral(PROGRAM), u"true"_s});
+        recorder.closeWriteChannel();
+        QVERIFY(recorder.waitForFinished(60000) && recorder.exitCode() == 0);
+
+        replay::Session session;
+        app::MainWindow window(replay::UsesAll(session.api()), app::MainWindow::Memory::None);
+        app::askInDialogs(window.session(), &window);
+        window.show();
+        session.openRecording(folder.filePath(u"run.stopline"_s));
+        auto* rollback = window.findChild<QAction*>(u"rollback"_s);
+        QVERIFY(QTest::qWaitFor([&] { return rollback->isEnabled(); }, 30000));
+        rollback->trigger();
+        const QPointer box = window.findChild<QMessageBox*>();
+        QVERIFY(box && box->isVisible());
+        QVERIFY2(box->text().contains(u"must start its job again"), qPrintable(box->text()));
+        box->defaultButton()->click();
+        QVERIFY(QTest::qWaitFor([&] { return !box && rollback->isEnabled(); }, 30000));
+        QVERIFY(!session.openedRecording().isEmpty());
+        session.replay();
+        QVERIFY(QTest::qWaitFor([&] { return session.openedRecording().isEmpty(); }, 60000));
+        QVERIFY(window.findChild<QMessageBox*>() == nullptr);
     }
 };
 

@@ -70,7 +70,7 @@ def stripped():
     assert b"SECRET" not in contents("copy") + Path("json").read_bytes() and mode("copy") == 0o644
     expect(run([STOPLINE, "info", "copy"]), "^whole +yes", "^Private contents were removed")
     assert batch("events 1", ["open", "copy"]).split("> events")[1] == batch("events 1", OPEN).split("> events")[1]
-    expect(batch(REPLAY, ["open", "copy"]), "^warning: .* were removed", "^warning: .*restart.dat is not protected")
+    expect(batch(REPLAY, ["open", "copy", "--yes"]), "^warning: .* were removed", "^warning: .*restart.dat is not protected")
 
 
 def launcher_script(text):
@@ -78,17 +78,16 @@ def launcher_script(text):
     Path("mpirun").chmod(0o755)
 
 
-def roll_back_at_prompt(home, answer):
+def roll_back_at_prompt(home, answer, question="Run"):
     """Returns whether the launcher was run, even if only for its version."""
     Path(".started").unlink(missing_ok=True)
     with pexpect.spawn(STOPLINE, ["--cli", *OPEN], env={**os.environ, "XDG_CONFIG_HOME": home, "TERM": "dumb"},
                        timeout=60, encoding="utf-8") as prompt:
         prompt.expect_exact("(stopline all) ")
         prompt.sendline("rollback")
-        if answer:
-            prompt.expect(r"cd /\S+ && \./mpirun -n 1 \S+/result_truncated \S+\s.*Run\? ")
-            assert not Path(".started").exists()
-            prompt.sendline(answer)
+        prompt.expect(rf"cd /\S+ && \./mpirun -n 1 \S+/result_truncated \S+\s.*{question}\? ")
+        assert not Path(".started").exists()
+        prompt.sendline(answer)
         prompt.expect("cancelled" if answer == "n" else "rolled back")
         prompt.sendline("quit")
         prompt.expect(pexpect.EOF)
@@ -100,7 +99,7 @@ def question():
     launcher_script(f'touch .started; exec {LAUNCHER} "$@"')
     run([STOPLINE, "record", "./mpirun", *job(1, "result_truncated", "argument")[1:]], XDG_CONFIG_HOME=mine)
     assert mode(".mine/stopline/recording-key") == 0o600
-    assert roll_back_at_prompt(mine, None)
+    assert roll_back_at_prompt(mine, "y", "Run Again")
     assert not roll_back_at_prompt(other, "n")
     edit_recording(b"argument", b"altered")
     assert roll_back_at_prompt(mine, "y")

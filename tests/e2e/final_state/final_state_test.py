@@ -321,7 +321,7 @@ class Tests(Case):
         output = self.script(f"replay; wait; expect where 1 {line('CRASH')}; expect print turn rank 1 = 5; "
                              f"expect where 0 {line('MEET')}; threads 1; focus 1; continue; wait; "
                              f"expect where 1 {line('CRASH')}; gdb 1 set scheduler-locking on; "
-                             f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN)
+                             f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN, "--yes")
         self.assertRegex(output, r"\$\d+ = -1\n")
         self.assertIn("Ranks 0,1 show only the final state, because this processor lacks x86-99", output)
         self.assertIn("Rank 1 cannot run on from its final state, because this processor lacks x86-99", output)

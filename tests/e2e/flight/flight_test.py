@@ -283,7 +283,7 @@ class Tests(Case):
             process.kill()
         self.wait_until(lambda: not self.processes())
         self.assertEqual(next(iter(self.saved(part.name))), 2)
-        output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name,
+        output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name, "--yes",
                              meanwhile=lambda: self.assertNotIn("stopline-agent", self.processes().values()))
         self.assertIn("The saved ranks are not restored yet", output)
 
@@ -391,19 +391,19 @@ class Tests(Case):
         self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
         self.environment["XDG_CONFIG_HOME"] = str(self.gates / "other")
         verbs = f"replay; wait; expect where 2 {line('ABORT')}"
-        self.assertIn("The saved ranks are not restored yet", self.script(verbs, *OPEN))
+        self.assertIn("The saved ranks are not restored yet", self.script(verbs, *OPEN, "--yes"))
         with open(self.folder / "run.stopline", "r+b") as file:
             for at in self.image_places(2):
                 file.seek(at + 500_000)
                 file.write(b"damage")
-        self.assertIn("its image is damaged", self.script(verbs, *OPEN, code=1))
+        self.assertIn("its image is damaged", self.script(verbs, *OPEN, "--yes", code=1))
 
     def test_image_with_a_wrong_signature(self) -> None:
         """All checksums that need no key are right. The signature follows the name of its key."""
         self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
         change_descriptions(self.folder / "run.stopline", lambda description: re.sub(
             rb"(?s)(\x40\0{7}.{64}\x10\0{7}).{16}", lambda found: found[1] + bytes(16), description, count=1))
-        output = self.script(f"replay; wait; expect where 2 {line('ABORT')}", *OPEN, code=1)
+        output = self.script(f"replay; wait; expect where 2 {line('ABORT')}", *OPEN, "--yes", code=1)
         self.assertIn("The saved ranks are not restored yet", output)
         self.assertIn("its image is damaged", output)
 

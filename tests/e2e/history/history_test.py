@@ -223,7 +223,7 @@ class Tests(HistoryCase):
     def expect_step_back(self, start: str = "replay; wait") -> None:
         """The part of an unfinished recording is not signed, so its ranks are restored only on request."""
         stop = f"{start}; break {line('REDUCE')}; focus 0; reverse-continue; print step rank 0"
-        output = self.script(f"{stop}; reverse-continue; print step rank 0", *OPEN)
+        output = self.script(f"{stop}; reverse-continue; print step rank 0", *OPEN, "--yes")
         later, earlier = map(int, re.findall(r"(?m)^\[0\] step = (\d+)", output))
         self.assertEqual(earlier, later - 1)
 

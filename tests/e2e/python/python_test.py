@@ -501,7 +501,8 @@ class Tests(PythonCase):
             for context in ("watch", "hover", "repl"):
                 self.assertEqual(client.evaluate("u.sum(axis=0)", 1, context)["result"], sums)
             self.assertEqual(client.console("print u.sum(axis=0) rank 1"), "[1] u.sum(axis=0) = " + sums)
-            self.assertEqual(client.evaluate("(weight := 3) + 1", 1)["result"], "4")
+            with self.assertRaisesRegex(AssertionError, "would change the program"):
+                client.evaluate("(weight := 3) + 1", 1)
             self.assertEqual(client.evaluate("weight if u.any() else None", 1, "repl")["result"], "0.5")
 
         expect(before)

@@ -1,10 +1,12 @@
 """The scanner that finds statements, and the variables of an expression."""
+import contextlib
 import random
 import unittest
 from pathlib import Path
 
 from scanned import scanned
 from stopline_gdb.source.declarations import Procedure, actual_argument
+from stopline_gdb.source.keywords import positional  # noqa: E402
 from stopline_gdb.source.statements import assigns, references, tokens
 
 PROCEDURE = """subroutine sweep(n, low, u, &
@@ -49,7 +51,27 @@ class Tests(unittest.TestCase):
         rows = [line.split(None, 2) for line in table.read_text().splitlines() if line.startswith(("c ", "fortran "))]
         self.assertGreater(len(rows), 50)
         for language, effects, text in rows:
-            self.assertEqual(assigns(text, language == "fortran"), "assigns" in effects, text)
+            fortran = language == "fortran"
+            self.assertEqual(assigns(positional(text) if fortran else text, fortran), "assigns" in effects, text)
+
+    def test_keyword_arguments(self) -> None:
+        for text, plain in (("size(a, dim=1)", "size(a, 1)"), ("size(a,kind=8) == n", "size(a) == n"),
+                            ("LBOUND(dim = 2, array = c(1, 2)%u)", "LBOUND(c(1, 2)%u, 2)"),
+                            ("u(size(u, dim=size(v, dim=1)))", "u(size(u, size(v, 1)))"),
+                            ("mod(p=3, a=n) >= 1", "mod(n, 3) >= 1"), ("any(mask=u==0)", "any(u==0)"),
+                            ("s == 'size(a, dim=1)'", "s == 'size(a, dim=1)'")):
+            self.assertEqual(positional(text), plain)
+        for text in ("size(dim=1)", "size(a, n=1)", "size(a, 1, dim=2)", "sum(a, mask=m)", "abs(a=1, 2)"):
+            self.assertRaises(ValueError, positional, text)
+
+    def test_mutated_keyword_arguments(self) -> None:
+        chance = random.Random(3)
+        for _ in range(3000):
+            text = list("size(a(mod(i, p=2), :), dim=1) + lbound(dim=2, array=c%u) == len('(')")
+            for _ in range(chance.randrange(6)):
+                text[chance.randrange(len(text))] = chance.choice("(),:=%'\"\n\0é ")
+            with contextlib.suppress(ValueError):
+                self.assertLessEqual(positional("".join(text)).count("="), text.count("="))
 
     def test_declared_bounds(self) -> None:
         sweep = Procedure(scanned(PROCEDURE, ".f90"), 1)

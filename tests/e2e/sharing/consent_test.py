@@ -1,4 +1,4 @@
-"""Nothing runs from another person's recording without a question or a notice."""
+"""Nothing runs from another person's recording without a question, or without --yes and a notice."""
 import unittest
 
 import pexpect
@@ -56,13 +56,13 @@ class Tests(RelaxCase):
             self.answer(arguments, "y\r", 0)
 
     def test_notice_of_a_reference(self) -> None:
-        self.expect_notice(self.stopline("explain", *COMPARED, code=1))
+        self.expect_notice(self.stopline("explain", "--yes", *COMPARED, code=1))
 
     def test_notices(self) -> None:
         for arguments in (("explain", "theirs.stopline"), *REPLAYS):
-            self.expect_notice(self.stopline(*arguments))
-        self.expect_notice(self.script("replay; wait exited", "open", "theirs.stopline"))
-        self.expect_notice(self.script("run; wait exited; diff-origin", *COMPARED))
+            self.expect_notice(self.stopline(arguments[0], "--yes", *arguments[1:]))
+        self.expect_notice(self.script("replay; wait exited", "--yes", "open", "theirs.stopline"))
+        self.expect_notice(self.script("run; wait exited; diff-origin", "--yes", *COMPARED))
 
     def test_prompt_asks_for_a_reference(self) -> None:
         terminal = self.terminal("--cli", *COMPARED)

@@ -119,7 +119,7 @@ class Tests(RelaxCase):
         self.script(f"{TO_STEP_12}; bookmark early; save saved.stopline", *job("./relax"))
         self.environment["XDG_CONFIG_HOME"] = str(self.gates / "other")
         self.assertIn("The saved ranks are not restored yet", self.script("save copy.stopline", *OPEN))
-        output = self.script(f"goto-bookmark early; {at_update(12, 5)}", "open", "copy.stopline")
+        output = self.script(f"goto-bookmark early; {at_update(12, 5)}", "open", "copy.stopline", "--yes")
         self.assertIn("The saved ranks are not restored yet", output)
 
     def test_refusals(self) -> None:

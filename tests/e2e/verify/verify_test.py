@@ -349,7 +349,7 @@ class Tests(Case):
         self.assertIn("has no data log of rank 0", self.stopline("verify", "plain.stopline", code=1))
         old = SOURCES.parents[2] / "recordings/format1-data2/reader.stopline"
         self.assertIn("[0] cannot be verified at MPI_Finalize: it has no stored hashes",
-                      self.stopline("verify", old, code=1))
+                      self.stopline("verify", "--yes", old, code=1))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 #include "replay/session/language/language.h"
+#include "replay/session/language/source_expressions.h"
 
 #include <gtest/gtest.h>
 
@@ -38,6 +39,40 @@ TEST(Language, FindsAssignmentsAndCalls) {
         EXPECT_EQ(language->assigns(text), effects.contains(u"assigns")) << text.toStdString();
         EXPECT_EQ(language->calls(text), effects.contains(u"calls")) << text.toStdString();
     }
+}
+
+TEST(Language, KnowsAWholeAssignment) {
+    const std::tuple<const Language&, QStringList, QStringList> rows[] = {
+        {cLanguage(),
+         {u"n = 0"_s, u"u[i++] += f(1, 2)"_s, u"n <<= 1"_s, u"a = b = c ? 1 : 2"_s, u"p->n++"_s, u"--*p"_s,
+          u"c = ','"_s},
+         {u"n == 0"_s, u"u[i++]"_s, u"(n = 3) > 2"_s, u"*p++"_s, u"++n + 1"_s, u"n = 1, m"_s, u"(double)n++"_s,
+          u"c ? n = 1 : 2"_s, u"f(n = 1)"_s, u"n + m--"_s}},
+        {fortranLanguage(),
+         {u"n = 0"_s, u"c(i, 2)%mass = size(a, dim=1)"_s},
+         {u"n /= 0"_s, u"n == 0"_s, u"size(a, dim=1)"_s, u"u(i = 2)"_s}},
+        {pythonLanguage(),
+         {u"n = 0"_s, u"u[i // 2] += f(axis=0)"_s, u"a, b = b, a"_s},
+         {u"f(axis=0)"_s, u"(n := 1)"_s, u"n := 1"_s, u"n <= 1"_s}}};
+    for (const auto& [language, whole, other] : rows) {
+        for (const QString& text : whole + other) {
+            EXPECT_EQ(language.isAssignment(text), whole.contains(text)) << text.toStdString();
+        }
+    }
+}
+
+TEST(Language, JudgesExpressionsWithoutAFrame) {
+    EXPECT_FALSE(whyAssignsAt(u"a.c"_s, u"n /= 2"_s).isEmpty());
+    EXPECT_TRUE(whyAssignsAt(u"a.f90"_s, u"n /= 2"_s).isEmpty());
+    for (const QString& text : {u"n = 2"_s, u"(n = 2) > 1"_s, u"n++ > 1"_s, u"(n := 1)"_s}) {
+        EXPECT_FALSE(whyAssignsAt({}, text).isEmpty()) << text.toStdString();
+    }
+    for (const QString& text : {u"n /= 2"_s, u"size(a, dim=1) > 2"_s, u"u.sum(axis=0) > 1"_s}) {
+        EXPECT_TRUE(whyAssignsAt({}, text).isEmpty()) << text.toStdString();
+    }
+    EXPECT_FALSE(whyMessageAssignsAt(u"a.c"_s, u"n = {n}, then {n++}"_s).isEmpty());
+    EXPECT_FALSE(whyMessageAssignsAt(u"a.py"_s, u"{(n := 1)}"_s).isEmpty());
+    EXPECT_TRUE(whyMessageAssignsAt(u"a.py"_s, u"n = {n=} {n:=+5} {u[1:2]=:>9} {{n = 1}}"_s).isEmpty());
 }
 
 TEST(Language, HoverTakesThePathToAName) {
