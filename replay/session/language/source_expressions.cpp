@@ -10,7 +10,7 @@ namespace {
 
 bool assignsInAnyLanguage(const QString& expression) {
     static const QRegularExpression kOfFortranOrPython(uR"(/=|(?<=,|\w\()\s*\w+\s*=(?!=))"_s);
-    return cLanguage().assigns(QString(expression).refile(kOfFortranOrPython, u" "_s));
+    return cLanguage().assigns(QString(expression).replace(kOfFortranOrPython, u" "_s));
 }
 
 } // namespace

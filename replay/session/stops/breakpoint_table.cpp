@@ -228,7 +228,10 @@ void BreakpointTable::amend(int id, const std::function<void(BreakpointState&)>&
 
 void BreakpointTable::setCondition(int id, const QString& condition) {
     const BreakpointState* known = find(id);
-    BreakpointSpec wanted = known != nullptr ? known->shown : BreakpointSpec();
+    if (known == nullptr) {
+        return;
+    }
+    BreakpointSpec wanted = known->shown;
     wanted.condition = condition;
     if (const QString why = whyAssigns(wanted); !why.isEmpty()) {
         m_notices.say(Severity::Warning, why, QObject::tr("The breakpoint is unchanged."));
