@@ -16,7 +16,8 @@ class Tests(LookingCase):
     def test_keyword_arguments(self) -> None:
         loop, barrier = line("LOOP", "keyword.f90"), line("BARRIER", "keyword.f90")
         output = self.expect_refusals(
-            f"break {loop} if turn == size(a, dim=1) - 2; log {barrier} upper {{ubound(a, dim=2)}}; run; wait; "
+            f"break {loop} if turn == size(a, dim=1) - 2; log {barrier} \"upper {{ubound(a, dim=2)}}\"; "
+            "run; wait; "
             "expect print turn = 2; expect print size(a, dim=1) = 4; expect print lbound(dim=2, array=a) = 2; "
             "expect print size(a, kind=8) = 20; expect across ubound(a, DIM = 2) contains [0] 6; "
             "expect display size(a, dim=2) contains = 5; expect print/x size(a, dim=2) contains 0x5; "
@@ -37,7 +38,7 @@ class Tests(LookingCase):
              "array table[calls++]@2", "watch table[calls++]", "watch wanted if calls = 1",
              "expect print calls++ = 10", "expect print calls = 4 contains 4", "gdb 0 output calls++",
              f"break {work} if calls = 1", f"break {work} if AFTER_NEXT > 20", "break work if calls /= 2",
-             "condition 1 calls <<= 1", f"log {work} {{calls++}}", f"values calls++ at {start}"],
+             "condition 1 calls <<= 1", f'log {work} "{{calls++}}"', f"values calls++ at {start}"],
             f"break {end}; continue; wait; expect print calls = 10; print wanted = 2; print wanted++; "
             "set var wanted *= table[2]; call wanted += 10; continue; wait exited; output",
             self.compile("counts.c", "-g3"))
@@ -54,7 +55,7 @@ class Tests(LookingCase):
         output = self.expect_refusals(
             f"break {start}; run; wait",
             ["print (calls := 1)", "across calls = 1", "across [calls := 1]", "display calls += 1",
-             "array [(calls := 1)]", f"break {end} if (calls := 1)", f"log {end} {{(calls := 1)}}"],
+             "array [(calls := 1)]", f"break {end} if (calls := 1)", f'log {end} "{{(calls := 1)}}"'],
             "expect print dict(calls=1) = {'calls': 1}; print calls += 2; continue; wait exited; output",
             self.python(), SOURCES / "counts.py")
         self.assertIn("[0] calls 12\n", output)
