@@ -231,6 +231,10 @@ int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present) 
     if (!end.started || !QFile::exists(run.file())) {
         return kScriptWrong; // the job has said why
     }
+    if (end.ranPlain) {
+        say(u"Stopline could not start all ranks, so some have run without it."_s);
+        return kScriptWrong;
+    }
     if (line.check.deep && end.recorded && !end.interrupted) {
         end.interrupted = !addDeepResults(run.file());
     }

@@ -1,5 +1,6 @@
 #include "app/commands/check_run.h"
 
+#include "app/commands/plain_ranks.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/evidence/check_results.h"
@@ -72,7 +73,7 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
     work.start();
     LoadedRecording loaded;
     m_repeatSearch = QDeadlineTimer::Forever;
-    if (!loadRecording(job.flush(), loaded).isEmpty()) {
+    if ((m_awaitsLauncher && hasPlainRanks(job)) || !loadRecording(job.flush(), loaded).isEmpty()) {
         return;
     }
     Evidence evidence(loaded.recording->timeline());

@@ -27,6 +27,7 @@ class CheckRun {
 
     [[nodiscard]] const QString& file() const { return m_file; }
     /// After a rank has ended, the launcher gets time to end the job with its own messages and exit code.
+    /// It is for --each-job, where a rank can also run without Stopline.
     void awaitLauncher() { m_awaitsLauncher = true; }
     /// Call it before the job starts.
     void watch(replay::RecordingJob& job);

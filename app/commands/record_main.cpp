@@ -1,5 +1,6 @@
 #include "app/commands/record_main.h"
 
+#include "app/commands/plain_ranks.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
@@ -119,7 +120,8 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     }
     QCoreApplication::exec();
     end.recorded = job.eventsSeen() != 0;
-    end.unknownMpi = job.hasUnknownMpi();
+    end.ranPlain = line.eachJob && hasPlainRanks(job);
+    end.unknownMpi = job.hasUnknownMpi() || end.ranPlain;
     end.saved = job.flight() != nullptr && job.flight()->hasSaved();
     end.failure = end.hung ? QStringLiteral("no rank has begun or ended an MPI call for %1 s (polls that find nothing do not count)").arg(line.hangSeconds) : job.failure();
     if (end.failure.isEmpty() && end.code != 0) {

@@ -24,6 +24,7 @@ struct RunEnd {
     bool started = false;
     bool recorded = false; ///< a rank has called MPI
     bool unknownMpi = false; ///< a rank may have called MPI unseen
+    bool ranPlain = false; ///< under --each-job, a rank has run without Stopline
     bool saved = false;    ///< the flight recorder has stored an image
     QString failure;
 };

@@ -54,7 +54,8 @@ class QuestionWindowTest : public QObject {
         const QTemporaryDir folder;
         QProcess recorder;
         recorder.setWorkingDirectory(folder.path());
-        recorder.start(QStringLiteral(STOPLINE), {u"record"_s, u"-n"_s, u"1"_s, QStringLiteral(PROGRAM), u"true"_s});
+        recorder.start(QStringLiteral(STOPLINE),
+                       {u"record"_s, u"-n"_s, u"1"_s, QStringLiteral(PROGRAM), u"true"_s});
         recorder.closeWriteChannel();
         QVERIFY(recorder.waitForFinished(60000) && recorder.exitCode() == 0);
 

@@ -7,7 +7,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 from checkpoint_case import MPI, STOPLINE, Case, job  # noqa: E402
 
-__all__ = ["SOURCES", "STOPLINE", "LookingCase", "job", "line"]
+__all__ = ["MPI", "SOURCES", "STOPLINE", "LookingCase", "job", "line"]
 SOURCES = Path(__file__).resolve().parent / "programs"
 
 

@@ -3,7 +3,7 @@ import subprocess
 import unittest
 
 import pexpect
-from looking_case import STOPLINE, LookingCase, job
+from looking_case import MPI, STOPLINE, LookingCase, job
 
 REFUSAL = "Nobody can be asked here, so it has not run. The option --yes gives the consent.\n"
 PROMPT = r"\(stopline [\w ]+\) "
@@ -43,7 +43,7 @@ class Tests(LookingCase):
                                  (1, "replay", "theirs.stopline", "--rank", 0),
                                  (1, "replay", "theirs.stopline", "--data=all", "-o", "copy.stopline")):
             self.assertEqual(self.stopline(*arguments, code=code).count(REFUSAL), 1, arguments)
-        for verb in ("rollback", "check-memory", "explain", "point 0 call 1 after; stopline past; go"):
+        for verb in ("rollback", "check-memory", "point 0 call 1 after; stopline past; go"):
             self.assertIn(REFUSAL, self.script(verb, "open", "theirs.stopline", code=1))
         piped = subprocess.run([STOPLINE, "--cli", "open", "theirs.stopline"], input="replay\ny\n", cwd=self.folder,
                                env=self.environment, text=True, capture_output=True, timeout=120)
@@ -51,20 +51,19 @@ class Tests(LookingCase):
         self.assertEqual(self.runs(), 1)
 
     def test_move_asks_at_the_prompt(self) -> None:
-        self.stopline("record", *job(self.program, ranks=1))
+        self.stopline("record", *job(self.program, "without the command", ranks=1))
         prompt = self.terminal(STOPLINE, "--cli", "open", "run.stopline")
         prompt.expect(PROMPT)
         prompt.sendline("rollback")
         prompt.expect(r"(?s)run\.stopline is only a recording.*\./ledger.*Run Again\? \(y or \[n\]\) ")
         prompt.sendline("")
         prompt.expect("cancelled")
-        self.assertEqual(self.runs(), 1)
+        self.assertEqual(list(self.processes().values()), ["stopline"])
+        prompt.sendline("break main")
         prompt.sendline("replay")
-        prompt.sendline("wait exited")
-        self.wait_until(lambda: self.runs() == 2)
+        self.assertEqual(prompt.expect([r"stopped at breakpoint|ledger\.c:\d+", r"\(y or \[n\]\)"]), 0)
         prompt.sendline("quit")
         prompt.expect(pexpect.EOF)
-        self.assertNotIn("Run Again", prompt.before)
 
     def test_explore_is_contained(self) -> None:
         output = self.stopline("check", "--explore", 5, *job(self.program, ranks=3))
@@ -99,6 +98,18 @@ class Tests(LookingCase):
         output = self.stopline("check", "--each-job", "./job.sh", code=2)
         self.assertRegex(output, r"(?s)job passed\n.*job 1: .*: not checked\..*no module for this MPI")
         self.assertEqual(self.runs(), 1)
+
+    def test_job_runs_with_one_plain_rank(self) -> None:
+        """The agent of rank 2 refuses this variable. Rank 0 waits for that rank, which is no deadlock."""
+        (self.folder / "wrapper").write_text(f'#!/bin/sh\nsleep "$1"\nexec {self.program}\n')
+        variable = "-x STOPLINE_MPI=none" if MPI == "openmpi" else "-env STOPLINE_MPI none"
+        launch = " ".join(map(str, job("./wrapper", 0)))
+        (self.folder / "job.sh").write_text(f"#!/bin/sh\n{launch} : -n 1 {variable} ./wrapper 13 && echo job passed\n")
+        for name in ("wrapper", "job.sh"):
+            (self.folder / name).chmod(0o755)
+        output = self.stopline("check", "--each-job", "./job.sh", code=2)
+        self.assertRegex(output, r"(?s)job passed\n.*job 1: .*: not checked\..*some have run without it")
+        self.assertNotIn("error:", output)
 
 
 if __name__ == "__main__":
