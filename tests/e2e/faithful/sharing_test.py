@@ -70,7 +70,8 @@ def stripped():
     assert b"SECRET" not in contents("copy") + Path("json").read_bytes() and mode("copy") == 0o644
     expect(run([STOPLINE, "info", "copy"]), "^whole +yes", "^Private contents were removed")
     assert batch("events 1", ["open", "copy"]).split("> events")[1] == batch("events 1", OPEN).split("> events")[1]
-    expect(batch(REPLAY, ["open", "copy", "--yes"]), "^warning: .* were removed", "^warning: .*restart.dat is not protected")
+    expect(batch(REPLAY, ["open", "copy", "--yes"]), "^warning: .* were removed",
+           "^warning: .*restart.dat is not protected")
 
 
 def launcher_script(text):

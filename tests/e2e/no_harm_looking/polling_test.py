@@ -51,7 +51,7 @@ class Tests(LookingCase):
     def test_time_limit(self) -> None:
         output = self.stopline("check", "--timeout", 20, *job(self.compile("waits.c"), "signal", 1000), code=1)
         self.assertIn(WARNING, output)
-        self.assertRegex(output, r"(?s)error: The time limit ended the job.*warning: Possible deadlock at the time limit")
+        self.assertRegex(output, r"(?s)error: The time limit ended the job.*warning: Possible deadlock at the time")
 
     def test_real_deadlocks(self) -> None:
         program = self.compile("waits.c")

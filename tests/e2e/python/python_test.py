@@ -2,7 +2,7 @@
 import unittest
 
 from python_case import BUILD, SOURCES, PythonCase, number_of, with_lines
-from dap_client import Client
+from dap_client import Client, Refused
 
 RESULT = """
     > delete all
@@ -501,7 +501,7 @@ class Tests(PythonCase):
             for context in ("watch", "hover", "repl"):
                 self.assertEqual(client.evaluate("u.sum(axis=0)", 1, context)["result"], sums)
             self.assertEqual(client.console("print u.sum(axis=0) rank 1"), "[1] u.sum(axis=0) = " + sums)
-            with self.assertRaisesRegex(AssertionError, "would change the program"):
+            with self.assertRaisesRegex(Refused, "would change the program"):
                 client.evaluate("(weight := 3) + 1", 1)
             self.assertEqual(client.evaluate("weight if u.any() else None", 1, "repl")["result"], "0.5")
 
