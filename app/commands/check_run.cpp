@@ -1,6 +1,7 @@
 #include "app/commands/check_run.h"
 
 #include "app/commands/plain_ranks.h"
+#include "app/commands/working_threads.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/evidence/check_results.h"
@@ -24,6 +25,15 @@ bool hangsInInvalidCall(const Evidence& evidence, RankId rank) {
     const MaybeCall call =
         evidence.activity(rank) == Evidence::Activity::Stuck ? evidence.lastCall(rank) : MaybeCall();
     return call && !evidence.finished(*call) && CheckResults(evidence, rank).rejected(*call);
+}
+
+/// A thread that has not called MPI yet may still do so. The threads of other hosts cannot be seen.
+bool awaitsThread(const RecordingJob& job, const Evidence& evidence, const Deadlock& deadlock) {
+    return std::ranges::any_of(deadlock.ranks, [&](RankId rank) {
+        const agent::AgentLink* link = job.link(rank);
+        return link != nullptr && mayGetHelpFromThread(evidence, rank) &&
+               (link->hello().remote || hasWorkingThread(link->status().pid));
+    });
 }
 
 } // namespace
@@ -104,11 +114,6 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
         }
         return;
     }
-    if (deadlock.mayResolve) {
-        warnOfPolling(found.sorted().front());
-        m_repeatSearch.setRemainingTime(std::max(kPollPatienceMs, kPausePerWork * work.elapsed()));
-        return;
-    }
     const qint64 shortest = waited(std::ranges::min(deadlock.ranks, {}, waited));
     bool launcherMayEnd = false;
     for (std::int32_t i = 0; m_awaitsLauncher && i < job.rankCount(); ++i) {
@@ -123,12 +128,15 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
     }
     if (shortest < patience) {
         m_repeatSearch.setRemainingTime(patience - shortest + StallTracker::kStuckMs);
+    } else if (deadlock.mayResolve || (deadlock.threadMayHelp && awaitsThread(job, evidence, deadlock))) {
+        warnOfStandstill(found.sorted().front());
+        m_repeatSearch.setRemainingTime(std::max(kPollPatienceMs, kPausePerWork * work.elapsed()));
     } else {
         endJob(job, kEndedByDeadlock);
     }
 }
 
-void CheckRun::warnOfPolling(const Finding& finding) {
+void CheckRun::warnOfStandstill(const Finding& finding) {
     if (m_outputMode != Output::Hidden && !m_warnings.contains(finding.text)) {
         m_warnings << finding.text;
         say(u"warning: %1 The job may be correct, so it runs on until it ends or until --timeout."_s.arg(

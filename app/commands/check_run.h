@@ -45,7 +45,7 @@ class CheckRun {
 
   private:
     void searchDeadlock(replay::RecordingJob& job);
-    void warnOfPolling(const replay::Finding& finding);
+    void warnOfStandstill(const replay::Finding& finding);
     void endJob(replay::RecordingJob& job, std::string_view why);
     void onOutput(int stream, const QByteArray& bytes);
 

@@ -48,6 +48,14 @@ class Tests(LookingCase):
         (self.folder / "ready").unlink()
         self.assertIn("finished\n", self.stopline("explain", *launch))
 
+    def test_thread_that_sends_late(self) -> None:
+        program = self.compile("late_helper.c")
+        self.assertRegex(self.stopline("check", *job(program, 20)),
+                         r"(?s)warning: Deadlock, unless another thread calls MPI.*finished.*no findings")
+        output = self.stopline("check", "--timeout", 60, *job(program, 0), code=1)
+        self.assertIn("error: Deadlock, unless another thread calls MPI", output)
+        self.assertNotIn("time limit", output)
+
     def test_time_limit(self) -> None:
         output = self.stopline("check", "--timeout", 20, *job(self.compile("waits.c"), "signal", 1000), code=1)
         self.assertIn(WARNING, output)

@@ -1,5 +1,7 @@
 #include "tracelib/preload/base/kernel.h"
 
+#include "tracelib/preload/base/own_reads.h"
+
 #include "tracelib/preload/base/aside.h"
 
 #include <cerrno>
@@ -36,6 +38,9 @@ int writeFully(long descriptor, const void* bytes, std::size_t size, std::uint64
 void readText(const char* path, char* text, std::size_t capacity) {
     const long descriptor = kernel(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
     const long size = kernel(SYS_read, descriptor, text, capacity - 1);
+    if (descriptor >= 0) {
+        noteOwnRead();
+    }
     kernel(SYS_close, descriptor);
     text[size > 0 ? size : 0] = '\0';
 }

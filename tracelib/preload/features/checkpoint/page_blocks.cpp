@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/checkpoint/page_blocks.h"
 
 #include "tracelib/preload/base/aside.h"
+#include "tracelib/preload/base/own_reads.h"
 #include "tracelib/preload/base/pages.h"
 
 #include <cerrno>
@@ -41,6 +42,7 @@ PageOwnership::Count PageOwnership::of(PageBlock block, unsigned firstPage, unsi
     std::uint64_t entries[PageBlock::kBytes / machine::kSmallestPageBytes];
     const long bytes = kernel(SYS_pread64, m_file, entries, pages * sizeof *entries,
                               (block.address() / machine::pageBytes() + firstPage) * sizeof *entries);
+    noteOwnRead();
     Count count;
     for (long i = 0; i < bytes / long{sizeof *entries}; ++i) {
         // NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): the kernel has filled it

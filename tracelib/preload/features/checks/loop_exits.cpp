@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/base/own_reads.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
@@ -99,18 +100,22 @@ std::uint64_t hashOfStatics() {
     return hashes[0];
 }
 
-/// The kernel also counts the reads inside stdio, which no wrapper sees.
+/// The program's, in this thread. The kernel also counts the reads inside stdio, which no wrapper sees.
 std::uint64_t countReads() {
     constexpr std::string_view kLabel = "syscr:";
     char lines[256];
-    readText("/proc/thread-self/io", lines, sizeof lines);
+    std::uint64_t own = 0;
+    do { // the handler of the checkpoint signal can read in between
+        own = ownReads();
+        readText("/proc/thread-self/io", lines, sizeof lines);
+    } while (ownReads() > own + 1);
     std::string_view text = lines;
     const std::size_t label = text.find(kLabel);
     if (label == std::string_view::npos) {
         return 0;
     }
     text.remove_prefix(label + kLabel.size());
-    return takeNumber(text) + 1; // with this read
+    return takeNumber(text) - own;
 }
 
 } // namespace
@@ -134,12 +139,9 @@ void LoopExits::begin(bool isPython) {
     m_reads = countReads();
 }
 
-bool LoopExits::exist() {
-    const bool hasRead = countReads() > m_reads + 1;
-    const bool found = hasRead || (!m_isPython && hashOfStatics() != m_statics) || anotherThreadCanAct() ||
-                       awaitsSignal(m_isPython);
-    m_reads = countReads();
-    return found;
+bool LoopExits::exist() const {
+    return countReads() != m_reads || (!m_isPython && hashOfStatics() != m_statics) ||
+           anotherThreadCanAct() || awaitsSignal(m_isPython);
 }
 
 } // namespace stopline::preload

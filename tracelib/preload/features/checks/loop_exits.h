@@ -16,7 +16,7 @@ class LoopExits {
     [[nodiscard]] bool hasBegun() const { return m_hasBegun; }
     /// The loop has read a descriptor or changed a static variable since begin(), or another thread or a
     /// signal handler can change its condition.
-    [[nodiscard]] bool exist();
+    [[nodiscard]] bool exist() const;
 
   private:
     bool m_hasBegun = false;
