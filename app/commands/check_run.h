@@ -27,6 +27,7 @@ class CheckRun {
 
     [[nodiscard]] const QString& file() const { return m_file; }
     /// After a rank has ended, the launcher gets time to end the job with its own messages and exit code.
+    /// It is for --each-job, where a rank can also run without Stopline.
     void awaitLauncher() { m_awaitsLauncher = true; }
     /// Call it before the job starts.
     void watch(replay::RecordingJob& job);
@@ -44,6 +45,7 @@ class CheckRun {
 
   private:
     void searchDeadlock(replay::RecordingJob& job);
+    void warnOfStandstill(const replay::Finding& finding);
     void endJob(replay::RecordingJob& job, std::string_view why);
     void onOutput(int stream, const QByteArray& bytes);
 
@@ -56,6 +58,7 @@ class CheckRun {
     bool m_awaitsLauncher = false;
     bool m_ending = false;
     bool m_kept = false;
+    QStringList m_warnings; ///< that were shown while the job ran
     OutputTail m_output;
     SampledStacks m_stacks; ///< of the local ranks that were outside MPI
     replay::LoadedRecording m_loaded;
