@@ -2,6 +2,7 @@
 #include "app/batch/script_runner.h"
 #include "app/cli/command_line.h"
 #include "app/cli/debug_log_option.h"
+#include "app/cli/output_options.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
@@ -193,6 +194,10 @@ int main(int argc, char* argv[]) {
     std::signal(SIGXFSZ, SIG_IGN); // at `ulimit -f` our write fails, and we say so
     hideLocaleWarning();
     app::CommandLine line = app::parseCommandLine(arguments);
+    if (const QString wrong = app::whyNoOutputs(line); !wrong.isEmpty()) {
+        app::say(wrong);
+        return app::kScriptWrong;
+    }
     if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return app::kScriptWrong;

@@ -19,7 +19,7 @@ stopline_component(stopline_output history/output QT core USES stopline_mi stopl
 stopline_component(stopline_report checks/report QT core USES stopline_findings stopline_output)
 stopline_component(stopline_export recording/export QT core USES stopline_recordings stopline_output)
 stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native)
-stopline_component(stopline_job job GROUPED APART history launch recorder stored QT core USES stopline_containment stopline_history_files stopline_file_protection stopline_recordings stopline_link stopline_launcher)
+stopline_component(stopline_job job GROUPED APART history launch recorder stored QT core USES stopline_containment stopline_history_files stopline_file_protection stopline_recordings stopline_link stopline_launcher stopline_output)
 target_link_libraries(stopline_job PRIVATE ${CMAKE_DL_LIBS})
 stopline_component(stopline_queries queries QT core USES stopline_job)
 stopline_component(stopline_rewind rewind QT core USES stopline_queries)

@@ -51,7 +51,7 @@ Result<QString> writeNpy(const ArrayLayout& layout, QVector<qint64> lengths, QBy
         std::ranges::reverse(lengths);
     }
     const QString shape = pythonTuple(lengths);
-    const Status written = writeExportFile(path, [&](QIODevice& file) {
+    const Status written = writeExportFile(path, kNpyOutput, [&](QIODevice& file) {
         constexpr qsizetype kPieceBytes = 4 << 20;
         bool ok = file.write(npyHeader(layout, shape)) > 0;
         for (qsizetype from = 0; ok && from < elements.size(); from += kPieceBytes) {

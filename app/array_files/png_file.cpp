@@ -46,7 +46,7 @@ Result<QString> writePng(const WholeArray& whole, const QString& path, const Arr
     }
     ArrayScan::Plane plane{2, whole.origin[2] + whole.extent[2] / 2};
     ArrayScan scan(std::make_shared<WholeArray>(whole), plane);
-    const Status written = writeExportFile(path, [&](QIODevice& file) {
+    const Status written = writeExportFile(path, kPictureOutput, [&](QIODevice& file) {
         while (!scan.advance(Deadline::slice())) {
             if (!proceed(int(100 * scan.progress()))) {
                 return false;

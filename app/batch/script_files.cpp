@@ -1,6 +1,8 @@
 #include "app/batch/script_files.h"
 
+#include "app/batch/transcript_kind.h"
 #include "gdbmi/base/native/native_text.h"
+#include "replay/history/output/output_file.h"
 
 namespace stopline::app {
 
@@ -21,11 +23,13 @@ QString TextSink::openTranscript(const QString& path) {
     if (path.isEmpty()) {
         return {};
     }
-    m_transcript.setFileName(path);
-    if (!m_transcript.open(QIODevice::WriteOnly)) {
+    const Result<int> descriptor = replay::openGrowingOutput(path, kTranscriptOutput);
+    if (!descriptor || !m_transcript.open(descriptor.value(), QIODevice::WriteOnly, QFileDevice::AutoCloseHandle)) {
         return QStringLiteral("The transcript %1 cannot be written: %2.")
-            .arg(path, m_transcript.errorString());
+            .arg(path, descriptor ? m_transcript.errorString() : descriptor.error().text);
     }
+    m_path = path;
+    m_isAtStart = !replay::isOutputStream(path);
     return {};
 }
 
@@ -33,8 +37,9 @@ void TextSink::write(std::FILE* stream, const QString& line) {
     const QByteArray bytes = line.toUtf8() + '\n';
     std::fwrite(bytes.constData(), 1, static_cast<std::size_t>(bytes.size()), stream);
     std::fflush(stream);
-    if (m_transcript.isOpen() && (m_transcript.write(bytes) < 0 || !m_transcript.flush())) {
-        std::fprintf(stderr, "stopline: The transcript %s is incomplete: %s.\n", qPrintable(m_transcript.fileName()),
+    const QByteArray title = std::exchange(m_isAtStart, false) ? transcriptTitleBefore(bytes) : QByteArray();
+    if (m_transcript.isOpen() && (m_transcript.write(title + bytes) < 0 || !m_transcript.flush())) {
+        std::fprintf(stderr, "stopline: The transcript %s is incomplete: %s.\n", qPrintable(m_path),
                      qPrintable(m_transcript.errorString()));
         m_transcript.close();
     }

@@ -22,6 +22,8 @@ class TextSink {
 
   private:
     QFile m_transcript;
+    QString m_path;
+    bool m_isAtStart = false; ///< of a file that a later run must recognise
 };
 
 } // namespace stopline::app

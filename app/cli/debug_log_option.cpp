@@ -1,8 +1,8 @@
 #include "app/cli/debug_log_option.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/history/output/output_file.h"
 
-#include <QFile>
 #include <QLoggingCategory>
 #include <QSysInfo>
 
@@ -38,10 +38,12 @@ QString startDebugLog(const QString& path, const QStringList& arguments) {
     if (path.isEmpty()) {
         return {};
     }
-    if (const std::string wrong = diagnostics::openLogFile(QFile::encodeName(path).toStdString());
-        !wrong.empty()) {
-        return QString::fromStdString(wrong);
+    const Result<int> file = replay::openGrowingOutput(path, replay::kDebugLogOutput);
+    if (!file) {
+        return QStringLiteral("The debug log %1 cannot be written: %2. Give --debug-log another name.")
+            .arg(path, file.error().text);
     }
+    diagnostics::logToFile(file.value());
     STOPLINE_LOG("Stopline " STOPLINE_VERSION ", Qt ", qVersion(), ", Linux ",
                  QSysInfo::kernelVersion().toStdString());
     STOPLINE_LOG("stopline ", arguments.join(u' ').toStdString());

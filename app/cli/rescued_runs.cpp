@@ -1,5 +1,9 @@
 #include "app/cli/rescued_runs.h"
 
+#include "replay/history/describe/words.h"
+#include "replay/job/recorder/recording_evidence.h"
+#include "replay/job/recorder/recording_files.h"
+
 #include <QCoreApplication>
 #include <QDateTime>
 #include <QDir>
@@ -19,19 +23,34 @@ QDir rescueRoot() {
             u"/stopline/rescued"_s};
 }
 
+bool hasEvidence(const QDir& folder) {
+    return std::ranges::any_of(folder.entryInfoList({u"*.stopline"_s}, QDir::Files),
+                               [](const QFileInfo& file) { return replay::holdsEvidence(file.filePath()); });
+}
+
 /// One lost connection can end many sessions, and some may still be saving. So recent folders all stay.
-void removeOldRescues() {
+/// Returns a sentence about the older ones that stay for their failures, or an empty text.
+QString removeOldRescues() {
     constexpr int kKeptRuns = 3;
     const QDateTime recent = QDateTime::currentDateTime().addSecs(-600);
     int kept = 0;
+    quint64 evidenceBytes = 0;
     for (const QFileInfo& entry : rescueRoot().entryInfoList({u"20*-*-*"_s}, QDir::Dirs | QDir::NoSymLinks,
                                                              QDir::Name | QDir::Reversed)) {
         QDir folder(entry.filePath());
         const bool hasRun = !folder.entryList({u"*.stopline"_s}).isEmpty();
-        if ((!hasRun || ++kept > kKeptRuns) && entry.lastModified() < recent) {
+        if ((hasRun && ++kept <= kKeptRuns) || entry.lastModified() >= recent) {
+            continue;
+        }
+        if (hasEvidence(folder)) {
+            evidenceBytes += replay::diskBytesOf(folder.path());
+        } else {
             folder.removeRecursively();
         }
     }
+    return evidenceBytes == 0 ? QString()
+                              : u" Older runs with failures keep %1 in %2 until you delete them."_s.arg(
+                                    bytesText(evidenceBytes), rescueRoot().path());
 }
 
 } // namespace
@@ -49,10 +68,12 @@ QString createRescueFolder() {
 void noteRescuedRun(const QString& folder, const RescuedRun& run) {
     QSettings settings;
     settings.beginGroup(kRescuedGroup);
-    settings.setValue(QFileInfo(folder).fileName(), QStringList{run.file, run.text});
+    const QString key = QFileInfo(folder).fileName();
+    settings.setValue(key, QStringList{run.file, run.text});
     settings.sync();
-    if (!run.file.isEmpty()) {
-        removeOldRescues();
+    if (const QString older = run.file.isEmpty() ? QString() : removeOldRescues(); !older.isEmpty()) {
+        settings.setValue(key, QStringList{run.file, run.text + older});
+        settings.sync();
     }
 }
 

@@ -2,9 +2,10 @@
 
 #include "app/cli/launch_options.h"
 #include "app/cli/rescued_runs.h"
+#include "app/script/good_run.h"
 #include "app/script/program_path.h"
-#include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QDateTime>
@@ -26,8 +27,7 @@ constexpr int kRescueLookMs = 50;
 
 void removeRescueFile(const QString& file) {
     if (!file.isEmpty()) {
-        QFile::remove(file);
-        replay::removeLargeOriginals(file);
+        replay::removeRecording(file);
     }
 }
 
@@ -103,6 +103,7 @@ void RunRescue::save(Stage stage) {
         request.imaged =
             stage == Stage::Calls ? QVector<RankId>() : QVector<RankId>{m_session.ranks().shownRank()};
     }
+    request.hasFailed = !whyRunIsNotGood(m_session).isEmpty();
     request.progress = [](const QString&) {};
     request.done = [this, file = request.file](const Result<QString>& result) {
         QTimer::singleShot(0, this, [this, file, result] { onSaved(file, result); });

@@ -9,11 +9,15 @@
 #include "replay/history/output/output_file.h"
 #include "replay/job/launch/seeker_presence.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QCoreApplication>
+#include <QDir>
 #include <QFile>
+#include <QFileInfo>
+#include <QProcess>
 
 #include <cstdio>
 
@@ -27,6 +31,21 @@ namespace {
 constexpr QStringView kNothingChecked = u"No rank called MPI_Init, so nothing was checked. If no cause is "
                                         u"given above, `stopline doctor` examines the job.";
 
+bool dropsRecording(const CommandLine& line) {
+    return QFileInfo(line.recordFile) == QFileInfo(QProcess::nullDevice());
+}
+
+/// The run is recorded under this name until it turns out to be worth keeping.
+QString provisionalName(const CommandLine& line) {
+    const QString wanted = dropsRecording(line) ? QDir::temp().filePath(u"check.stopline"_s) : line.recordFile;
+    QString name = wanted + u'.' + QString::number(QCoreApplication::applicationPid());
+    // In a container, a killed run may have had the same process number.
+    while (QFile::exists(name) || QFile::exists(name + u".part"_s)) {
+        name += u'0';
+    }
+    return name;
+}
+
 /// Finds what would spoil the run only after it had ended.
 QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     QStringList problems{suppressions.loadDefault(line.launch.workingDirectory)};
@@ -36,11 +55,8 @@ QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     for (const QString& rule : line.check.suppressions) {
         problems << suppressions.add(rule);
     }
-    for (const QString& path :
-         {line.check.html, line.check.sarif, line.check.searchesHistory() ? QString() : line.recordFile}) {
-        if (const Status usable = path.isEmpty() ? Status(Unit{}) : checkOutput(path); !usable) {
-            problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, usable.error().text);
-        }
+    if (!line.check.searchesHistory() && !dropsRecording(line)) {
+        problems << whyNoRecording(line.recordFile);
     }
     problems.removeAll(QString());
     return problems.value(0);
@@ -81,8 +97,8 @@ int presentReport(const CommandLine& line, const CheckReport& report, bool inter
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
-    const bool html = writeReport(line.check.html, [&report] { return htmlReport(report); });
-    const bool sarif = writeReport(line.check.sarif, [&report] { return sarifReport(report); });
+    const bool html = writeReport(line.check.html, kHtmlOutput, [&report] { return htmlReport(report); });
+    const bool sarif = writeReport(line.check.sarif, kSarifOutput, [&report] { return sarifReport(report); });
     if (!html || !sarif || interrupted) {
         return kScriptWrong;
     }
@@ -100,7 +116,9 @@ void completeReport(const CommandLine& line, CheckRun& run, CheckReport& report,
         report.unchecked.removeAll(UncheckedFeatures::textOf(UncheckedFeatures::PendingReceives));
     }
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
-    report.recording = hasFailed(report) || interrupted ? run.keep(line.recordFile) : QString();
+    if ((hasFailed(report) || interrupted) && !dropsRecording(line)) {
+        report.recording = run.keep(line.recordFile);
+    }
 }
 
 /// The debugger's search helps only where this one has found something.
@@ -186,8 +204,8 @@ QString trialsText(const RaceTrials& trials) {
 
 } // namespace
 
-bool writeReport(const QString& path, const std::function<QByteArray()>& contents) {
-    const Status written = path.isEmpty() ? Status(Unit{}) : writeOutput(path, contents());
+bool writeReport(const QString& path, const OutputKind& kind, const std::function<QByteArray()>& contents) {
+    const Status written = path.isEmpty() ? Status(Unit{}) : writeOutput(path, kind, contents());
     if (!written) {
         say(u"%1 cannot be written: %2."_s.arg(path, written.error().text));
     }
@@ -218,8 +236,8 @@ int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present) 
         return kScriptWrong;
     }
     const bool reports = !line.check.html.isEmpty() || !line.check.sarif.isEmpty();
-    CheckRun run(line.recordFile + u'.' + QString::number(QCoreApplication::applicationPid()),
-                 line.check.timeout, reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
+    CheckRun run(provisionalName(line), line.check.timeout,
+                 reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
     if (line.eachJob) {
         run.awaitLauncher();
     }

@@ -3,6 +3,7 @@
 
 #include "app/commands/record_main.h"
 #include "replay/checks/report/report.h"
+#include "replay/history/output/output_kind.h"
 #include "replay/job/recorder/private_contents.h"
 
 namespace stopline::app {
@@ -19,6 +20,7 @@ using PresentCheck = std::function<int(const replay::CheckReport& report, bool i
 /// As runCheck(), but the caller presents the result. `end` is how the job itself has ended.
 int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present);
 /// Says why if it fails. An empty path needs no file.
-[[nodiscard]] bool writeReport(const QString& path, const std::function<QByteArray()>& contents);
+[[nodiscard]] bool writeReport(const QString& path, const replay::OutputKind& kind,
+                               const std::function<QByteArray()>& contents);
 
 } // namespace stopline::app

@@ -4,12 +4,8 @@
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/evidence/check_results.h"
 #include "replay/checks/findings/hangs/deadlocks.h"
-#include "replay/files/journal_archive.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job.h"
-
-#include <QFile>
-
-#include <cstdio>
 
 namespace stopline::app {
 
@@ -32,8 +28,7 @@ CheckRun::CheckRun(QString file, std::chrono::milliseconds timeout, Output outpu
 
 CheckRun::~CheckRun() {
     if (!m_kept) {
-        QFile::remove(m_file);
-        removeLargeOriginals(m_file);
+        removeRecording(m_file);
     }
 }
 
@@ -160,11 +155,7 @@ QString CheckRun::analyse(const RunEnd& end) {
 
 QString CheckRun::keep(const QString& name) {
     m_kept = true;
-    if (std::rename(QFile::encodeName(m_file).constData(), QFile::encodeName(name).constData()) != 0) {
-        return m_file;
-    }
-    moveLargeOriginals(m_file, name);
-    return name;
+    return nameRecording(m_file, name) ? name : m_file;
 }
 
 std::vector<std::vector<FindingSource>> CheckRun::stacks() const {

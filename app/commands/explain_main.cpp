@@ -9,7 +9,6 @@
 #include "replay/explain/answer/presentation.h"
 #include "replay/explain/explain_budget.h"
 #include "replay/explain/explainer.h"
-#include "replay/history/output/output_file.h"
 
 #include <QJsonDocument>
 
@@ -61,12 +60,6 @@ bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run, std::chrono::sec
 } // namespace
 
 int runExplain(replay::UsesAll session, const CommandLine& line) {
-    if (const Status usable =
-            line.check.html.isEmpty() ? Status(Unit{}) : replay::checkOutput(line.check.html);
-        !usable) {
-        say(u"%1 cannot be written: %2. Name another file."_s.arg(line.check.html, usable.error().text));
-        return kScriptWrong;
-    }
     TerminalConsent consent;
     consent.askAhead(line.comparison.reference);
     if (consent.refused()) {
@@ -114,7 +107,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
                          : text.rest(result).join(u'\n').toUtf8())
                   .constData());
     std::fflush(stdout);
-    if (!writeReport(line.check.html,
+    if (!writeReport(line.check.html, replay::kHtmlOutput,
                      [&] { return htmlPage(result, publicCommandOf(session.job().launch())); })) {
         return kScriptWrong;
     }

@@ -1,4 +1,5 @@
 #include "app/batch/exit_codes.h"
+#include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
@@ -15,7 +16,7 @@ namespace {
 
 QString writeChrome(const replay::LoadedRecording& loaded, const QString& path) {
     QString wrong;
-    const Status written = replay::writeOutput(path, [&](QIODevice& file) {
+    const Status written = replay::writeOutput(path, replay::kChromeOutput, [&](QIODevice& file) {
         wrong = replay::exportChrome(loaded, file);
         return wrong.isEmpty();
     });
@@ -23,8 +24,11 @@ QString writeChrome(const replay::LoadedRecording& loaded, const QString& path) 
 }
 
 QString writeStripped(const QString& from, const QString& path) {
-    const Status usable = replay::checkOutput(path);
-    return usable ? replay::writeStrippedCopy(from, path) : usable.error().text;
+    const Result<QString> notice = replay::writeStrippedCopy(from, path);
+    if (notice && !notice.value().isEmpty()) {
+        say(notice.value());
+    }
+    return notice.error().text;
 }
 
 } // namespace

@@ -40,7 +40,7 @@ int runExtraction(const CommandLine& line) {
         code = 128 + signal;
         loop.quit();
     });
-    extraction.start(line.recordFile);
+    extraction.start({.file = line.recordFile, .isReserved = true});
     if (!code) {
         loop.exec();
     }

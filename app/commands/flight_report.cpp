@@ -149,9 +149,7 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
                 u" Rank %1 was in time step %2."_s.arg(rankText(first)).arg(restored.timeStep);
         }
     }
-    // The values of variables are as private as the images.
-    const Status written =
-        replay::writeOutput(html, replay::htmlReport(report), replay::OutputAccess::OwnerOnly);
+    const Status written = replay::writeOutput(html, replay::kHtmlOutput, replay::htmlReport(report));
     say(written ? u"The report is in %1."_s.arg(html)
                 : u"%1 cannot be written: %2."_s.arg(html, written.error().text));
 }

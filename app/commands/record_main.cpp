@@ -9,6 +9,7 @@
 #include "replay/job/recorder/fault_rescue.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/hang_clock.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job.h"
 #include "replay/job/launch/signal_relay.h"
 
@@ -42,6 +43,16 @@ void say(const QString& text) {
         return;
     }
     std::fprintf(stderr, "stopline: %s\n", toNative(text).c_str());
+}
+
+bool nameRecording(const QString& from, const QString& to) {
+    const Result<QString> notice = replay::renameRecording(from, to);
+    if (!notice) {
+        say(QStringLiteral("The recording cannot be named %1, because %2. It is in %3.").arg(to, notice.error().text, from));
+    } else if (!notice.value().isEmpty()) {
+        say(notice.value());
+    }
+    return notice.ok();
 }
 
 /// The launcher is stopped while an interrupted job is saved: it may have got the signal too, and would kill the agents.
@@ -146,45 +157,43 @@ void reportOriginals(const CommandLine& line, const RunEnd& end) {
 
 /// Runs until one fails. What a run that went well has recorded is not kept.
 int runUntilFail(const CommandLine& line) {
+    if (const QString wrong = replay::whyNoRecording(line.recordFile); !wrong.isEmpty()) {
+        say(wrong);
+        return kScriptWrong;
+    }
     const QString trial = line.recordFile + QStringLiteral(".trial");
     for (int run = 1; run <= line.untilFail; ++run) {
         const quint64 jitter = line.jitter == 0 ? 0 : line.jitter + quint64(run - 1);
+        const bool hadTrial = QFile::exists(trial); // a run that records nothing leaves it
         const RunEnd end = runOnce(line, trial, jitter);
         if (!end.started) {
             return end.code;
         }
-        if (!end.interrupted && end.failure.isEmpty()) {
-            QFile::remove(trial);
-            replay::removeLargeOriginals(trial);
+        const bool passed = !end.interrupted && end.failure.isEmpty();
+        if (end.recorded ? passed : !hadTrial) {
+            replay::removeRecording(trial);
+        }
+        if (passed) {
             continue;
         }
         const bool other = QFile::exists(line.recordFile);
         if (!end.recorded) {
-            QFile::remove(trial);
-            replay::removeLargeOriginals(trial);
             say(QStringLiteral("Run %1: no rank has called MPI: nothing is recorded%2.")
                     .arg(run)
                     .arg(other ? QStringLiteral(", and %1 stays as it was").arg(line.recordFile) : QString()));
             return end.code != 0 ? end.code : kScriptFailed;
         }
-        if (other) {
-            QFile::remove(line.recordFile);
-        }
-        if (!QFile::rename(trial, line.recordFile)) {
-            say(QStringLiteral("The recording could not be renamed to %1. It is in %2.").arg(line.recordFile, trial));
-        } else {
-            replay::moveLargeOriginals(trial, line.recordFile);
-        }
+        const QString kept = nameRecording(trial, line.recordFile) ? line.recordFile : trial;
         if (end.interrupted) {
             say(QStringLiteral("Interrupted in run %1 of %2%3: its recording is kept. stopline open %4 shows how far it was.")
                     .arg(run)
                     .arg(line.untilFail)
-                    .arg(seedText(jitter), line.recordFile));
+                    .arg(seedText(jitter), kept));
         } else {
             say(QStringLiteral("Run %1 of %2 failed%3: %4. stopline open %5 shows it; Replay run there executes it again.")
                     .arg(run)
                     .arg(line.untilFail)
-                    .arg(seedText(jitter), end.failure, line.recordFile));
+                    .arg(seedText(jitter), end.failure, kept));
         }
         return end.code != 0 ? end.code : kScriptFailed;
     }

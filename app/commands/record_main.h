@@ -34,6 +34,9 @@ RunEnd recordJob(const CommandLine& line);
 /// Records one run, which `prepare` may change before it starts.
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {});
 
+/// Gives a finished recording its final name, and says what became of an earlier one, or why it failed.
+[[nodiscard]] bool nameRecording(const QString& from, const QString& to);
+
 /// From now on signals go to the launcher. While `owner` lives, `handle` is called for those that end a job.
 void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle);
 

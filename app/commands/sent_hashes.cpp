@@ -2,6 +2,7 @@
 
 #include "replay/job/rank_view.h"
 #include "replay/recording/recording_reader.h"
+#include "replay/recording/value_filter.h"
 #include "tracelib/format/logs/values.h"
 
 #include <map>
@@ -33,19 +34,7 @@ std::map<std::uint64_t, std::int64_t> sentHashesOf(const std::string& values) {
 } // namespace
 
 std::string withoutSentHashes(const std::string& values) {
-    std::string kept;
-    trace::ValueWriter writer;
-    for (trace::ValueReader log = readerOfValues(values); log.kind() != trace::ValueKind::None; log.next()) {
-        if (log.kind() == trace::ValueKind::Sent) {
-            continue;
-        }
-        const bool hasBytes = trace::carriesBytes(log.kind()) && log.value() > 0;
-        const std::size_t used = kept.size();
-        kept.resize(used + trace::ValueWriter::kItemBytes + (hasBytes ? std::size_t(log.value()) : 0));
-        auto* const end = reinterpret_cast<std::byte*>(kept.data() + used);
-        kept.resize(used + writer.put(end, log.kind(), log.event(), log.value(), log.bytes()));
-    }
-    return kept;
+    return replay::withoutValuesOf(trace::ValueKind::Sent, values);
 }
 
 QString compareSentHashes(const replay::RecordingFile& original, const replay::RecordingFile& copy) {

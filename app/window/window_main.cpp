@@ -163,7 +163,7 @@ int runWindow(char* programName, const CommandLine& line) {
             QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
         }
         settleWindow(&window);
-        const Status saved = replay::writeOutput(line.screenshotFile, [&](QIODevice& file) {
+        const Status saved = replay::writeOutput(line.screenshotFile, replay::kPictureOutput, [&](QIODevice& file) {
             return window.grab().save(&file, qPrintable(QFileInfo(line.screenshotFile).suffix()));
         });
         if (!saved) {

@@ -3,7 +3,7 @@
 namespace stopline::mi {
 
 TranscriptWriter::TranscriptWriter(const QString& path) : m_file(path) {
-    static_cast<void>(m_file.open(QIODevice::WriteOnly | QIODevice::Truncate)); // see ok()
+    static_cast<void>(m_file.open(QIODevice::WriteOnly | QIODevice::Truncate, QFile::ReadOwner | QFile::WriteOwner)); // see ok()
 }
 
 // Unbuffered to the file: the transcript of a session that crashed is the interesting one.

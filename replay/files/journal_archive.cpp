@@ -285,9 +285,4 @@ void removeLargeOriginals(const QString& recording, const QStringList& except) {
     QDir().rmdir(large.path());
 }
 
-void moveLargeOriginals(const QString& fromRecording, const QString& toRecording) {
-    removeLargeOriginals(toRecording);
-    QDir().rename(largeOriginalsOf(fromRecording).path(), largeOriginalsOf(toRecording).path());
-}
-
 } // namespace stopline::replay

@@ -34,8 +34,7 @@ struct JournalFiles {
 [[nodiscard]] QStringList largeOriginalsIn(const QByteArray& archive);
 /// For a copy of a recording.
 void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording, const QString& toRecording);
-/// For a recording that is removed, replaced or renamed.
+/// For a recording that is removed or replaced.
 void removeLargeOriginals(const QString& recording, const QStringList& except = {});
-void moveLargeOriginals(const QString& fromRecording, const QString& toRecording);
 
 } // namespace stopline::replay

@@ -65,6 +65,14 @@ int openLockFile(const QString& path, int flags) {
                   DEFFILEMODE);
 }
 
+bool hasFiles(const QString& recording) {
+    return std::ranges::any_of(std::array{u""_s, u".part"_s, u".files"_s, u".history"_s},
+                               [&recording](const QString& suffix) {
+                                   const QFileInfo file(recording + suffix);
+                                   return file.exists() || file.isSymLink();
+                               });
+}
+
 bool isReserved(const QString& recording) {
     const int lock = openLockFile(lockFileOf(recording), 0);
     if (lock < 0) {
@@ -78,28 +86,38 @@ bool isReserved(const QString& recording) {
 
 } // namespace
 
-RecordingName::RecordingName(const QString& wanted) : m_wanted(wanted), m_path(wanted) {
+RecordingName::RecordingName(const QString& wanted, Choice choice) : m_wanted(wanted), m_path(wanted) {
+    if (choice == Choice::Unused) {
+        claimFrom(2);
+        return;
+    }
     if (const QFileInfo file(wanted); wanted.isEmpty() || (file.exists() && !file.isFile())) {
         return;
     }
-    // The tasks of a job array start one after the other. None may replace the recording of an earlier one.
-    m_hadCompany = std::ranges::any_of(siblings(), isReserved);
-    for (int number = 1;; ++number) {
-        const QString candidate = numbered(number);
-        const auto isUsed = [&] {
-            return (number > 1 || m_hadCompany) &&
-                   (QFile::exists(candidate) || QFile::exists(candidate + u".part"_s));
-        };
-        const Claim claimed = isUsed() ? Claim::Taken : claim(candidate);
-        if (claimed == Claim::Impossible || (claimed == Claim::Granted && !isUsed())) {
-            m_path = candidate;
-            break;
-        }
-        release();
+    if (choice == Choice::Exact) {
+        m_isTaken = claim(wanted) == Claim::Taken;
+    } else {
+        // The tasks of a job array start one after the other. None may replace the recording of an earlier
+        // one.
+        m_hadCompany = std::ranges::any_of(siblings(), isReserved);
+        claimFrom(1);
     }
     m_began = QFileInfo(lockFileOf(m_path)).lastModified();
     m_heartbeat.callOnTimeout([this] { ::futimens(m_lock, nullptr); });
     m_heartbeat.start(kHeartbeat);
+}
+
+void RecordingName::claimFrom(int first) {
+    for (int number = first;; ++number) {
+        const QString candidate = numbered(number);
+        const auto isUsed = [&] { return (number > 1 || m_hadCompany) && hasFiles(candidate); };
+        const Claim claimed = isUsed() ? Claim::Taken : claim(candidate);
+        if (claimed == Claim::Impossible || (claimed == Claim::Granted && !isUsed())) {
+            m_path = candidate;
+            return;
+        }
+        release();
+    }
 }
 
 RecordingName::~RecordingName() {

@@ -16,19 +16,29 @@ namespace stopline::replay {
 /// locks.
 class RecordingName {
   public:
+    enum class Choice {
+        Free,   ///< as described above
+        Exact,  ///< the wanted name; see isTaken()
+        Unused, ///< a numbered name that no file has. It is for a moment, and any thread may ask for it.
+    };
+
     /// Where no file can be created, the result is `wanted`, and the writer of the recording reports the
     /// reason.
-    explicit RecordingName(const QString& wanted);
+    explicit RecordingName(const QString& wanted, Choice choice = Choice::Free);
     ~RecordingName();
     RecordingName(const RecordingName&) = delete;
     RecordingName& operator=(const RecordingName&) = delete;
 
     [[nodiscard]] const QString& path() const { return m_path; }
+    /// With Choice::Exact: a running job has the name.
+    [[nodiscard]] bool isTaken() const { return m_isTaken; }
     /// Another run has used the wanted name, or a numbered form of it, since this one began.
     [[nodiscard]] bool shared() const;
 
   private:
     enum class Claim { Granted, Taken, Impossible };
+    /// Reserves the first name from this number on that is not in use.
+    void claimFrom(int first);
     [[nodiscard]] Claim claim(const QString& path);
     [[nodiscard]] bool takeOver(const QString& lock);
     void release();
@@ -42,6 +52,7 @@ class RecordingName {
     QString m_takeover; ///< the file that proves that this run has inherited an abandoned reservation
     QDateTime m_began;  ///< by the file system's clock
     bool m_hadCompany = false;
+    bool m_isTaken = false;
     QTimer m_heartbeat;
 };
 

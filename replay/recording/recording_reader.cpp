@@ -447,6 +447,7 @@ class Parser {
             m_file.took = fileNumber(fields, "took", 0);
             m_file.exitCode = static_cast<int>(fileNumber(fields, "code", -1));
             m_file.firstFailed = static_cast<std::int32_t>(fileNumber(fields, "failed", -1));
+            m_file.savedAtFailure = fileNumber(fields, "savedAtFailure", 0) != 0;
             m_file.seal = fileField(fields, "seal");
             m_file.lost = fileField(fields, "lost");
             return;

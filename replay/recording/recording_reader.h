@@ -104,6 +104,7 @@ struct RecordingFile {
     std::string fileJournal;  ///< see ChunkType::Files; empty: files were not recorded
     std::string seal;         ///< see recording_seal.h
     bool stripped = false;    ///< a copy from which private contents were removed
+    bool savedAtFailure = false; ///< a debugging run that was saved at a crash or a deadlock
     std::int32_t firstFailed = -1; ///< the rank that failed first; -1: none, or not recorded
     std::string lost;         ///< what could not be written; empty: nothing
     bool finished = false;    ///< it has its last chunk

@@ -95,6 +95,10 @@ std::string RecordingWriter::open(const std::string& target) {
     }
     m_target = target;
     m_part = target + ".part";
+    struct stat earlier {};
+    for (int number = 2; ::lstat(m_part.c_str(), &earlier) == 0; ++number) {
+        m_part = target + ".part" + std::to_string(number);
+    }
     // An empty trial file shows what the umask or a default ACL grants. Others may have opened it, so it is not used.
     m_sharedMode = S_ISREG(info.st_mode) ? info.st_mode | S_IRUSR | S_IWUSR : DEFFILEMODE;
     int trial = createAnew(m_part, DEFFILEMODE);
@@ -116,6 +120,12 @@ std::string RecordingWriter::open(const std::string& target) {
     }
     m_size = sizeof header;
     return {};
+}
+
+void RecordingWriter::takeUsualPartName() {
+    if (const std::string usual = m_target + ".part"; std::rename(m_part.c_str(), usual.c_str()) == 0) {
+        m_part = usual;
+    }
 }
 
 void RecordingWriter::share() const {

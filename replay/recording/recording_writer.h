@@ -26,8 +26,12 @@ class RecordingWriter {
     [[nodiscard]] std::string open(const std::string& target);
     /// Gives it the permissions of an ordinary new file, but no more than the target had.
     void share() const;
-    /// The name that the file has until finish(): the target's with ".part" behind.
+    /// The name that the file has until finish(): the target's with ".part" behind. If an earlier file has that
+    /// name, a number follows.
     [[nodiscard]] const std::string& partName() const { return m_part; }
+    [[nodiscard]] bool hasUsualPartName() const { return m_part == m_target + ".part"; }
+    /// Replaces the file that has the usual name. After a failure, the numbered name stays.
+    void takeUsualPartName();
 
     /// Appends a chunk; false when there was no room for it (see fault()): the file is as before then.
     /// `position`: see ChunkHeader.

@@ -25,7 +25,7 @@ QString writePicture(const QString& path, const QWidget& widget,
         paint(painter);
         return painter.end();
     };
-    const Status written = replay::writeOutput(path, [&](QIODevice& file) {
+    const Status written = replay::writeOutput(path, replay::kPictureOutput, [&](QIODevice& file) {
         if (format == "svg") {
             QSvgGenerator svg;
             svg.setOutputDevice(&file);

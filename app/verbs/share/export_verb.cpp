@@ -52,6 +52,13 @@ QByteArray exportedExplanation(UsesAll session, const QString& file) {
                                    : explain::textLines(result).join(u'\n').toUtf8() + '\n';
 }
 
+const OutputKind& exportedKind(const QString& file) {
+    if (file.endsWith(u".html")) {
+        return kHtmlOutput;
+    }
+    return file.endsWith(u".sarif") ? kSarifOutput : kTextReportOutput;
+}
+
 QString whyNotExport(const Context& c) {
     if (c.line.words.value(0) == u"explanation") {
         if (c.session.client<Explainer>().explanation() == nullptr) {
@@ -91,7 +98,7 @@ Task<> exportVerb(Context& c) {
     } else {
         bytes = chainAsText(c.session).toUtf8();
     }
-    if (const Status written = writeOutput(path, bytes); !written) {
+    if (const Status written = writeOutput(path, exportedKind(path), bytes); !written) {
         co_return failure(u"%1 cannot be written: %2"_s.arg(path, written.error().text));
     }
     noteExportedFile(path);

@@ -77,6 +77,7 @@ Task<> saveRun(Context& c, SavingApi::Request request) {
     });
     request.progress = [&c](const QString& text) { c.progress(text); };
     request.done = answer;
+    request.hasFailed = !whyRunIsNotGood(c.session).isEmpty();
     c.session.saving().save(request);
     co_await c.until([&] { return answer.ready(); },
                      timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s));

@@ -6,10 +6,7 @@
 #include <cstdio>
 #include <cstring>
 #include <ctime>
-#include <fcntl.h>
-#include <fstream>
 #include <mutex>
-#include <sys/stat.h>
 #include <unistd.h>
 #include <vector>
 
@@ -66,12 +63,6 @@ void appendToLogFile(int file, std::string_view source, std::string_view text) {
     }
 }
 
-bool isEarlierLog(const std::string& path) {
-    std::string first(80, '\0');
-    std::ifstream(path).read(first.data(), std::ssize(first));
-    return first.find("[debugger] " + std::string(kLogTitle)) != std::string::npos;
-}
-
 } // namespace
 
 void setLogSink(LogSink sink) {
@@ -79,28 +70,10 @@ void setLogSink(LogSink sink) {
     logState().sink = std::move(sink);
 }
 
-std::string openLogFile(const std::string& path) {
-    const std::string cannot = "The debug log " + path + " cannot be written: ";
-    const int file =
-        ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY, S_IRUSR | S_IWUSR);
-    struct stat status {};
-    std::string wrong;
-    const bool opened = file >= 0 && ::fstat(file, &status) == 0;
-    const bool regular = opened && S_ISREG(status.st_mode);
-    if (regular && status.st_size > 0 && !isEarlierLog(path)) {
-        wrong = "the file exists and is no debug log";
-    } else if (!opened ||
-               (regular && (::fchmod(file, S_IRUSR | S_IWUSR) != 0 || ::ftruncate(file, 0) != 0))) {
-        wrong = std::strerror(errno);
-    }
-    if (!wrong.empty()) {
-        ::close(file);
-        return cannot + wrong + ". Give --debug-log another name.";
-    }
+void logToFile(int file) {
     setLogSink(
         [file](std::string_view source, std::string_view text) { appendToLogFile(file, source, text); });
     STOPLINE_LOG(kLogTitle, "; times are UTC");
-    return {};
 }
 
 void hideInLog(std::string secret) {

@@ -17,9 +17,9 @@ inline bool logIsOn = false;
 
 /// An empty sink switches the log off.
 void setLogSink(LogSink sink);
-/// Makes a file, readable by its owner only, the sink. Returns what is wrong, or an empty text. An existing
-/// file is replaced only if it is an earlier log.
-[[nodiscard]] std::string openLogFile(const std::string& path);
+/// Makes an open file the sink, and writes the title by which a later run recognises it. The descriptor stays
+/// open until the process ends.
+void logToFile(int file);
 /// The file will show a placeholder for this text.
 void hideInLog(std::string secret);
 void writeLog(std::string_view source, std::string_view text);

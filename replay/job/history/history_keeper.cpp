@@ -27,11 +27,6 @@ HistoryKeeper::HistoryKeeper(const HistoryOptions& options) : m_options(options)
 
 QString HistoryKeeper::start(const QString& recording, std::int64_t started) {
     m_started = started;
-    if (RecordingFile earlier; readRecordingFile(toNative(recording), earlier, BlocksIn::Skipped).empty()) {
-        if (const Result<StoredHistory> stored = StoredHistory::open(recording, earlier.started)) {
-            m_replaced = stored.value();
-        }
-    }
     if (const QString why = m_store.create(recording, started, m_options.budgetBytes); !why.isEmpty()) {
         return tr("No history can be kept, because %1.").arg(why);
     }
@@ -300,9 +295,6 @@ void HistoryKeeper::onRecordingFinished() {
         if (!set.isComplete) { // a late writer may have added a file again
             history::removeImages(m_store.stored().folder, m_store.stored().index, set.number);
         }
-    }
-    if (m_replaced) {
-        history::removeHistory(m_replaced->folder, m_replaced->index);
     }
     m_store.measureLastLog();
     const QString range = m_store.stored().rangeText();

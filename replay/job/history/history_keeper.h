@@ -59,7 +59,6 @@ class HistoryKeeper : public QObject {
 
     HistoryOptions m_options;
     HistoryStore m_store;
-    std::optional<StoredHistory> m_replaced;
     std::int64_t m_started = 0;
     std::map<RankId, Rank> m_ranks;
     std::size_t m_jobSize = 0;

@@ -6,6 +6,7 @@
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/saved_ranks.h"
 
+#include <QDir>
 #include <QFileInfo>
 
 namespace stopline::replay {
@@ -18,10 +19,23 @@ std::string historyFolderOf(const QString& recording, std::int64_t started) {
     return history::historyPathOf(toNative(QFileInfo(recording).absoluteFilePath()), started);
 }
 
+/// A job's recording begins with its start time.
+bool isRecordingOfRun(const QString& path, std::int64_t started) {
+    constexpr std::uint64_t kBeginningBytes = 1 << 20;
+    RecordingFile file;
+    return StoredHistory::exists(path, started) &&
+           readRecordingFile(toNative(path), file, BlocksIn::Skipped, kBeginningBytes).empty() &&
+           file.started == started;
+}
+
 } // namespace
 
+QString StoredHistory::pathOf(const QString& recording, std::int64_t started) {
+    return fromNative(historyFolderOf(recording, started));
+}
+
 bool StoredHistory::exists(const QString& recording, std::int64_t started) {
-    return QFileInfo::exists(fromNative(historyFolderOf(recording, started)));
+    return QFileInfo::exists(pathOf(recording, started));
 }
 
 Result<StoredHistory> StoredHistory::open(const QString& recording, std::int64_t started) {
@@ -62,6 +76,23 @@ QString StoredHistory::rangeText() const {
         sets.size() == 1 ? u"1 set"_s : u"%1 sets"_s.arg(sets.size()), bytesText(index.bytes()));
 }
 
+std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t started) {
+    if (isRecordingOfRun(recording, started)) {
+        return recording;
+    }
+    const QDir folder = QFileInfo(recording).absoluteDir();
+    for (const QFileInfo& history : folder.entryInfoList({u"*.history"_s}, QDir::Dirs | QDir::Hidden)) {
+        const QString name = folder.filePath(history.completeBaseName());
+        // If both are of this run, the finished one is a part that was extracted from the other.
+        for (const QString& candidate : QStringList{name + u".part"_s, name}) {
+            if (isRecordingOfRun(candidate, started)) {
+                return candidate;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
                                              const std::vector<SavedRank>& saved) {
     const HistoryPart part = file.saves.empty() ? HistoryPart() : decodeSaveRecord(file.saves.back()).part;
@@ -72,7 +103,8 @@ std::optional<HistorySource> historySourceOf(const QString& path, const Recordin
     if (!part.recording.empty()) {
         const QString original = fromNative(part.recording);
         const QString moved = QFileInfo(path).absolutePath() + u'/' + QFileInfo(original).fileName();
-        source.recording = StoredHistory::exists(moved, file.started) ? moved : original;
+        const std::optional<QString> beside = findRunWithHistory(moved, file.started);
+        source.recording = beside ? *beside : findRunWithHistory(original, file.started).value_or(original);
     } else if (!StoredHistory::exists(path, file.started)) {
         return std::nullopt;
     }

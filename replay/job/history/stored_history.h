@@ -18,6 +18,7 @@ struct StoredHistory {
 
     /// `started` is that of the recording. The text of an error follows "because".
     [[nodiscard]] static Result<StoredHistory> open(const QString& recording, std::int64_t started);
+    [[nodiscard]] static QString pathOf(const QString& recording, std::int64_t started);
     /// Whether there is one, even if it cannot be opened.
     [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
 
@@ -26,6 +27,10 @@ struct StoredHistory {
     /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
     [[nodiscard]] QString rangeText() const;
 };
+
+/// The recording of the run that started at this time and has a history. It is `recording`, or another one in
+/// that folder, because a later run may have moved it. Nothing if there is none.
+[[nodiscard]] std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t started);
 
 /// Nothing if the recording at `path` has no history, and is no part of one.
 [[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,

@@ -28,6 +28,7 @@ struct RunToSave {
     /// Asks a rank's agent. If it is set, the file gets the data logs, and can serve as a good run.
     std::function<void(RankId, const seek::Query&, const std::function<void(const seek::Answer&)>&)> ask = {};
     bool needsData = false; ///< it fails without them
+    bool hasFailed = false; ///< a rank has failed, or the job is deadlocked
 };
 
 /// The ranks may run on meanwhile. Their traces are fetched after their images, and so cover them.

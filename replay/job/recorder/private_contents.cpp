@@ -3,11 +3,15 @@
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
+#include "replay/job/history/stored_history.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/replay_launch.h"
+#include "replay/job/recorder/recording_files.h"
+#include "replay/recording/recording_name.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/recording/recording_writer.h"
 #include "replay/recording/stored_contributions.h"
+#include "replay/recording/value_filter.h"
 
 #include <QFile>
 
@@ -46,11 +50,19 @@ std::optional<std::string> strippedChunk(ChunkType type, std::string_view bytes,
         return with({{"command", ""}});
     case ChunkType::End:
         return with({{"seal", ""}});
+    case ChunkType::Values:
+        return withoutValuesOf(trace::ValueKind::Random, bytes);
     case ChunkType::Input:
         return "e";
     default:
         return type <= ChunkType::Start ? std::optional(std::string(bytes)) : std::nullopt;
     }
+}
+
+bool isStrippedCopyOf(const RecordingFile& original, const QString& path) {
+    RecordingFile copy;
+    return readRecordingFile(toNative(path), copy, BlocksIn::Skipped).empty() && copy.started == original.started &&
+           copy.seal.empty() && privateContents(copy).isEmpty() && !StoredHistory::exists(path, copy.started);
 }
 
 } // namespace
@@ -63,6 +75,9 @@ QStringList privateContents(const RecordingFile& file) {
     QStringList command = recordedCommand(file);
     for (const QString& variable : takeVariablesFrom(command)) {
         lines << u"value of "_s + printable(variable.section(u'=', 0, 0));
+    }
+    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) { return hasRandomBytes(rank.values); })) {
+        lines << u"random bytes that the ranks got from the system"_s;
     }
     const JournalFiles journal = listJournal(QByteArray::fromStdString(file.fileJournal));
     for (const QString& path : journal.saved) {
@@ -117,14 +132,22 @@ QStringList publicCommandOf(const LaunchSpec& launch) {
     return command;
 }
 
-QString writeStrippedCopy(const QString& from, const QString& to) {
+Result<QString> writeStrippedCopy(const QString& from, const QString& to) {
+    const auto failed = [](const QString& why) { return Error{ErrorCode::Unavailable, why}; };
+    if (const Status usable = checkRecordingName(to); !usable) {
+        return usable.error();
+    }
+    const RecordingName name(to, RecordingName::Choice::Exact);
+    if (name.isTaken()) {
+        return failed(u"another run is using that name"_s);
+    }
     const std::string source = QFile::encodeName(from).toStdString();
     RecordingFile file;
     RecordingWriter writer;
     std::string error = readRecordingFile(source, file, BlocksIn::Skipped);
     error = error.empty() ? writer.open(QFile::encodeName(to).toStdString()) : error;
     if (!error.empty()) {
-        return QString::fromStdString(error);
+        return failed(QString::fromStdString(error));
     }
     bool whole = writer.addInPieces(
         ChunkType::Files, withoutContents(QByteArray::fromStdString(file.fileJournal)).toStdString());
@@ -136,10 +159,16 @@ QString writeStrippedCopy(const QString& from, const QString& to) {
     });
     if (!error.empty() || !whole) {
         writer.discard();
-        return whole ? QString::fromStdString(error) : qt_error_string(writer.fault());
+        return failed(whole ? QString::fromStdString(error) : qt_error_string(writer.fault()));
+    }
+    Result<QString> notice = isStrippedCopyOf(file, to) ? QString() : setAsideEarlierRecording(to);
+    if (!notice) {
+        writer.discard();
+        return notice;
     }
     writer.share();
-    return QString::fromStdString(writer.finish());
+    error = writer.finish();
+    return error.empty() ? notice : failed(QString::fromStdString(error));
 }
 
 } // namespace stopline::replay

@@ -1,6 +1,8 @@
 // The parts of a recording that hold the user's data: standard input, the values of environment variables,
-// original files and data logs.
+// random bytes, original files and data logs.
 #pragma once
+
+#include "gdbmi/mi/result.h"
 
 #include <QStringList>
 
@@ -14,7 +16,7 @@ struct RecordingFile;
 /// The recorded command without the values of environment variables.
 [[nodiscard]] QStringList publicCommand(const RecordingFile& file);
 [[nodiscard]] QStringList publicCommandOf(const LaunchSpec& launch);
-/// Copies a recording without those parts. Returns the reason for a failure, or nothing.
-[[nodiscard]] QString writeStrippedCopy(const QString& from, const QString& to);
+/// Copies a recording without those parts. The result is as in recording_files.h.
+[[nodiscard]] Result<QString> writeStrippedCopy(const QString& from, const QString& to);
 
 } // namespace stopline::replay

@@ -12,6 +12,7 @@
 #include "replay/job/launch/signal_relay.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
@@ -147,14 +148,19 @@ const agent::AgentLink* RecordingJob::link(RankId rank) const {
 }
 
 QString RecordingJob::start() {
-    const LaunchPlan plan = planLaunch(m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec, m_installation);
+    const LaunchSpec launched = m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec;
+    const LaunchPlan plan = planLaunch(launched, m_installation);
     if (!plan.error.isEmpty()) {
         return plan.remedy.isEmpty() ? plan.error : plan.error + u' ' + plan.remedy;
+    }
+    if (const QString wrong = whyNoRecording(m_file); !wrong.isEmpty()) {
+        return wrong;
     }
     if (const std::string wrong = m_writer.open(bytesOf(m_file)); !wrong.empty()) {
         return QStringLiteral("The recording cannot be written: %1. Name another file with -o.")
             .arg(fromNative(wrong));
     }
+    m_awaitsPartName = !m_writer.hasUsualPartName();
     if (const QString wrong = m_server.listen(plan.listen); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
@@ -171,7 +177,7 @@ QString RecordingJob::start() {
         m_input = std::make_unique<InputTee>(STDIN_FILENO, m_launcher, this);
         connect(&m_launcher, &QProcess::started, m_input.get(), &InputTee::start);
     }
-    prepareLauncher(m_launcher, m_spec, m_server);
+    prepareLauncher(m_launcher, launched, m_server);
     if (m_flight) {
         m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.processEnvironment()));
     }
@@ -442,6 +448,7 @@ void RecordingJob::fetch(Rank& rank, std::function<void(bool)> then) {
 
 /// Writes what is new of a rank.
 void RecordingJob::keep(Rank& rank, bool last) {
+    takeOverPartName();
     const trace::RankImage& image = rank.link.isNull() ? rank.image : rank.link->image();
     if (rank.wasCutOff && image.blocksFrom > m_writer.blocksWritten(rank.number)) {
         sayFault(tr("The recording lacks events of rank %1, whose trace buffer has overflowed. Raise --keep.")

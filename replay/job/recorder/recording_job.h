@@ -117,7 +117,8 @@ class RecordingJob : public QObject {
     void checkComplete();
     void writeFile();
     void writeJob();
-    bool writeFileJournal();
+    bool writeFileJournal(const QString& recording);
+    void takeOverPartName();
     void noteFailure(const Rank& rank);
     [[nodiscard]] SiteTable sites() const;
     [[nodiscard]] Rank* rankOf(std::int32_t number) const;
@@ -156,6 +157,7 @@ class RecordingJob : public QObject {
     bool m_fixedAddresses = false;
     bool m_unknownMpi = false;
     bool m_faultSaid = false;
+    bool m_awaitsPartName = false; ///< an earlier file has it, and stays until a rank has called MPI
     struct Chunk {
         ChunkType type;
         std::int32_t rank;

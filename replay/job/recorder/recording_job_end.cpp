@@ -1,4 +1,5 @@
 // How a recorded job has gone, and the end of its file.
+#include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/words.h"
 #include "replay/files/file_check.h"
@@ -8,6 +9,7 @@
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/recording/loaded_recording.h"
@@ -70,7 +72,25 @@ void RecordingJob::noteFailure(const Rank& rank) {
     }
 }
 
-bool RecordingJob::writeFileJournal() {
+/// During a save, the agents open the file by its name.
+void RecordingJob::takeOverPartName() {
+    if (!m_awaitsPartName || (m_flight && m_flight->saving()) || eventsSeen() == 0) {
+        return;
+    }
+    m_awaitsPartName = false;
+    const Result<QString> notice = setAsideKilledRecording(m_file);
+    if (!notice) {
+        emit said(tr("%1.part stays, because %2. Until this job ends, its recording is %3.")
+                      .arg(m_file, notice.error().text, fromNative(m_writer.partName())));
+        return;
+    }
+    m_writer.takeUsualPartName();
+    if (!notice.value().isEmpty()) {
+        emit said(notice.value());
+    }
+}
+
+bool RecordingJob::writeFileJournal(const QString& recording) {
     if (!m_files) {
         return true;
     }
@@ -78,7 +98,7 @@ bool RecordingJob::writeFileJournal() {
     findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow(), launcherOutputFiles(m_spec));
     const bool endedWell = m_exitCode == 0 && m_firstFailed < 0 && m_endedBy.isEmpty();
     const bool discards = endedWell && m_flight && m_flight->options().discardsOriginals && !m_flight->hasSaved();
-    const QByteArray archive = discards ? packSmallJournal(store, m_file) : packJournal(store, m_file);
+    const QByteArray archive = discards ? packSmallJournal(store, recording) : packJournal(store, recording);
     m_files.reset();
     return m_writer.addInPieces(ChunkType::Files, archive.toStdString());
 }
@@ -101,7 +121,10 @@ SiteTable RecordingJob::sites() const {
 void RecordingJob::writeFile() {
     const qint64 took = m_clock.nsecsElapsed();
     HistoryKeeper* const history = m_flight ? m_flight->history() : nullptr;
-    if (history != nullptr && (m_ranks.empty() || (eventsSeen() == 0 && QFile::exists(m_file)))) {
+    // A mistyped program must not cost the recording of the right one.
+    const QString earlier = m_awaitsPartName && !QFile::exists(m_file) ? m_file + QStringLiteral(".part") : m_file;
+    const bool keepsEarlier = eventsSeen() == 0 && QFile::exists(earlier);
+    if (history != nullptr && (m_ranks.empty() || keepsEarlier)) {
         history->discard();
     }
     if (m_ranks.empty()) {
@@ -116,12 +139,13 @@ void RecordingJob::writeFile() {
         emit finished(m_exitCode != 0 ? m_exitCode : 1);
         return;
     }
-    if (eventsSeen() == 0 && QFile::exists(m_file)) { // a mistyped program must not cost the recording of the right one
+    if (keepsEarlier) {
         m_writer.discard();
-        emit said(QStringLiteral("No rank has called MPI: nothing is recorded, and %1 stays as it was.").arg(m_file));
+        emit said(QStringLiteral("No rank has called MPI: nothing is recorded, and %1 stays as it was.").arg(earlier));
         emit finished(m_exitCode);
         return;
     }
+    takeOverPartName();
     m_writer.releaseReserve();
     if (m_flight) {
         m_flight->onJobOver();
@@ -154,7 +178,11 @@ void RecordingJob::writeFile() {
     const int fault = m_writer.fault();
     const SiteTable calls = sites();
     whole = m_writer.add(ChunkType::Sites, -1, encodeSites(calls)) && whole;
-    whole = writeFileJournal() && whole;
+    const Result<QString> setAside = setAsideEarlierRecording(m_file);
+    if (setAside && !setAside.value().isEmpty()) {
+        emit said(setAside.value());
+    }
+    whole = writeFileJournal(setAside ? m_file : fromNative(m_writer.partName())) && whole;
     if (whole && m_programs) {
         const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
             return m_writer.add(type, -1, bytes, position) ? QString() : tr("it cannot be written");
@@ -184,7 +212,7 @@ void RecordingJob::writeFile() {
                      {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost},
                       {"seal", sealOf(written)},
                       {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
-    const std::string wrong = m_writer.finish();
+    const std::string wrong = setAside ? m_writer.finish() : toNative(setAside.error().text);
     if (history != nullptr && wrong.empty()) {
         history->onRecordingFinished();
     }

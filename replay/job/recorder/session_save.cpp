@@ -3,6 +3,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/timeline/background.h"
@@ -14,13 +15,6 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 namespace {
-
-bool holdsOtherContents(const QString& path) {
-    QFile file(path);
-    const QByteArray magic(reinterpret_cast<const char*>(&kFileMagic), sizeof kFileMagic);
-    return QFileInfo(file).isFile() && file.size() > 0 &&
-           !(file.open(QIODevice::ReadOnly) && file.read(magic.size()) == magic);
-}
 
 Error saveError(const QString& text) {
     return {ErrorCode::Unavailable, text};
@@ -39,10 +33,14 @@ SessionSave::~SessionSave() {
     }
 }
 
-void SessionSave::start(const QString& file) {
+void SessionSave::start(const Target& target) {
+    const QString& file = target.file;
     m_file = file;
-    if (holdsOtherContents(file)) {
-        fail(u"it exists and is no recording. Choose another name"_s);
+    m_isSameRun = target.isSameRun;
+    if (const Status usable = checkRecordingName(file); !usable) {
+        fail(usable.error().text + u". Choose another name"_s);
+    } else if (!target.isReserved && m_name.emplace(file, RecordingName::Choice::Exact).isTaken()) {
+        fail(u"another run is using that name. Choose another one"_s);
     } else if (const std::string wrong = m_writer.open(QFile::encodeName(file).toStdString());
                !wrong.empty()) {
         fail(fromNative(wrong));
@@ -77,6 +75,7 @@ void SessionSave::keepOriginalsOf(const QByteArray& journal) {
 
 void SessionSave::fail(const QString& why) {
     if (!std::exchange(m_over, true)) {
+        m_name.reset();
         emit finished(saveError(u"%1 is not saved: %2"_s.arg(m_file, why)));
     }
 }
@@ -92,9 +91,13 @@ void SessionSave::finishWith(const std::function<Result<FileFields>()>& work, bo
             m_originals.reset();
         }
         const auto deliver = [this, why, contents] {
+            if (!m_notice.isEmpty()) {
+                emit said(m_notice);
+            }
             if (!why.isEmpty()) {
                 fail(why);
             } else if (!std::exchange(m_over, true)) {
+                m_name.reset();
                 emit finished(u"(%1)%2"_s.arg(bytesText(m_writer.bytesWritten()), contents));
             }
         };
@@ -110,8 +113,17 @@ QString SessionSave::seal(FileFields end, bool signs) {
     RecordingFile written;
     const bool readable = readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty();
     end["seal"] = signs && readable ? sealOf(written) : std::string();
-    const QString why = add(ChunkType::End, -1, encodeFileFields(end));
-    return why.isEmpty() ? fromNative(m_writer.finish()) : why;
+    if (QString why = add(ChunkType::End, -1, encodeFileFields(end)); !why.isEmpty()) {
+        return why;
+    }
+    if (!m_isSameRun) {
+        const Result<QString> setAside = setAsideEarlierRecording(m_file, m_newOriginals);
+        if (!setAside) {
+            return setAside.error().text;
+        }
+        m_notice = setAside.value();
+    }
+    return fromNative(m_writer.finish());
 }
 
 RecordingCopy::RecordingCopy(QString original, std::string seal, bool isOwn, std::string places)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/mi/result.h"
+#include "replay/recording/recording_name.h"
 #include "replay/recording/recording_writer.h"
 
 #include <QObject>
@@ -19,8 +20,13 @@ class SessionSave : public QObject {
     SessionSave(const SessionSave&) = delete;
     SessionSave& operator=(const SessionSave&) = delete;
 
+    struct Target {
+        QString file;
+        bool isReserved = false; ///< the caller holds its RecordingName
+        bool isSameRun = false;  ///< it is an earlier save of this run, which the new one supersedes
+    };
     /// finished() may come before this returns.
-    void start(const QString& file);
+    void start(const Target& target);
 
   signals:
     void said(const QString& text); ///< about something that the file lacks
@@ -48,6 +54,9 @@ class SessionSave : public QObject {
     [[nodiscard]] QString seal(FileFields end, bool signs);
 
     QString m_file;
+    bool m_isSameRun = false;
+    std::optional<RecordingName> m_name; ///< until finished()
+    QString m_notice;                    ///< about an earlier file that was moved
     /// Of the large originals beside the file, those that stay; nothing before the file is begun.
     std::optional<QStringList> m_originals;
     QStringList m_newOriginals;

@@ -304,9 +304,6 @@ Status writeArchive(const LoadedRecording& loaded, const QString& directory) {
 } // namespace
 
 QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
-    if (QFileInfo::exists(directory)) {
-        return QStringLiteral("%1 exists already; an OTF2 archive is a new directory").arg(directory);
-    }
     return writeOutputDirectory(directory, [&loaded](const QString& part) { return writeArchive(loaded, part); }).error().text;
 }
 

@@ -32,6 +32,7 @@ class SavingApi : public Interface {
         ResultHandler<QString> done; ///< gets a sentence
         Data data = Data::None;
         QVector<OriginLink> chain = {};
+        bool hasFailed = false; ///< the run has; a later recording then does not replace the file
     };
     [[nodiscard]] virtual QString whyNotSave() const = 0;
     /// A file has all events and bookmarks of the run on show.

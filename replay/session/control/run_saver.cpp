@@ -11,6 +11,8 @@
 #include "replay/session/record/record_system.h"
 #include "replay/session/stops/stop_system.h"
 
+#include <QFileInfo>
+
 #include <algorithm>
 
 namespace stopline::replay {
@@ -184,6 +186,7 @@ RunToSave RunSaver::liveRun(const Request& request) const {
         }
     }
     constexpr quint64 kSmallLogs = quint64{1} << 30;
+    run.hasFailed = request.hasFailed;
     run.needsData = request.data == Data::Needed;
     if (run.needsData || (request.data == Data::IfSmall && hasWholeLogs() && logBytes <= kSmallLogs)) {
         run.ask = [this](RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
@@ -193,6 +196,15 @@ RunToSave RunSaver::liveRun(const Request& request) const {
         };
     }
     return run;
+}
+
+bool RunSaver::isFileOfThisRun(const QString& file) const {
+    const QFileInfo target(file);
+    if (showsFile() && target == QFileInfo(m_record.opener.file()->path)) {
+        return true; // the copy fails if another run has replaced the file
+    }
+    return target == QFileInfo(m_savedFile) && target.lastModified() == m_savedAt &&
+           m_savedExtent.first == m_core.job.serial() && m_savedExtent.second <= extent().second;
 }
 
 void RunSaver::begin(const Request& request) {
@@ -210,6 +222,8 @@ void RunSaver::begin(const Request& request) {
                      [this, request, saved = extent()](const Result<QString>& contents) {
                          if (contents) {
                              m_savedExtent = saved;
+                             m_savedFile = request.file;
+                             m_savedAt = QFileInfo(request.file).lastModified();
                              m_hasNewBookmark = false;
                          }
                          m_save->disconnect();
@@ -218,7 +232,7 @@ void RunSaver::begin(const Request& request) {
                          request.done(contents ? u"Saved %1 %2."_s.arg(request.file, contents.value())
                                                : contents);
                      });
-    m_save->start(request.file);
+    m_save->start({.file = request.file, .isSameRun = isFileOfThisRun(request.file)});
 }
 
 } // namespace stopline::replay

@@ -3,6 +3,8 @@
 #include "replay/session/api/saving_api.h"
 #include "replay/session/control/bookmark_commands.h"
 
+#include <QDateTime>
+
 #include <vector>
 
 namespace stopline::replay {
@@ -42,6 +44,7 @@ class RunSaver final : public SavingApi {
     [[nodiscard]] std::pair<int, quint64> extent() const;
     [[nodiscard]] std::vector<int> imagedRanks(const Request& request, const SavedPlaces& places) const;
     [[nodiscard]] RunToSave liveRun(const Request& request) const;
+    [[nodiscard]] bool isFileOfThisRun(const QString& file) const;
     void begin(const Request& request);
 
     Core& m_core;
@@ -53,6 +56,8 @@ class RunSaver final : public SavingApi {
     std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way
     std::unique_ptr<SessionSave> m_save;
     std::pair<int, quint64> m_savedExtent;
+    QString m_savedFile;
+    QDateTime m_savedAt; ///< its modification time
     bool m_hasNewBookmark = false;
 };
 

@@ -157,7 +157,8 @@ static bool writeArrayRows(const Arrays& arrays, QIODevice& file, const std::fun
 }
 
 Status writeCsv(const Arrays& arrays, const QString& path, const std::function<bool(int)>& proceed) {
-    return writeExportFile(path, [&](QIODevice& file) { return writeArrayRows(arrays, file, proceed); });
+    return writeExportFile(path, kCsvOutput,
+                           [&](QIODevice& file) { return writeArrayRows(arrays, file, proceed); });
 }
 
 } // namespace stopline::replay

@@ -6,8 +6,9 @@
 namespace stopline::replay {
 
 /// `fill` returns false if a write has failed or the user has cancelled.
-[[nodiscard]] inline Status writeExportFile(const QString& path, const OutputFiller& fill) {
-    const Status written = writeOutput(path, fill);
+[[nodiscard]] inline Status writeExportFile(const QString& path, const OutputKind& kind,
+                                            const OutputFiller& fill) {
+    const Status written = writeOutput(path, kind, fill);
     if (written) {
         noteExportedFile(path);
         return Unit{};

@@ -107,7 +107,7 @@ CsvWriter visitCsvWriter(const PastValues& values) {
     }
     header += '\n';
     return [rows, header](const QString& path, const std::function<bool(int)>& proceed) -> Status {
-        return writeExportFile(path, [&](QIODevice& file) {
+        return writeExportFile(path, kCsvOutput, [&](QIODevice& file) {
             bool written = file.write(header) > 0;
             for (std::size_t i = 0; written && i < rows->size(); ++i) {
                 if (i % 4096 == 0 && !proceed(int(i * 100 / rows->size()))) {

@@ -140,8 +140,8 @@ void RecordingImporter::prepareReplay() {
     const LoadedRecording& loaded = m_opener.beginReplay();
     const LaunchSpec launch = recordedLaunch(loaded.file, m_launcher);
     if (loaded.file.stripped) {
-        m_notices.say(Severity::Warning, tr("Standard input, variable values and file contents were removed "
-                                            "from this recording, so the replay may differ."));
+        m_notices.say(Severity::Warning, tr("Standard input, variable values, random bytes and file contents "
+                                            "were removed from this recording, so the replay may differ."));
     }
     m_recording.execution().spec = m_stored ? std::exchange(m_stored, nullptr)->launch() : launch;
     m_launch.setNext(launch);

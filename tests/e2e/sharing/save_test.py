@@ -127,7 +127,7 @@ class Tests(RelaxCase):
         output = self.script(f"-save saved.stopline; -bookmark early; {TO_STEP_12}; -save relax.c; -save no/such; "
                              "-export chain chain.txt", *job("./relax"))
         for text in ("there is no run yet", "there is no job whose place could be kept",
-                     "relax.c is not saved: it exists and is no recording", "no/such is not saved: ",
+                     "relax.c is not saved: it is a source file, which", "no/such is not saved: ",
                      "there is no chain"):
             self.assertIn(text, output)
         self.assertEqual((self.folder / "relax.c").read_text(), source)

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -36,30 +37,13 @@ TEST_F(DebugLog, EvaluatesNothingWhileOff) {
 }
 
 TEST_F(DebugLog, NamesTheSourceOfEachLineAndHidesSecrets) {
-    ASSERT_EQ(openLogFile(m_path), "");
+    logToFile(::open(m_path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, S_IRUSR | S_IWUSR));
     hideInLog("c0ffee");
     STOPLINE_LOG("token ", "c0ffee", ", ", 2, "\nc0ffeec0ffee");
     relayLogLine("agent 1", encodeLogLine("seeker", "query"));
     relayLogLine("agent 1", "damaged");
     EXPECT_EQ(contents(), "[debugger] Stopline debug log; times are UTC\n[debugger] token <hidden>, 2\n"
                           "[debugger] <hidden><hidden>\n[agent 1 seeker] query\n");
-}
-
-TEST_F(DebugLog, ReplacesAnEarlierLogAndMakesItPrivate) {
-    using std::filesystem::perms;
-    ASSERT_EQ(openLogFile(m_path), "");
-    STOPLINE_LOG("earlier");
-    std::filesystem::permissions(m_path, perms::all);
-    ASSERT_EQ(openLogFile(m_path), "");
-    EXPECT_EQ(contents(), "[debugger] Stopline debug log; times are UTC\n");
-    EXPECT_EQ(std::filesystem::status(m_path).permissions(), perms::owner_read | perms::owner_write);
-}
-
-TEST_F(DebugLog, LeavesOtherFilesAlone) {
-    std::ofstream(m_path) << "results\n";
-    EXPECT_NE(openLogFile(m_path).find("the file exists and is no debug log"), std::string::npos);
-    EXPECT_EQ(contents(), "results\n");
-    EXPECT_FALSE(logIsOn);
 }
 
 } // namespace

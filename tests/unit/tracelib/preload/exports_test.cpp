@@ -113,6 +113,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
     allowed.insert({"getrusage", "times"});
     allowed.insert({"__cxa_finalize", "dlsym", "mprotect"});
     allowed.insert({"madvise"});
+    allowed.insert({"__dprintf_chk", "__vdprintf_chk", "__ppoll_chk", "__readlinkat_chk", "__getlogin_r_chk", "__ttyname_r_chk"});
     // File protection and timed waits.
     allowed.insert({
         "_ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE",

@@ -36,7 +36,8 @@ enum class LogRevision : std::int32_t {
     RemovedFunctions,
     LateLocks,
     Arrivals,
-    Latest = Arrivals
+    Fortified,
+    Latest = Fortified
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.
