@@ -49,13 +49,10 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
         return u"--explore needs a number of runs from 1 to %1, not `%2`."_s.arg(kLargest).arg(
             parser.value(u"explore"_s));
     }
-    QStringList files;
     for (const QString& option : {u"output"_s, u"html"_s, u"sarif"_s}) {
-        const QString file = parser.value(option);
-        if (parser.isSet(option) && (file.isEmpty() || files.contains(file))) {
-            return u"--%1 needs a file name of its own."_s.arg(option);
+        if (parser.isSet(option) && parser.value(option).isEmpty()) {
+            return u"--%1 needs a file name."_s.arg(option);
         }
-        files << file;
     }
     html = parser.value(u"html"_s);
     sarif = parser.value(u"sarif"_s);

@@ -91,11 +91,6 @@ QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line
     if (parser.isSet(u"number"_s) && !line.comparison.reference.isEmpty()) {
         problems << u"--number and --reference are separate searches. Give only one of them."_s;
     }
-    for (const QString& input : {words.value(0), line.comparison.reference}) {
-        if (QFileInfo::exists(input) && QFileInfo(input) == QFileInfo(line.check.html)) {
-            problems << u"--html needs a file name of its own."_s;
-        }
-    }
     problems.removeAll(QString());
     return problems.value(0);
 }

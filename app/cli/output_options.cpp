@@ -52,8 +52,8 @@ QString whyNoOutputs(const CommandLine& line) {
         }
         const QString name = comparableOutputName(output.path);
         if (writers.contains(name)) {
-            return u"%1 and %2 both name %3. Give each its own file."_s.arg(writers.value(name),
-                                                                            output.option, output.path);
+            return u"%1 needs a file name of its own, but %2 names %3 too."_s.arg(
+                output.option, writers.value(name), output.path);
         }
         writers.insert(name, output.option);
     }

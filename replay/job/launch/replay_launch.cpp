@@ -45,18 +45,6 @@ void changeLauncher(agent::LauncherCommand& command, const QString& launcher, La
     }
 }
 
-constexpr const char* kOutputFileVariable = "OMPI_MCA_orte_output_filename";
-
-QString outputFileInEnvironment(const LaunchSpec& spec) {
-    QString file = qEnvironmentVariable(kOutputFileVariable);
-    for (const auto& [name, value] : spec.environment) {
-        if (name == QLatin1StringView(kOutputFileVariable)) {
-            file = value;
-        }
-    }
-    return file;
-}
-
 } // namespace
 
 QStringList recordedCommand(const RecordingFile& file) {
@@ -107,10 +95,6 @@ QString recordedLaunchLine(const RecordingFile& file, const LauncherChoice& choi
 }
 
 LaunchSpec withoutLauncherOutput(LaunchSpec spec) {
-    if (!spec.alone && !outputFileInEnvironment(spec).isEmpty()) {
-        // Open MPI takes an empty value as none.
-        spec.environment.append({QString::fromLatin1(kOutputFileVariable), u""_s});
-    }
     if (const auto parsed = parseByName(spec); parsed && !spec.alone) {
         if (agent::LauncherCommand command = parsed.value(); !agent::takeOutputFiles(command).isEmpty()) {
             spec.command = agent::commandWords(command);
@@ -124,9 +108,7 @@ QStringList launcherOutputFiles(const LaunchSpec& spec) {
     const auto parsed = parseByName(spec);
     agent::LauncherCommand command = parsed ? parsed.value() : agent::LauncherCommand();
     QStringList patterns;
-    QStringList files = agent::takeOutputFiles(command) << outputFileInEnvironment(spec);
-    files.removeAll(QString());
-    for (const QString& file : std::as_const(files)) {
+    for (const QString& file : agent::takeOutputFiles(command)) {
         patterns << QFileInfo(file).fileName().replace(kPlaceholder, u"*"_s) +
                         u'*'; // Open MPI appends the rank
     }

@@ -148,8 +148,7 @@ const agent::AgentLink* RecordingJob::link(RankId rank) const {
 }
 
 QString RecordingJob::start() {
-    const LaunchSpec launched = m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec;
-    const LaunchPlan plan = planLaunch(launched, m_installation);
+    const LaunchPlan plan = planLaunch(m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec, m_installation);
     if (!plan.error.isEmpty()) {
         return plan.remedy.isEmpty() ? plan.error : plan.error + u' ' + plan.remedy;
     }
@@ -177,7 +176,7 @@ QString RecordingJob::start() {
         m_input = std::make_unique<InputTee>(STDIN_FILENO, m_launcher, this);
         connect(&m_launcher, &QProcess::started, m_input.get(), &InputTee::start);
     }
-    prepareLauncher(m_launcher, launched, m_server);
+    prepareLauncher(m_launcher, m_spec, m_server);
     if (m_flight) {
         m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.processEnvironment()));
     }

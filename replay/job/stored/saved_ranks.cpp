@@ -168,9 +168,13 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         }
     }
     for (const std::string& save : file.saves) {
-        for (const QString& remark :
-             fromNative(decodeSaveRecord(save).remarks).split(u'\n', Qt::SkipEmptyParts)) {
+        const SaveRecord record = decodeSaveRecord(save);
+        for (const QString& remark : fromNative(record.remarks).split(u'\n', Qt::SkipEmptyParts)) {
             problems << printable(remark);
+        }
+        const std::optional<HistorySource>& run = restored->m_history;
+        if (run && !record.part.recording.empty() && run->recording != fromNative(record.part.recording)) {
+            problems << u"The recording with that history is now %1."_s.arg(printable(run->recording));
         }
     }
     if (!replayed.isEmpty()) {

@@ -2,10 +2,12 @@
 import contextlib
 import os
 import re
+import signal
 import subprocess
 import unittest
 from collections.abc import Iterator
 
+import pexpect
 from files_case import STOPLINE, FilesCase, app, job, line
 
 HISTORY = ("--history", "1G", "--checkpoint-interval", "300ms")
@@ -30,6 +32,12 @@ class Tests(FilesCase):
                 recorder.kill()
         self.end_processes()
         self.wait_until(lambda: not self.processes())
+
+    def prompt(self) -> pexpect.spawn:
+        terminal = pexpect.spawn(str(STOPLINE), ["--cli", *map(str, app())], cwd=self.folder, env=self.environment,
+                                 encoding="utf-8", timeout=120)
+        terminal.expect_exact("(stopline all) ")
+        return terminal
 
     def crash(self, name: str = "run.stopline") -> bytes:
         self.stopline("record", "-o", name, *app("crash"), code=139)
@@ -71,7 +79,7 @@ class Tests(FilesCase):
             pass
         self.stopline("record", *app())
         self.assertIn("Saved part.stopline", self.stopline("replay", "run.2.stopline.part", "--at", "2s", "--last",
-                                                           "1s", "-o", "part.stopline"))
+                                                           "1s", "--save", 0, "-o", "part.stopline"))
 
     def test_parts_find_their_run(self) -> None:
         self.stopline("record", *HISTORY, *app(steps=15, ranks=2))
@@ -83,8 +91,9 @@ class Tests(FilesCase):
         self.assertEqual(self.read("crash.2.stopline"), crash)
         self.assertRegex(self.stopline("record", *HISTORY, *app(steps=5, ranks=2)),
                          moved("run.stopline", "run.2.stopline"))
-        output = self.script("-show 1; extract; expect print step rank 1 = 15", "open", "part.stopline")
-        self.assertIn(f"replay {self.folder}/run.2.stopline ", output)
+        output = self.script("extract step 10; expect print step rank 0 = 9", "open", "part.stopline")
+        self.assertIn(f"The recording with that history is now {self.folder}/run.2.stopline.", output)
+        self.assertEqual(self.names("*-part*"), ["run.2-part1.stopline"])
 
     def test_running_job_keeps_its_files(self) -> None:
         crash = self.crash("crash.stopline")
@@ -147,15 +156,14 @@ class Tests(FilesCase):
         self.script(f"run; wait; save {earlier[0]} none", *app("crash"))
         for file in earlier:
             os.utime(file.parent, (0, 0))
-        with subprocess.Popen([STOPLINE, "--cli", *map(str, app())], cwd=self.folder, env=self.environment, text=True,
-                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as prompt:
-            self.addCleanup(prompt.kill)
-            print(f"break {line('END')}\nrun\nwait\nshell touch stopped", file=prompt.stdin, flush=True)
-            self.wait_until((self.folder / "stopped").exists)
-            prompt.terminate()
-            prompt.wait(150)
+        with self.prompt() as prompt:
+            prompt.send(f"break {line('END')}\rrun\rwait\rshell expr 4000 + 711\r")
+            prompt.expect_exact("4711\r")
+            prompt.kill(signal.SIGHUP)
+            prompt.expect(pexpect.EOF)
         self.assertEqual([file.exists() for file in earlier], [True, False, True, True])
-        self.assertRegex(self.stopline("--cli", *app()), rf"Older runs with failures keep {SIZE} in {rescued} ")
+        with self.prompt() as prompt:
+            self.assertRegex(prompt.before, rf"Older runs with failures keep {SIZE} in {rescued} until")
 
 
 if __name__ == "__main__":

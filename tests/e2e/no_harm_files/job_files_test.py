@@ -1,4 +1,4 @@
-"""The job's own files and data: fortified calls of libc, the launcher's logs, and random bytes."""
+"""The job's own files and data: fortified calls of libc, and random bytes."""
 import re
 import subprocess
 import sys
@@ -6,7 +6,7 @@ import unittest
 import zlib
 from pathlib import Path
 
-from files_case import BUILD, MPI, FilesCase, app, job, line
+from files_case import BUILD, MPI, FilesCase, app, job
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from record_support import chunks  # noqa: E402
@@ -57,16 +57,6 @@ class Tests(FilesCase):
         (self.folder / "link").unlink()
         self.assertIn(result, self.stopline("replay", "run.stopline", "--rank", 0))
         self.assertEqual(self.read("count.txt"), b"11\n")
-
-    def test_launcher_log_in_the_environment(self) -> None:
-        if not re.search(r"\) 4\.", self.call("mpirun.openmpi", "--version")):
-            self.skipTest("the variable is one of Open MPI 4")
-        self.environment["OMPI_MCA_orte_output_filename"] = str(self.folder / "logs")
-        self.stopline("record", *app(steps=3))
-        before = self.contents("logs/**/*")
-        self.assertIn(b"step 0\nstep 1\nstep 2\n", before.values())
-        self.script(f"break {line('STEP')}; replay; wait", "open", "run.stopline")
-        self.assertEqual(self.contents("logs/**/*"), before)
 
     def value_logs(self, name: str) -> bytes:
         values, header = 13, 40

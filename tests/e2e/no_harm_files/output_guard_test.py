@@ -13,7 +13,8 @@ ROOT = Path(__file__).resolve().parents[3]
 DATA = b"dt 0.1\n"
 FILE = object()
 WRITES = app("write=started")
-DEBUGGERS = ("", "open", "attach", "cores")
+# These share the options of `open`, but need a foreign job or a core file before they look at them.
+LIKE_OPEN = dict.fromkeys(("attach", "cores"), "open")
 # The arguments after the subcommand with which each writing option is tried.
 OPTION_WRITERS = {
     ("record", "output"): ("-o", FILE, *WRITES),
@@ -29,7 +30,7 @@ OPTION_WRITERS = {
     ("verify", "debug-log"): ("run.stopline", "--debug-log", FILE),
     ("dap", "debug-log"): ("--debug-log", FILE),
     **{(name, option): (*script, f"--{option}", FILE, *operands)
-       for name, operands in zip(DEBUGGERS, (WRITES, ("run.stopline",), (os.getpid(),), ("app", "app")))
+       for name, operands in (("", WRITES), ("open", ("run.stopline",)))
        for option, script in (("debug-log", ("--batch", "script")), ("transcript", ("--batch", "script")),
                               ("screenshot", ()), ("screenshots", ("--session-script", "script")))},
 }
@@ -68,7 +69,7 @@ class Tests(FilesCase):
     def test_tables_have_no_unknown_writer(self) -> None:
         """A new option, verb or dialog that names a file must be added to a table above."""
         subcommands = re.findall(r"^  ([a-z]+) ", self.stopline("help").split("The options below")[0], re.M)
-        options = {(name, option) for name in {"", *subcommands} - {"stopline"}
+        options = {(LIKE_OPEN.get(name, name), option) for name in {"", *subcommands} - {"stopline"}
                    for option in re.findall(r"--([a-z-]+) <(?:file|directory|folder|path)>",
                                             self.stopline(*name.split(), "--help"))}
         self.assertEqual({one for one in options if one[1] not in OTHER_OPTIONS}, set(OPTION_WRITERS))
@@ -125,8 +126,9 @@ class Tests(FilesCase):
                 output = self.stopline("record", *options, "-o", name, *job("./copy", 0, "write=started"), code=2)
                 self.assertIn(f"{name} cannot be written: {cause}", output)
         self.stopline("record", "--until-fail", 2, "-o", "d.stopline", *WRITES, code=2)
-        self.assertIn("it is a source file", self.script("echo hello", "--transcript", "app.c", *WRITES, code=2))
-        self.assertIn("-o and --html both name x.", self.stopline("check", "-o", "x", "--html", "x", *WRITES, code=2))
+        self.assertIn("it is a source file", self.stopline("--batch", "-", "--transcript", "app.c", *WRITES, code=2))
+        self.assertIn("--html needs a file name of its own, but -o names ./x too.",
+                      self.stopline("record", "--last", "1s", "-o", "x", "--html", "./x", *WRITES, code=2))
         self.assertEqual(self.contents(), before)
 
     def test_record_leaves_the_jobs_result(self) -> None:
