@@ -101,10 +101,11 @@ class Tests(CheckCase):
                   seconds=20)
 
     def test_lawful_program(self):
-        (self.folder / "check.stopline").write_text("an earlier failure")
+        earlier = b"STLEC\r\x1a\nan earlier failure"
+        (self.folder / "check.stopline").write_bytes(earlier)
         self.check("lawful", 2, code=0)
         self.assertEqual(self.text, "sum 1\n" + RECEIVES_NOT_CHECKED + "stopline: no findings.\n")
-        self.assertEqual([path.read_text() for path in self.folder.iterdir()], ["an earlier failure"])
+        self.assertEqual([path.read_bytes() for path in self.folder.iterdir()], [earlier])
 
     def test_late_thread(self):
         self.check("lawful", 2, "threads", code=0)

@@ -65,17 +65,19 @@ class Tests(FrontEndCase):
         killed = self.begin("A", "record")
         killed.kill()
         self.end("A", killed, -9)
-        self.assertEqual(self.end("B", self.begin("B", "record")), [])
-        self.expect_recordings({"run.stopline": "B"})
+        said, = self.end("B", self.begin("B", "record"))
+        self.assertRegex(said, r"^The earlier run\.stopline\.part .* is now run\.2\.stopline\.part\.")
+        self.expect_recordings({"run.stopline": "B"}, ["run.2.stopline.part"])
 
     def test_other_host(self):
         """Its lock does not show here, as on NFS with nolock or on Lustre with localflock."""
         lock = self.folder / ".run.stopline.lock"
         lock.write_text("node17 0\n")
-        (self.folder / "run.stopline.part").write_text("unfinished")
+        just_begun = b"STLEC\r\x1a\n"
+        (self.folder / "run.stopline.part").write_bytes(just_begun)
         self.end("A", self.begin("A", "record"))
         self.expect_recordings({"run.2.stopline": "A"}, [lock.name, "run.stopline.part"])
-        self.assertEqual((self.folder / "run.stopline.part").read_text(), "unfinished")
+        self.assertEqual((self.folder / "run.stopline.part").read_bytes(), just_begun)
         os.utime(lock, (0, 0))
         self.end("B", self.begin("B", "record"))
         self.expect_recordings({"run.2.stopline": "A", "run.stopline": "B"})

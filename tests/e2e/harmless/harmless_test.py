@@ -137,6 +137,7 @@ class Tests(Case):
         self.assertIn("keeps the earlier contents of 1 file", self.replace_restart("--discard-originals", code=3))
         shutil.move(next((self.folder / "run.stopline.files").iterdir()), self.folder / "backup")
         os.link(self.folder / "backup", self.folder / "run.stopline.files" / f"{'0' * 32}.original")
+        (self.folder / "run.stopline").unlink()  # a failure would be kept
         self.assertEqual(self.replace_restart("--discard-originals"), "")
         self.assertEqual(sorted(os.listdir(self.folder)), ["backup", "restart", "run.stopline"])
         self.assertEqual((self.folder / "backup").read_bytes(), b"A" * RESTART_BYTES)
