@@ -37,7 +37,8 @@ bool dropsRecording(const CommandLine& line) {
 
 /// The run is recorded under this name until it turns out to be worth keeping.
 QString provisionalName(const CommandLine& line) {
-    const QString wanted = dropsRecording(line) ? QDir::temp().filePath(u"check.stopline"_s) : line.recordFile;
+    const QString wanted =
+        dropsRecording(line) ? QDir::temp().filePath(u"check.stopline"_s) : line.recordFile;
     QString name = wanted + u'.' + QString::number(QCoreApplication::applicationPid());
     // In a container, a killed run may have had the same process number.
     while (QFile::exists(name) || QFile::exists(name + u".part"_s)) {

@@ -176,7 +176,8 @@ int reportJobs(const CommandLine& line, const JobExchange& exchange, int code, b
     }
     say(summary);
     const bool html = writeReport(line.check.html, replay::kHtmlOutput, [&report] { return report.html(); });
-    const bool sarif = writeReport(line.check.sarif, replay::kSarifOutput, [&report] { return report.sarif(); });
+    const bool sarif =
+        writeReport(line.check.sarif, replay::kSarifOutput, [&report] { return report.sarif(); });
     if (!html || !sarif || interrupted || counts.missed != 0 || counts.done == 0) {
         return kScriptWrong;
     }

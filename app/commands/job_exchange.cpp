@@ -83,7 +83,8 @@ JobExchange::JobExchange(const QStringList& arguments)
                               {u"directory"_s, QDir::currentPath()},
                               {u"library"_s, m_library}};
     const auto create = [this](const char* name, const QByteArray& bytes) {
-        return replay::writeOutput(m_folder.filePath(QLatin1StringView(name)), replay::kScratchOutput, bytes).ok();
+        return replay::writeOutput(m_folder.filePath(QLatin1StringView(name)), replay::kScratchOutput, bytes)
+            .ok();
     };
     if (!QFileInfo(installed).isFile()) {
         m_problem = u"%1 is missing. Build or install Stopline again."_s.arg(installed);
@@ -200,7 +201,8 @@ QString JobPost::pathOf(const QString& suffix) const {
 
 /// A post that is lost shows as a job that has not finished.
 void JobPost::post(const QJsonObject& state) const {
-    std::ignore = replay::writeOutput(pathOf(u"json"_s), replay::kScratchOutput, QJsonDocument(state).toJson(QJsonDocument::Compact));
+    std::ignore = replay::writeOutput(pathOf(u"json"_s), replay::kScratchOutput,
+                                      QJsonDocument(state).toJson(QJsonDocument::Compact));
 }
 
 void JobPost::awaitEnd() const {

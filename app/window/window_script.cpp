@@ -186,8 +186,9 @@ Result<QString> WindowScript::saveScreenshot(const QString& name) {
         return failure(u"%1 cannot be made"_s.arg(m_directory));
     }
     const QString path = QDir(m_directory).absoluteFilePath(name + u".png"_s);
-    if (const Status written = replay::writeOutput(
-            path, replay::kPictureOutput, [this](QIODevice& file) { return m_window->grab().save(&file, "png"); });
+    if (const Status written =
+            replay::writeOutput(path, replay::kPictureOutput,
+                                [this](QIODevice& file) { return m_window->grab().save(&file, "png"); });
         !written) {
         return failure(u"%1 cannot be written: %2"_s.arg(path, written.error().text));
     }

@@ -65,7 +65,8 @@ QStringList HistoryPiece::arguments() const {
 
 PieceFinder::PieceFinder(HistorySource source) : m_source(std::move(source)) {
     // A new run may have moved the recording since it was opened.
-    m_source.recording = findRunWithHistory(m_source.recording, m_source.started).value_or(m_source.recording);
+    m_source.recording =
+        findRunWithHistory(m_source.recording, m_source.started).value_or(m_source.recording);
     const Result<StoredHistory> stored = StoredHistory::open(m_source.recording, m_source.started);
     if (!stored) {
         throw history::HistoryError(toNative(stored.error().text));

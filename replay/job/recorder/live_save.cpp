@@ -271,8 +271,8 @@ void LiveSave::writeJob() {
         add(ChunkType::Input, -1, "e" + input.readAll().toStdString());
     }
     const auto rest = [this, now, runsAlone = !m_saved.isEmpty() || m_run.ask, programs = m_programs,
-                       hasFailed = m_run.hasFailed,
-                       keys = std::move(m_keys), outputs = std::move(m_run.outputs), places = m_run.places,
+                       hasFailed = m_run.hasFailed, keys = std::move(m_keys),
+                       outputs = std::move(m_run.outputs), places = m_run.places,
                        store = files::Settings::decode(m_run.files.toStdString())]() -> Result<FileFields> {
         constexpr qsizetype kMostOutput = 16 << 20;
         for (const auto& [rank, text] : outputs) {

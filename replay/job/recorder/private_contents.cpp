@@ -61,8 +61,9 @@ std::optional<std::string> strippedChunk(ChunkType type, std::string_view bytes,
 
 bool isStrippedCopyOf(const RecordingFile& original, const QString& path) {
     RecordingFile copy;
-    return readRecordingFile(toNative(path), copy, BlocksIn::Skipped).empty() && copy.started == original.started &&
-           copy.seal.empty() && privateContents(copy).isEmpty() && !StoredHistory::exists(path, copy.started);
+    return readRecordingFile(toNative(path), copy, BlocksIn::Skipped).empty() &&
+           copy.started == original.started && copy.seal.empty() && privateContents(copy).isEmpty() &&
+           !StoredHistory::exists(path, copy.started);
 }
 
 } // namespace
@@ -76,7 +77,8 @@ QStringList privateContents(const RecordingFile& file) {
     for (const QString& variable : takeVariablesFrom(command)) {
         lines << u"value of "_s + printable(variable.section(u'=', 0, 0));
     }
-    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) { return hasRandomBytes(rank.values); })) {
+    if (std::ranges::any_of(file.ranks,
+                            [](const RecordedRank& rank) { return hasRandomBytes(rank.values); })) {
         lines << u"random bytes that the ranks got from the system"_s;
     }
     const JournalFiles journal = listJournal(QByteArray::fromStdString(file.fileJournal));

@@ -26,7 +26,8 @@ namespace {
 constexpr QLatin1StringView kUnfinishedSuffix(".part");
 
 bool beginsAsRecording(const OutputSample& file) {
-    return file.head.startsWith(QByteArrayView(reinterpret_cast<const char*>(&kFileMagic), sizeof kFileMagic));
+    return file.head.startsWith(
+        QByteArrayView(reinterpret_cast<const char*>(&kFileMagic), sizeof kFileMagic));
 }
 const OutputKind kRecordingOutput{u"recording", beginsAsRecording};
 
@@ -118,10 +119,10 @@ Result<QString> moveToNumberedName(const QString& name, QLatin1StringView suffix
             bytes += diskBytesOf(folder);
         }
     }
-    const QString space = folders.isEmpty()
-                              ? u"It keeps %1 until you delete it."_s.arg(bytesText(bytes))
-                              : u"With %1 it keeps %2 until you delete them."_s.arg(folders.join(u" and "_s),
-                                                                                    bytesText(bytes));
+    const QString space =
+        folders.isEmpty()
+            ? u"It keeps %1 until you delete it."_s.arg(bytesText(bytes))
+            : u"With %1 it keeps %2 until you delete them."_s.arg(folders.join(u" and "_s), bytesText(bytes));
     return u"The earlier %1 may be the only evidence of its job, so it is now %2. %3"_s.arg(from, to, space);
 }
 
@@ -189,7 +190,8 @@ Result<QString> setAsideKilledRecording(const QString& path) {
         return usable.error();
     }
     return holdsEvidence(unfinished) || isFinishedRecording(unfinished)
-               ? moveToNumberedName(path, kUnfinishedSuffix, {}) : QString();
+               ? moveToNumberedName(path, kUnfinishedSuffix, {})
+               : QString();
 }
 
 Result<QString> renameRecording(const QString& from, const QString& to) {

@@ -19,8 +19,8 @@ namespace stopline::replay {
 /// The same as a complete message about the option -o. It is empty if the name can be used.
 [[nodiscard]] QString whyNoRecording(const QString& path);
 
-/// Call it just before a complete recording gets this name. `sharedOriginals` are the files in NAME.files that
-/// the new recording needs.
+/// Call it just before a complete recording gets this name. `sharedOriginals` are the files in NAME.files
+/// that the new recording needs.
 [[nodiscard]] Result<QString> setAsideEarlierRecording(const QString& path,
                                                        const QStringList& sharedOriginals = {});
 /// The same for NAME.part, which a killed run has left behind.

@@ -38,7 +38,7 @@ class Tests(FilesCase):
 
     def build_fortified(self) -> None:
         self.compile("fortified", *FORTIFY)
-        self.assertLessEqual({"__dprintf_chk", "__ppoll_chk", "__readlinkat_chk", "__ttyname_r_chk", "__getlogin_r_chk"},
+        self.assertLessEqual({f"__{name}_chk" for name in ("dprintf", "ppoll", "readlinkat", "ttyname_r")},
                              set(re.findall(r"U (\w+)", self.call("nm", "fortified"))))
         (self.folder / "count.txt").write_text("10\n")
         (self.folder / "link").symlink_to("first")

@@ -35,7 +35,8 @@ class Tests(RelaxCase):
     def test_others_on_a_full_disk(self) -> None:
         self.fill_disk()
         short = job("./relax", "well", 1, ranks=1)
-        self.expect_refusal(self.stopline("check", "--html", "disk/report.html", "--sarif", "disk/new", *short, code=2), 2)
+        reports = ("--html", "disk/report.html", "--sarif", "disk/new")
+        self.expect_refusal(self.stopline("check", *reports, *short, code=2), 2)
         self.expect_refusal(self.script(f"break {line('END')}; run; wait; -export findings disk/report.txt", *short))
         self.stopline("record", *short)
         for form in ("chrome", "stripped"):
