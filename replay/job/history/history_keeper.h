@@ -69,7 +69,6 @@ class HistoryKeeper : public QObject {
     HistoryStore m_store;
     std::optional<files::Store> m_fileStore;
     std::optional<files::DiskFlag> m_holdsDisk; ///< This host may have no agent that raises the flag.
-    std::optional<StoredHistory> m_replaced;
     std::int64_t m_started = 0;
     std::map<RankId, Rank> m_ranks;
     std::size_t m_jobSize = 0;

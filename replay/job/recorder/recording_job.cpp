@@ -13,6 +13,7 @@
 #include "replay/job/launch/signal_relay.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
@@ -163,10 +164,14 @@ QString RecordingJob::start() {
     if (!plan.error.isEmpty()) {
         return plan.remedy.isEmpty() ? plan.error : plan.error + u' ' + plan.remedy;
     }
+    if (const QString wrong = whyNoRecording(m_file); !wrong.isEmpty()) {
+        return wrong;
+    }
     if (const std::string wrong = m_writer.open(bytesOf(m_file)); !wrong.empty()) {
         return QStringLiteral("The recording cannot be written: %1. Name another file with -o.")
             .arg(fromNative(wrong));
     }
+    m_awaitsPartName = !m_writer.hasUsualPartName();
     if (const QString wrong = m_server.listen(plan.listen); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
@@ -457,6 +462,7 @@ void RecordingJob::fetch(Rank& rank, std::function<void(bool)> then) {
 
 /// Writes what is new of a rank.
 void RecordingJob::keep(Rank& rank, bool last) {
+    takeOverPartName();
     const trace::RankImage& image = rank.link.isNull() ? rank.image : rank.link->image();
     if (rank.wasCutOff && image.blocksFrom > m_writer.blocksWritten(rank.number)) {
         sayFault(tr("The recording lacks events of rank %1, whose trace buffer has overflowed. Raise --keep.")
