@@ -13,12 +13,20 @@ namespace stopline::history {
 /// Each host has one file of each kind in each set. All its ranks append to it.
 enum class FileKind : std::uint8_t {
     Images, ///< only their data, in pieces
-    States, ///< records of the kinds Image, Ledger and FloatFlags
+    States, ///< records of the kinds Image, Ledger, FloatFlags and SharedPieces
     Counts,
     Log, ///< from the set's cut to the next one
 };
 
-enum class RecordKind : std::uint32_t { Image = 1, Ledger, Counts, LogBlock, Index, FloatFlags };
+enum class RecordKind : std::uint32_t {
+    Image = 1,
+    Ledger,
+    Counts,
+    LogBlock,
+    Index,
+    FloatFlags,
+    SharedPieces
+};
 
 struct SetFile {
     std::uint64_t set = 0;

@@ -23,9 +23,11 @@ struct RankSettings {
     std::int64_t longestPauseNs = 0;
     std::uint64_t mostImageBytes = 0; ///< in set 1
     bool hashesAll = false;
+    bool ignoresTimers = false;
 
     auto fields() {
-        return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll);
+        return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll,
+                        ignoresTimers);
     }
 };
 
@@ -33,12 +35,24 @@ struct RankSettings {
 struct Order {
     static constexpr std::string_view kName = "history";
     /// After End the log is stored up to here. After Discard nothing more is written.
-    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard };
+    /// Ask precedes Cut, and has a TimerRoom for its answer. After Close no rank pauses for the set any more.
+    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard, Ask, Close };
     Kind kind = Kind::End;
-    std::uint64_t set = 0;
+    std::uint64_t set = 0; ///< of Ask: the number of the question
     std::uint64_t mostImageBytes = 0;
+    std::int64_t mostPauseNs = INT64_MAX; ///< that the timers of all ranks allow, from now on
 
-    auto fields() { return std::tie(kind, set, mostImageBytes); }
+    auto fields() { return std::tie(kind, set, mostImageBytes, mostPauseNs); }
+};
+
+/// The longest pause of the job that the timers of one rank allow.
+struct TimerRoom {
+    std::uint64_t question = 0;
+    std::int64_t pauseNs = INT64_MAX;
+    std::string timer = {}; ///< such as "an alarm"
+
+    friend bool operator==(const TimerRoom&, const TimerRoom&) = default;
+    auto fields() { return std::tie(question, pauseNs, timer); }
 };
 
 /// DataHeader::Kind::History. An agent sends it when it changes.
@@ -63,11 +77,16 @@ struct RankReport {
     bool hasEnded = false; ///< its log has
     /// Of a failed cut or an ended log; follows "because". Empty if the rank's RewindState tells.
     std::string why = {};
+    std::uint64_t storedBytes = 0; ///< of its image, without the pieces that another rank has written
+    TimerRoom room = {};
+    /// Why the other ranks must end their pauses for `set`, although this one does not pause. It completes
+    /// "rank N ...".
+    std::string urgency = {};
 
     friend bool operator==(const RankReport&, const RankReport&) = default;
     auto fields() {
         return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests,
-                        lacksAtomicOrder, hasEnded, why);
+                        lacksAtomicOrder, hasEnded, why, storedBytes, room, urgency);
     }
 };
 

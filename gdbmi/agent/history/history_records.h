@@ -47,6 +47,21 @@ struct StoredSetImage {
     auto fields() { return std::tie(description, pieces); }
 };
 
+/// RecordKind::SharedPieces: the pieces of a shared mapping that a rank has written. The images of its
+/// neighbours refer to those that are equal to their own. A replay does not need this record.
+struct StoredSharedPieces {
+    struct Piece {
+        std::string sum = {}; ///< an ImageSum without a key
+        agent::ImageRange place = {};
+
+        auto fields() { return std::tie(sum, place); }
+    };
+    std::string source = {}; ///< names the mapping on its host
+    std::vector<Piece> pieces = {};
+
+    auto fields() { return std::tie(source, pieces); }
+};
+
 /// How far a rank's log had come at some time. A replay can end there.
 struct LogMark {
     std::int64_t timeNs = 0; ///< since the job's start

@@ -93,6 +93,22 @@ HostMemory HostMemory::read(const std::string& root) {
     return memory;
 }
 
+CommitRoom CommitRoom::read(const std::string& root) {
+    constexpr std::uint64_t kStrictOvercommit = 2;
+    if (numberInFile(root + "/proc/sys/vm/overcommit_memory") != kStrictOvercommit) {
+        return {};
+    }
+    const KernelNumbers host(root + "/proc/meminfo");
+    const std::uint64_t limit = host.after("CommitLimit:").value_or(0);
+    const std::uint64_t used = host.after("Committed_AS:").value_or(0);
+    return {.isLimited = true, .freeBytes = (limit - std::min(limit, used)) * 1024};
+}
+
+std::uint64_t CommitRoom::chargeOf(pid_t process) {
+    const KernelNumbers status("/proc/" + std::to_string(process) + "/status");
+    return (status.after("VmData:").value_or(0) + status.after("VmStk:").value_or(0)) * 1024;
+}
+
 std::optional<std::uint64_t> slurmMemoryLimit() {
     // Slurm gives its tasks the step's limit in this way. The variables come from sbatch and salloc only.
     if (rlimit limit{}; numberInVariable("SLURM_JOB_ID") != 0 && ::getrlimit(RLIMIT_RSS, &limit) == 0 &&

@@ -5,6 +5,7 @@
 #include "gdbmi/agent/program/live/fail_safe.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/agent/host/common_ticks.h"
+#include "gdbmi/agent/host/timer_limit.h"
 #include "gdbmi/agent/host/container.h"
 #include "gdbmi/agent/host/preload_plan.h"
 #include "tracelib/format/logs/check_log.h"
@@ -248,6 +249,9 @@ int Session::timeoutMs() const {
     }
     if (m_record && !m_gateOpened && m_gateSoon > monotonicNs()) {
         return 5;
+    }
+    if (m_rewind && m_rewind->watchesPause()) {
+        return TimerLimit::kLookMs;
     }
     const int periodMs = m_hold.stoppedByGdb() && !m_gdbDeferred && !m_rankEnded ? kHeldTickMs : tickMs();
     return static_cast<int>(untilCommonTick(std::chrono::milliseconds(periodMs)).count());

@@ -69,6 +69,9 @@ struct WriteRequest {
 /// The stopped rank goes on, unless it is at its end.
 struct UnstopRequest {
     static constexpr std::string_view kName = "unstop";
+    bool isForTimer = false; ///< then a rank that holds at a NaN goes on too
+
+    auto fields() { return std::tie(isForTimer); }
 };
 
 /// The save is over.

@@ -82,6 +82,7 @@ struct DataHeader {
         KeptHistory,   ///< agent: see kept_history.h
         Contributions, ///< agent: trace::Contribution entries, in answer to the command keep
         History,       ///< agent: see history_protocol.h
+        TimerIsNear,   ///< agent: the job that is being saved must go on, or a timer of the program fires
     };
     Kind kind;
     std::uint64_t value;

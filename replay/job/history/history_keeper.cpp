@@ -21,7 +21,7 @@ constexpr std::chrono::milliseconds kShortestSetPeriod = 60s;
 HistoryKeeper::HistoryKeeper(const HistoryOptions& options) : m_options(options) {
     m_period = options.period.count() != 0 ? options.period : kShortestSetPeriod;
     m_nextSet.setSingleShot(true);
-    m_nextSet.callOnTimeout(this, &HistoryKeeper::beginSet);
+    m_nextSet.callOnTimeout(this, &HistoryKeeper::askRanks);
     m_tick.callOnTimeout(this, &HistoryKeeper::onTick);
 }
 
@@ -52,15 +52,16 @@ void HistoryKeeper::add(RankId rank, agent::AgentLink* link, agent::RankConfig& 
     }
     m_jobSize = std::size_t(std::max(hello.size, hello.rank + 1));
     m_ranks[rank].link = link;
-    config.data.history = wire::encode(
-        history::RankSettings{.folder = m_store.stored().folder,
-                              .rank = rank.value(),
-                              .ranks = std::int32_t(m_jobSize),
-                              .host = m_store.addRank(rank.value(), hello.host),
-                              .startedNs = m_started,
-                              .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
-                              .mostImageBytes = m_store.roomForImages() / m_jobSize,
-                              .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL")});
+    config.data.history = wire::encode(history::RankSettings{
+        .folder = m_store.stored().folder,
+        .rank = rank.value(),
+        .ranks = std::int32_t(m_jobSize),
+        .host = m_store.addRank(rank.value(), hello.host),
+        .startedNs = m_started,
+        .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
+        .mostImageBytes = m_store.roomForImages() / m_jobSize,
+        .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL"),
+        .ignoresTimers = qEnvironmentVariableIntValue("STOPLINE_HISTORY_IGNORE_TIMERS") != 0});
     connect(
         link, &agent::AgentLink::dataReceived, this,
         [this, rank](agent::DataHeader header, const QByteArray& bytes) {
@@ -104,12 +105,18 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
         });
     } else if (report.hasEnded) {
         end(tr("the log of rank %1 has ended: %2").arg(rankText(number), fromNative(report.why)));
+    } else if (report.set == m_openSet && !report.urgency.empty() && !isWritten()) {
+        abandonSet(tr("rank %1 %2").arg(rankText(number), fromNative(report.urgency)));
     } else if (report.set == m_openSet && !rank.isCounted &&
                (report.set != before.set || report.cut != before.cut)) {
         if (report.cut != Cut::Awaited && (report.set != before.set || before.cut == Cut::Awaited)) {
             m_lastCutNs = now();
         }
         onCutReport(number, rank);
+    }
+    if (report.room.question == m_question && before.room.question != m_question &&
+        ++m_answers == m_ranks.size()) {
+        onAnswers();
     }
 }
 
@@ -163,10 +170,58 @@ std::uint64_t HistoryKeeper::estimateOf(const Rank& rank) {
     return std::max(rank.report.imageBytes, rank.memoryBytes + kLibraryBytes);
 }
 
-void HistoryKeeper::beginSet() {
+std::uint64_t HistoryKeeper::averageEstimate() const {
+    std::uint64_t bytes = 0;
+    for (const auto& [number, rank] : m_ranks) {
+        bytes += estimateOf(rank);
+    }
+    return bytes / std::max<std::size_t>(m_ranks.size(), 1);
+}
+
+/// A pause of one rank delays all others, so the timers of all ranks limit it.
+void HistoryKeeper::askRanks() {
     if (!m_cuts || m_openSet != 0) {
         return;
     }
+    ++m_question;
+    m_answers = 0;
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = Order::Kind::Ask, .set = m_question});
+    }
+    m_nextSet.start(m_patience); // an answer can get lost with its connection
+}
+
+void HistoryKeeper::onAnswers() {
+    // The timers may leave more room in a moment. An odd time does not stay in step with one of them.
+    constexpr std::chrono::milliseconds kNextQuestion = 1370ms;
+    if (!m_cuts || m_openSet != 0) {
+        return;
+    }
+    const auto& [number, tightest] = *std::ranges::min_element(
+        m_ranks, {}, [](const auto& one) { return one.second.report.room.pauseNs; });
+    const history::TimerRoom& room = tightest.report.room;
+    const std::int64_t expectedNs = m_forecast.expected(averageEstimate()).count();
+    if (expectedNs <= room.pauseNs) {
+        m_nextSet.stop();
+        beginSet(room.pauseNs);
+        return;
+    }
+    if (!std::exchange(m_hasSaidSkip, true)) {
+        emit said(
+            tr("A set of images is skipped, because its pause would take about %1 ms, and %2 of rank %3 "
+               "allows only %4 ms. The job goes on, and the set is written when it fits.")
+                .arg(expectedNs / 1'000'000)
+                .arg(fromNative(room.timer), rankText(number))
+                .arg(room.pauseNs / 1'000'000));
+    }
+    if (m_forecastFades.hasExpired()) {
+        m_forecastFades.setRemainingTime(m_period);
+        m_forecast.fade();
+    }
+    m_nextSet.start(std::min(m_period, kNextQuestion));
+}
+
+void HistoryKeeper::beginSet(std::int64_t mostPauseNs) {
     std::uint64_t estimate = 0;
     for (const auto& [number, rank] : m_ranks) {
         estimate += estimateOf(rank);
@@ -182,12 +237,16 @@ void HistoryKeeper::beginSet() {
     const std::uint64_t spare = (m_store.roomForImages() - estimate) / m_ranks.size();
     m_openSet = m_store.beginSet();
     m_store.save();
+    m_setBeginNs = now();
     m_setDeadline.setRemainingTime(m_patience);
     emit said(tr("Writing set %1 of images (about %2). The job pauses meanwhile.")
                   .arg(m_openSet)
                   .arg(bytesText(estimate)));
     for (const auto& [number, rank] : m_ranks) {
-        order(rank, {.kind = Order::Kind::Cut, .set = m_openSet, .mostImageBytes = estimateOf(rank) + spare});
+        order(rank, {.kind = Order::Kind::Cut,
+                     .set = m_openSet,
+                     .mostImageBytes = estimateOf(rank) + spare,
+                     .mostPauseNs = mostPauseNs});
     }
 }
 
@@ -195,9 +254,12 @@ void HistoryKeeper::completeSet() {
     std::uint64_t bytes = 0;
     std::chrono::nanoseconds pause{0};
     for (const auto& [number, rank] : m_ranks) {
-        bytes += rank.report.imageBytes;
+        order(rank, {.kind = Order::Kind::Close, .set = m_openSet});
+        bytes += rank.report.storedBytes;
         pause = std::max(pause, std::chrono::nanoseconds(rank.report.pauseNs));
     }
+    m_forecast.noteComplete(averageEstimate(), pause);
+    m_hasSaidSkip = false;
     m_store.setImageBytes(m_openSet, bytes);
     m_store.completeSet(m_openSet, m_lastCutNs);
     if (const QString why = m_store.save(); !why.isEmpty()) {
@@ -223,6 +285,9 @@ void HistoryKeeper::abandonSet(const QString& why) {
     m_store.abandonSet(m_openSet);
     if (!why.isEmpty()) {
         emit said(tr("Set %1 is given up, because %2. The job goes on.").arg(m_openSet).arg(why));
+        if (m_openSet > 1) {
+            m_forecast.noteUnfinished(averageEstimate(), std::chrono::nanoseconds(now() - m_setBeginNs));
+        }
         // A cause that lasts must not pause the job again and again.
         m_period = m_options.period.count() != 0 ? m_period : 2 * m_period;
     }
@@ -280,14 +345,17 @@ void HistoryKeeper::end(const QString& why) {
     emit said(tr("The history ends at %1, because %2. The job goes on.").arg(jobTimeText(now()), why));
 }
 
+bool HistoryKeeper::isWritten() const {
+    return std::ranges::all_of(m_ranks, [this](const auto& one) {
+        const history::RankReport& report = one.second.report;
+        return report.set == m_openSet && (report.cut == Cut::Written || report.cut == Cut::Stored);
+    });
+}
+
 void HistoryKeeper::stopCutting() {
     m_cuts = false;
     // A set whose images are written needs only a moment more.
-    const auto isWritten = [this](const auto& one) {
-        const history::RankReport& report = one.second.report;
-        return report.set == m_openSet && (report.cut == Cut::Written || report.cut == Cut::Stored);
-    };
-    if (m_hasEnded || !std::ranges::all_of(m_ranks, isWritten)) {
+    if (m_hasEnded || !isWritten()) {
         abandonSet({});
     }
 }

@@ -5,6 +5,7 @@
 #include "gdbmi/agent/history/history_protocol.h"
 #include "replay/job/history/history_options.h"
 #include "replay/job/history/history_store.h"
+#include "replay/job/history/pause_forecast.h"
 #include "replay/job/recorder/flight_file.h"
 
 #include <QDeadlineTimer>
@@ -46,7 +47,9 @@ class HistoryKeeper : public QObject {
     void onReport(RankId number, const history::RankReport& report);
     void onCutReport(RankId number, Rank& rank);
     void onTick();
-    void beginSet();
+    void askRanks();
+    void onAnswers();
+    void beginSet(std::int64_t mostPauseNs);
     void completeSet();
     void abandonSet(const QString& why);
     void closeSet();
@@ -55,6 +58,9 @@ class HistoryKeeper : public QObject {
     void order(const Rank& rank, const history::Order& order) const;
     void sayOnce(const QString& text);
     [[nodiscard]] static std::uint64_t estimateOf(const Rank& rank);
+    [[nodiscard]] std::uint64_t averageEstimate() const;
+    /// The ranks no longer pause for the open set.
+    [[nodiscard]] bool isWritten() const;
     [[nodiscard]] std::int64_t now() const { return history::timeOfDayNs() - m_started; }
 
     HistoryOptions m_options;
@@ -73,6 +79,13 @@ class HistoryKeeper : public QObject {
     QDeadlineTimer m_setDeadline{QDeadlineTimer::Forever};
     std::chrono::seconds m_patience{30}; ///< for ranks that make no MPI call
     std::chrono::milliseconds m_period{0};
+
+    std::uint64_t m_question = 0; ///< the latest one about the ranks' timers
+    std::size_t m_answers = 0;
+    PauseForecast m_forecast;
+    QDeadlineTimer m_forecastFades{0};
+    std::int64_t m_setBeginNs = 0;
+    bool m_hasSaidSkip = false; ///< since the last complete set
 
     QDeadlineTimer m_roomGiven{0}; ///< runs while further requests for room are answered by the last step
     QDeadlineTimer m_roomShort{0}; ///< runs while a further request means that the step has not sufficed

@@ -53,6 +53,8 @@ FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options
                 [this, rank = number](agent::DataHeader header, const QByteArray& bytes) {
                     if (header.kind == agent::DataHeader::Kind::Kept) {
                         onKept(rank, bytes);
+                    } else if (header.kind == agent::DataHeader::Kind::TimerIsNear) {
+                        onTimerIsNear();
                     }
                 });
         const auto visited = m_order.visited.find(number);
@@ -298,6 +300,19 @@ void FlightSave::unstopRanks() {
     for (const auto& [rank, link] : m_links) {
         if (isConnected(link)) {
             link->requestRewind(flight::UnstopRequest());
+        }
+    }
+}
+
+/// The images of checkpoints are still stored, because they need no pause.
+void FlightSave::onTimerIsNear() {
+    if (!m_order.jobGoesOn || std::exchange(m_timerWasNear, true)) {
+        return;
+    }
+    m_ranksAreStopped = false;
+    for (const auto& [rank, link] : m_links) {
+        if (isConnected(link)) {
+            link->requestRewind(flight::UnstopRequest{.isForTimer = true});
         }
     }
 }

@@ -58,6 +58,7 @@ class FlightSave : public QObject {
   private:
     void onKept(RankId rank, const QByteArray& bytes);
     void onFetched();
+    void onTimerIsNear();
     [[nodiscard]] ProgramKeeper::AddChunk jobChunks();
     void storePrograms();
     void storeLibraries();
@@ -88,6 +89,7 @@ class FlightSave : public QObject {
     bool m_queueIsComplete = false;
     bool m_samplesStacks = false;
     bool m_ranksAreStopped = true;
+    bool m_timerWasNear = false;
     bool m_handlesTermination = false;
     bool m_isFull = false;
     bool m_finished = false;

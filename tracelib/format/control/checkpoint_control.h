@@ -7,6 +7,7 @@
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/history_control.h"
 #include "tracelib/format/control/image_control.h"
+#include "tracelib/format/control/pause_control.h"
 #include "tracelib/format/control/probe_control.h"
 #include "tracelib/format/control/recent_control.h"
 #include "tracelib/format/control/rest_control.h"
@@ -221,6 +222,10 @@ struct DataControl {
     EndControl end;
     HistoryControl history;
     CheckpointSlot historySlot; // for the fork of a cut
+    PauseControl pause;
+    TimerTable timers;
+    RoomControl room;
+    ResidencyControl residency;
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

@@ -51,7 +51,10 @@ inline constexpr const char* kCurrentGlibcVersions[][2] = {{"glob", "GLIBC_2.27"
                                                            {"pthread_cond_signal", "GLIBC_2.3.2"},
                                                            {"pthread_cond_timedwait", "GLIBC_2.3.2"},
                                                            {"pthread_cond_wait", "GLIBC_2.3.2"},
-                                                           {"realpath", "GLIBC_2.3"}};
+                                                           {"realpath", "GLIBC_2.3"},
+                                                           {"timer_create", "GLIBC_2.3.3"},
+                                                           {"timer_delete", "GLIBC_2.3.3"},
+                                                           {"timer_settime", "GLIBC_2.3.3"}};
 
 inline std::uint64_t pageBytes() {
     return kLargestPageBytes;

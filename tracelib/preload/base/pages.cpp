@@ -11,6 +11,31 @@
 
 namespace stopline::preload {
 
+namespace {
+
+/// The kernel walks the page tables to answer, so it is asked only after the host's swap space has changed.
+bool mayHaveSwappedPages() {
+    static constinit std::atomic<std::uint64_t> freeSwapWhenAsked{UINT64_MAX};
+    static constinit std::atomic<bool> hasSwappedPages{true};
+    struct sysinfo host {};
+    if (kernel(SYS_sysinfo, &host) != 0) {
+        return true;
+    }
+    if (host.freeswap == host.totalswap) {
+        return false;
+    }
+    if (freeSwapWhenAsked.load() != host.freeswap) {
+        char sums[2048];
+        readText("/proc/self/smaps_rollup", sums, sizeof sums);
+        const char* line = std::strstr(sums, "\nSwap:");
+        hasSwappedPages = line == nullptr || std::strtoull(line + std::strlen("\nSwap:"), nullptr, 10) != 0;
+        freeSwapWhenAsked = host.freeswap;
+    }
+    return hasSwappedPages.load();
+}
+
+} // namespace
+
 Word mapPagesNear(std::uint64_t address, std::uint64_t bytes) {
     constexpr int kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE;
     // A mere hint is passed over if the gap has no room to align huge pages.
@@ -68,14 +93,27 @@ bool UntouchedPages::contains(std::uint64_t address) {
     if (address - m_known.begin >= m_known.bytes) {
         m_known.begin = address / page * page;
         m_known.bytes = std::min(m_end - m_known.begin, sizeof m_resident * page);
-        struct sysinfo host {};
         // A page in swap space is not resident either.
-        if (kernel(SYS_mincore, m_known.begin, m_known.bytes, m_resident) != 0 ||
-            kernel(SYS_sysinfo, &host) != 0 || host.freeswap != host.totalswap) {
+        if (kernel(SYS_mincore, m_known.begin, m_known.bytes, m_resident) != 0 || mayHaveSwappedPages()) {
             std::ranges::fill(m_resident, 1);
         }
     }
     return (m_resident[(address - m_known.begin) / page] & 1) == 0;
+}
+
+bool forEachTouchedRun(AddressRange range, Call<AddressRange> visit) {
+    const AddressRange pages = range.wholePages();
+    UntouchedPages untouched(pages);
+    for (std::uint64_t next = pages.begin; next < pages.end(); next += machine::pageBytes()) {
+        const std::uint64_t first = next;
+        while (next < pages.end() && !untouched.contains(next)) {
+            next += machine::pageBytes();
+        }
+        if (next > first && visit({first, next - first}) < 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 } // namespace stopline::preload

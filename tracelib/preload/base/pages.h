@@ -50,4 +50,7 @@ class UntouchedPages {
     unsigned char m_resident[1024] = {};
 };
 
+/// Visits the runs of whole pages that UntouchedPages does not contain. False if a visit fails.
+bool forEachTouchedRun(AddressRange range, Call<AddressRange> visit);
+
 } // namespace stopline::preload

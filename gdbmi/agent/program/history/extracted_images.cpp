@@ -84,8 +84,8 @@ std::vector<std::string> writeExtractedImages(const ExtractedRank& rank) {
                 libraries.hold(mapped);
             }
         }
-        ImageWriter writer(std::move(image), rank.plan.keys[descriptions.size()], process.pid(), libraries,
-                           rank.log);
+        ImageWriter writer(std::move(image), rank.plan.keys[descriptions.size()], {.process = process.pid()},
+                           libraries, rank.log);
         writer.writeTo([&](std::string_view bytes, std::uint64_t) {
             history::appendWhole(output.get(), bytes, rank.plan.output);
         });

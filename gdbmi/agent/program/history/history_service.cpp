@@ -50,6 +50,7 @@ HistoryService::HistoryService(history::RankSettings settings, Connection& recor
     library.hashesAll = m_settings.hashesAll ? 1 : 0;
     library.longestPauseNs = m_settings.longestPauseNs;
     library.second = 1;
+    m_control.timers.isOn = m_settings.ignoresTimers ? 0 : 1;
     if (!m_shared.valid()) {
         endLog("its agent has no memory");
         return;
@@ -86,13 +87,36 @@ void HistoryService::obey(const history::Order& order) {
         return;
     } else if (order.kind == Kind::Abandon && order.set == m_order.set) {
         failCut({});
+    } else if (order.kind == Kind::Close && order.set == m_order.set) {
+        m_pauseWatch.close();
+    } else if (order.kind == Kind::Ask) {
+        m_report.room = m_pauseWatch.answer(order.set);
     } else if (order.kind == Kind::Cut && order.set > m_order.set) {
         release();
         m_report.set = order.set;
         m_report.cut = Cut::Awaited;
         m_report.why.clear();
+        m_report.urgency.clear();
         m_order = order;
+        if (order.set > 1) {
+            m_pauseWatch.open(order.mostPauseNs);
+        }
         m_control.history.wantedCut = std::uint32_t(order.set);
+    }
+}
+
+void HistoryService::endPause() {
+    constexpr std::int64_t kPatienceNs = 5 * kHistorySecondNs;
+    constexpr useconds_t kLookUs = 500;
+    const trace::HistoryControl& library = m_control.history;
+    const auto isPaused = [&] { return library.resumedCut.load() < library.forkedCut.load(); };
+    if (isPaused() && (m_report.cut == Cut::Awaited || m_report.cut == Cut::Writing)) {
+        failCut("the job is being saved");
+    }
+    const pid_t rank = m_mapping.guard().header().pid.load();
+    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
+         isPaused() && !hasEnded(rank) && monotonicNs() < deadline;) {
+        ::usleep(kLookUs);
     }
 }
 
@@ -117,6 +141,7 @@ void HistoryService::update(std::uint64_t mostBacklogBytes) {
     m_control.history.second = std::uint32_t(std::max<std::int64_t>(now() / kHistorySecondNs, 0) + 1);
     watchLog(mostBacklogBytes);
     advanceCut();
+    watchPause();
     watchDisk();
     m_report.lacksAtomicOrder = m_control.history.lacksAtomicOrder.load() != 0;
     report();
@@ -177,8 +202,31 @@ void HistoryService::watchDisk() {
     }
 }
 
+void HistoryService::watchPause() {
+    // No rank pauses for the first set before the end of MPI_Init.
+    const bool isFirstCut = m_order.set == 1 && m_report.cut == Cut::Writing;
+    if (isFirstCut && !m_pauseWatch.isOpen()) {
+        m_pauseWatch.open(m_order.mostPauseNs);
+    }
+    const std::string urgency = m_pauseWatch.look();
+    if (urgency.empty() || !m_report.urgency.empty()) {
+        return;
+    }
+    if (m_report.cut == Cut::Awaited || m_report.cut == Cut::Writing) {
+        failCut("it " + urgency);
+    } else {
+        m_report.urgency = urgency;
+    }
+}
+
 void HistoryService::advanceCut() {
     const trace::HistoryControl& library = m_control.history;
+    const bool hasResumed = library.resumedCut.load() == m_order.set; // then the next word is final
+    const std::string whyEnded =
+        library.takenCut.load() == m_order.set ? PauseWatch::whyEnded(m_control.pause.end.load()) : "";
+    if (!whyEnded.empty() && m_report.cut != Cut::Failed) {
+        failCut(whyEnded);
+    }
     const bool isOpen = m_report.cut == Cut::Awaited || m_report.cut == Cut::Writing;
     const bool hasForked = library.forkedCut.load() == m_order.set;
     if (!isOpen || (!hasForked && m_control.historySlot.state.load() == CheckpointSlot::State::Ready &&
@@ -187,23 +235,22 @@ void HistoryService::advanceCut() {
     } else if (m_image) {
         m_report.cut = m_image->state();
         m_report.imageBytes = m_image->bytes();
+        m_report.storedBytes = m_report.cut == Cut::Written ? m_image->storedBytes() : 0;
         m_report.roomRequests += m_image->lackedRoom() ? 1U : 0U;
         if (m_report.cut == Cut::Failed) {
             failCut(m_image->whyFailed());
         } else if (m_report.cut != Cut::Writing) {
+            m_control.pause.writtenCut = m_report.cut == Cut::Written ? std::uint32_t(m_order.set) : 0;
             release();
         }
     } else if (hasForked) {
         startImage();
     }
-    if (library.resumedCut.load() != m_order.set) {
+    if (!hasResumed) {
         return;
     }
     m_report.pauseNs = library.pauseNs;
-    if (m_report.cut == Cut::Writing) {
-        failCut(library.pauseNs >= m_settings.longestPauseNs ? "its image takes longer than --longest-pause"
-                                                             : "it has got a signal");
-    } else if (m_report.cut == Cut::Written && m_shared->countedCut.load() == m_order.set) {
+    if (m_report.cut == Cut::Written && m_shared->countedCut.load() == m_order.set) {
         m_report.cut = Cut::Stored;
     }
 }
@@ -218,12 +265,15 @@ void HistoryService::startImage() {
     } else if (m_control.history.wasRefused != 0 &&
                m_control.refusal.load() == trace::DataLimit::BusyThread) {
         failCut("it has a thread that cannot be interrupted");
+    } else if (m_control.history.wasRefused != 0 && m_control.room.refusal != trace::DataLimit::None) {
+        failCut("the host's commit limit has no room for its forks (vm.overcommit_memory is 2)");
     } else if (state == CheckpointSlot::State::Free || monotonicNs() > m_forkTime + kForkPatienceNs) {
         failCut("it could not fork (check ulimit -u and the free memory)");
     } else if (state == CheckpointSlot::State::Ready) {
         m_image.emplace(SetImage::Source{.settings = m_settings,
                                          .header = m_mapping.guard().header(),
                                          .checkpoint = m_control.historySlot,
+                                         .pause = m_control.pause,
                                          .libraries = m_libraries,
                                          .log = m_files},
                         m_order);
@@ -254,6 +304,7 @@ void HistoryService::failCut(const std::string& why) {
         m_report.why = why;
     }
     m_report.cut = Cut::Failed;
+    m_pauseWatch.close();
     if (m_shared.valid()) {
         m_shared->abandonedCut = std::uint32_t(m_order.set);
     }

@@ -6,6 +6,7 @@
 #include "gdbmi/agent/host/common_ticks.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
 #include "gdbmi/agent/program/history/log_writer.h"
+#include "gdbmi/agent/program/history/pause_watch.h"
 #include "gdbmi/agent/program/history/set_image.h"
 #include "tracelib/files/disk_flag.h"
 
@@ -22,6 +23,9 @@ class HistoryService {
     HistoryService& operator=(const HistoryService&) = delete;
 
     void obey(const history::Order& order);
+    /// Gives the set up if the rank stands still, and waits until its threads run again.
+    void endPause();
+    [[nodiscard]] bool watchesPause() const { return m_pauseWatch.isOpen(); }
     /// The job may be about to end, so the log must go to the disk now.
     void storeLog();
     /// The local log may take so many bytes while the writer falls behind.
@@ -36,6 +40,7 @@ class HistoryService {
     void watchLog(std::uint64_t mostBacklogBytes);
     void discardReadLog(const trace::LogPosition& read, std::uint64_t mostBacklogBytes);
     void watchDisk();
+    void watchPause();
     void advanceCut();
     void startImage();
     /// Ends the forks, and lets the rank go on.
@@ -56,6 +61,7 @@ class HistoryService {
     SharedBlock<LogWriterControl> m_shared{"stopline-history"};
     std::optional<WriterProcess> m_logWriter;
     std::optional<SetImage> m_image;
+    PauseWatch m_pauseWatch{m_control, m_mapping};
     history::Order m_order; ///< of the latest cut
     history::RankReport m_report;
     history::RankReport m_told;

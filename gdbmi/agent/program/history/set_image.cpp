@@ -2,8 +2,8 @@
 
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/program/history/shared_pieces.h"
 #include "gdbmi/agent/program/images/checkpoint_description.h"
-#include "gdbmi/agent/program/images/image_writer.h"
 #include "gdbmi/agent/program/live/traced_thread.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/processor/float_flags.h"
@@ -23,7 +23,8 @@ class PieceAppender {
     PieceAppender(const history::HistoryFolder& folder, const history::SetFile& file)
         : m_path(folder.pathOf(file)), m_file(folder.openToAppend(file)) {}
 
-    void add(std::string_view bytes) {
+    /// Returns their place.
+    ImageRange add(std::string_view bytes) {
         constexpr std::size_t kCachedPieces = 16;
         history::appendWhole(m_file.get(), bytes, m_path);
         const auto end = std::uint64_t(::lseek(m_file.get(), 0, SEEK_CUR));
@@ -33,16 +34,16 @@ class PieceAppender {
         if (m_pieces.size() > m_evicted + kCachedPieces) {
             evictNext();
         }
+        return m_pieces.back();
     }
 
-    [[nodiscard]] std::vector<ImageRange> finish() {
+    void finish() {
         while (m_evicted < m_pieces.size()) {
             evictNext();
         }
         if (::close(::dup(m_file.get())) != 0) { // NFS reports a full disk only then
             throw history::HistoryError::ofSystem(m_path + " cannot be written");
         }
-        return std::move(m_pieces);
     }
 
   private:
@@ -97,20 +98,17 @@ void SetImage::write(const Source& source) {
     image.save = m_order.set;
     image.logEnd = image.checkpoint.position;
     image.lastEvent = image.checkpoint.event;
+    const pid_t rank = source.header.pid.load();
+    LentMemory lent(rank, source.pause);
     ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank),
-                       m_process.pid(), source.libraries, source.log, source.header.pid);
+                       {.process = m_process.pid(), .parent = rank, .lent = &lent}, source.libraries,
+                       source.log);
     m_shared->imageBytes = writer.image().dataBytes();
     if (m_shared->imageBytes > m_order.mostImageBytes) {
         return;
     }
-    PieceAppender file(settings.folder,
-                       {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
-    writer.writeTo([&](std::string_view bytes, std::uint64_t position) {
-        file.add(bytes);
-        m_shared->writtenBytes = position + bytes.size();
-    });
-    history::StoredSetImage stored{.description = wire::encode(writer.image())};
-    stored.pieces = file.finish();
+    history::StoredSetImage stored{.pieces = writeData(settings, writer)};
+    stored.description = wire::encode(writer.image());
     const history::SetFile states{
         .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
     settings.folder.append(states, history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)),
@@ -119,6 +117,40 @@ void SetImage::write(const Source& source) {
         settings.folder.append(states, history::RecordKind::FloatFlags, settings.rank,
                                wire::encode(*hasRaised), false);
     }
+    // This comes last, because the rank compares the memory with its log right after it.
+    const ProcessMemory live({.process = rank});
+    const auto readAgain = [&](std::uint64_t address, std::span<char> bytes) {
+        ++m_shared->steps;
+        return live.read(address, bytes);
+    };
+    lent.publishChanges(readAgain, source.pause);
+}
+
+std::vector<ImageRange> SetImage::writeData(const history::RankSettings& settings, ImageWriter& writer) {
+    PieceAppender file(settings.folder,
+                       {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
+    const auto append = [&](std::string_view bytes) {
+        m_shared->storedBytes += bytes.size();
+        return file.add(bytes);
+    };
+    std::vector<ImageRange> pieces;
+    std::optional<SharedPieces> shared;
+    writer.writeTo([&](std::string_view bytes, std::uint64_t) {
+        if (shared && shared->source() != writer.sourceOfPiece()) {
+            shared->publish();
+            shared.reset();
+        }
+        if (!shared && !writer.sourceOfPiece().empty()) {
+            shared.emplace(settings, m_order.set, writer.sourceOfPiece(), [this] { ++m_shared->steps; });
+        }
+        pieces.push_back(shared ? shared->store(bytes, append) : append(bytes));
+        ++m_shared->steps;
+    });
+    if (shared) {
+        shared->publish();
+    }
+    file.finish();
+    return pieces;
 }
 
 void SetImage::reaped(pid_t pid, int status) {
@@ -143,8 +175,7 @@ history::RankReport::Cut SetImage::state() {
         }
         return bytes() > m_order.mostImageBytes ? Cut::TooLarge : Cut::Written;
     }
-    if (const std::uint64_t written = m_shared->writtenBytes;
-        std::exchange(m_seenBytes, written) != written) {
+    if (const std::uint64_t steps = m_shared->steps; std::exchange(m_seenSteps, steps) != steps) {
         m_progressTime = monotonicNs();
     }
     if (monotonicNs() > m_progressTime + kStalledDiskNs) {

@@ -3,7 +3,7 @@
 
 #include "gdbmi/agent/history/history_protocol.h"
 #include "gdbmi/agent/program/history/writer_process.h"
-#include "gdbmi/agent/program/images/own_libraries.h"
+#include "gdbmi/agent/program/images/image_writer.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/past/replay_process.h"
 
@@ -15,6 +15,7 @@ class SetImage {
         const history::RankSettings& settings;
         const trace::MappingHeader& header;
         trace::CheckpointSlot& checkpoint; ///< is ready
+        trace::PauseControl& pause;
         const OwnLibraries& libraries;
         const DataLogFiles& log;
     };
@@ -27,6 +28,10 @@ class SetImage {
     [[nodiscard]] history::RankReport::Cut state();
     /// 0 until the writer has looked at the memory.
     [[nodiscard]] std::uint64_t bytes() const { return m_shared.valid() ? m_shared->imageBytes.load() : 0; }
+    /// Without the pieces that another rank has written.
+    [[nodiscard]] std::uint64_t storedBytes() const {
+        return m_shared.valid() ? m_shared->storedBytes.load() : 0;
+    }
     /// Follows "because".
     [[nodiscard]] const std::string& whyFailed() const { return m_whyFailed; }
     [[nodiscard]] bool lackedRoom() const { return m_writer && m_writer->isOver() && m_writer->lackedRoom(); }
@@ -34,17 +39,20 @@ class SetImage {
   private:
     struct Shared {
         std::atomic<std::uint64_t> imageBytes;
-        std::atomic<std::uint64_t> writtenBytes;
+        std::atomic<std::uint64_t> storedBytes;
+        std::atomic<std::uint64_t> steps; ///< grows as long as the writer does not hang
         WriterFailure failure;
     };
     void write(const Source& source);
+    /// Returns the places of the pieces.
+    std::vector<ImageRange> writeData(const history::RankSettings& settings, ImageWriter& writer);
 
     history::Order m_order;
     SharedBlock<Shared> m_shared{"stopline-image"};
     ReplayProcess m_process;
     std::optional<WriterProcess> m_writer;
     std::string m_whyFailed;
-    std::uint64_t m_seenBytes = 0;
+    std::uint64_t m_seenSteps = 0;
     std::int64_t m_progressTime = 0;
 };
 

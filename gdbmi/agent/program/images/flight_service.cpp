@@ -2,6 +2,9 @@
 
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/agent/host/agent_program.h"
+#include "gdbmi/agent/host/host_limits.h"
+#include "gdbmi/agent/host/timer_limit.h"
 #include "gdbmi/agent/program/images/checkpoint_description.h"
 #include "gdbmi/agent/program/images/image_error.h"
 #include "gdbmi/agent/program/images/process_description.h"
@@ -37,6 +40,7 @@ FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::Data
     : m_recorder(recorder), m_mapping(mapping), m_control(control), m_files(files),
       m_checkpoints(checkpoints), m_live(mapping, control), m_records(holds != 0) {
     m_control.holdsFailure = holds;
+    m_control.timers.isOn = m_records ? 1 : 0;
 }
 
 void FlightService::obey(const Command& command) {
@@ -54,14 +58,40 @@ void FlightService::obey(const Command& command) {
     } else if (const auto write = command.as<flight::WriteRequest>(); write && m_writer) {
         m_writer->start(*write, m_recorder);
         followWriter();
-    } else if (command.is<flight::UnstopRequest>() && !m_live.isAtEnd()) {
-        releaseRank("the job had to go on");
+    } else if (const auto unstop = command.as<flight::UnstopRequest>()) {
+        letRankGoOn(unstop->isForTimer);
     } else if (const auto end = command.as<flight::ResumeRequest>()) {
         resume(*end);
     }
 }
 
+void FlightService::letRankGoOn(bool isForTimer) {
+    if (m_live.isAtEnd()) {
+        return;
+    }
+    releaseRank(isForTimer ? "a timer of the program would have expired during the pause"
+                           : "the job had to go on");
+    m_mustGoOn = m_mustGoOn || isForTimer;
+}
+
+/// This rank may be waiting for a stopped one, so the recorder must release them all.
+void FlightService::watchTimers() {
+    if (m_mustGoOn) {
+        m_pauseBegin = 0;
+    }
+    if (m_mustGoOn && m_live.holdsAtNan()) {
+        storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
+    }
+    const pid_t rank = m_mapping.guard().header().pid.load();
+    if (m_pauseBegin != 0 && monotonicNs() >= TimerLimit::of(m_control.timers, rank, m_pauseBegin).endNs) {
+        m_pauseBegin = 0;
+        m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::TimerIsNear, 0}, {}));
+    }
+}
+
 void FlightService::resume(const flight::ResumeRequest& request) {
+    m_pauseBegin = 0;
+    m_mustGoOn = false;
     releaseRank("the save is over");
     if (m_writer) {
         m_writer->cancel("the save is over");
@@ -110,6 +140,7 @@ void FlightService::update() {
         m_pmixConnection = copyPmixConnection(m_mapping.header().pid.load());
     }
     m_live.update();
+    watchTimers();
     if (!m_recorder.open()) {
         releaseRank("the connection to the recorder was lost");
     } else if (const std::string why = m_live.whyRelease(); !why.empty()) {
@@ -170,6 +201,8 @@ void FlightService::keep(const flight::KeepRequest& request) {
     m_live.release();
     m_writer.reset();
     m_kept.clear();
+    m_pauseBegin = m_records && request.jobGoesOn ? monotonicNs() : 0;
+    m_mustGoOn = false;
     flight::Kept answer;
     answer.handlesTermination = m_records && m_live.handlesTermination();
     const bool hasHistory = !m_checkpoints.all().empty() && m_control.limit.load() == trace::DataLimit::None;
@@ -181,7 +214,7 @@ void FlightService::keep(const flight::KeepRequest& request) {
     m_rings = copyThreadRings(m_control); // first, so that the log has all earlier steps
     m_logEnd = m_files.flush();
     if (m_control.limit.load() == trace::DataLimit::None) {
-        keepCheckpoints(request.nearEvent);
+        keepCheckpoints(request.nearEvent, answer);
     }
     answer.checkpoints = m_kept.size();
     if (m_kept.empty() && m_control.assignments.count.load() != 0) {
@@ -208,9 +241,15 @@ void FlightService::stopRank(const flight::KeepRequest& request, flight::Kept& a
     }
 }
 
-void FlightService::keepCheckpoints(std::uint64_t nearEvent) {
+void FlightService::keepCheckpoints(std::uint64_t nearEvent, flight::Kept& answer) {
     trace::LogPosition end = m_logEnd;
+    const std::vector<pid_t> pids = m_checkpoints.pids();
+    const std::uint64_t charge = pids.empty() ? 0 : CommitRoom::chargeOf(pids.back());
     for (const trace::CheckpointInfo& checkpoint : chooseCheckpoints(nearEvent)) {
+        if (!CommitRoom::read().allows(charge * std::uint64_t(launcherPlace().localSize))) {
+            answer.whyNoCheckpoint = "the host's commit limit has no room to fork its checkpoint";
+            return;
+        }
         auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), end);
         if (!process->valid()) {
             return;
@@ -223,17 +262,17 @@ void FlightService::keepCheckpoints(std::uint64_t nearEvent) {
 
 std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveRequest& request) {
     CheckpointImage image;
-    pid_t process = 0;
+    ProcessMemory::Source source;
     if (request.finalState) {
         if (m_live.stopped() == nullptr) {
             throw ImageError(m_whyReleased);
         }
-        process = m_live.stopped()->pid();
+        source = {.process = m_live.stopped()->pid(), .stopped = m_live.stopped()};
         image.finalState = m_finalState;
         image.checkpoint = {
             .kind = trace::CheckpointKind::AtStop, .event = m_lastEvent, .position = m_logEnd};
         image.logEnd = m_logEnd;
-        image.process = describeLiveProcess(process);
+        image.process = describeLiveProcess(source.process);
         image.entry = {.entry = m_control.end.entry,
                        .control = m_control.end.control,
                        .programBreak = image.process.heapBegin}; // until the heap is found
@@ -241,7 +280,7 @@ std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveReque
         const Kept& kept = m_kept[request.checkpoint];
         image = describeCheckpoint(*kept.process, kept.checkpoint);
         image.logEnd = kept.logEnd;
-        process = kept.process->pid();
+        source.process = kept.process->pid();
     } else {
         throw ImageError("its checkpoints are no longer kept");
     }
@@ -252,7 +291,7 @@ std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveReque
     image.keyName = request.keyName;
     image.lastEvent = m_lastEvent;
     image.rings = image.age == 0 ? m_rings : std::vector<ImageRing>();
-    return std::make_unique<ImageWriter>(std::move(image), request.key, process, m_libraries, m_files);
+    return std::make_unique<ImageWriter>(std::move(image), request.key, source, m_libraries, m_files);
 }
 
 } // namespace stopline::agent

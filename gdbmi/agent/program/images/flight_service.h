@@ -28,6 +28,8 @@ class FlightService {
     void reaped(pid_t pid, int status);
     /// The log must not be discarded meanwhile.
     [[nodiscard]] bool keeps() const { return !m_kept.empty(); }
+    /// A job that goes on afterwards is being saved.
+    [[nodiscard]] bool watchesPause() const { return m_pauseBegin != 0; }
 
   private:
     /// A sleeping fork of a checkpoint, which outlasts the checkpoint if the rank runs on.
@@ -39,13 +41,15 @@ class FlightService {
 
     void keep(const flight::KeepRequest& request);
     void stopRank(const flight::KeepRequest& request, flight::Kept& answer);
-    void keepCheckpoints(std::uint64_t nearEvent);
+    void keepCheckpoints(std::uint64_t nearEvent, flight::Kept& answer);
     [[nodiscard]] std::vector<trace::CheckpointInfo> chooseCheckpoints(std::uint64_t nearEvent) const;
     [[nodiscard]] std::uint64_t loggedEvent() const;
     [[nodiscard]] std::unique_ptr<ImageWriter> prepareImage(const flight::SaveRequest& request);
     void followWriter();
     /// Lets the stopped rank go on. `why` follows "because".
     void releaseRank(const std::string& why);
+    void letRankGoOn(bool isForTimer);
+    void watchTimers();
     void resume(const flight::ResumeRequest& request);
 
     Connection& m_recorder;
@@ -62,8 +66,10 @@ class FlightService {
     std::string m_whyReleased; ///< before its final state was written
     std::unique_ptr<ImageWriter> m_writer;
     std::int64_t m_progressTime = 0;
+    std::int64_t m_pauseBegin = 0; ///< 0 unless the program's timers limit the present save
     trace::LogPosition m_logEnd;
     std::uint64_t m_lastEvent = 0;
+    bool m_mustGoOn = false;    ///< a timer has ended the pause of the present save
     bool m_records;             ///< the rank runs under a flight recorder
     bool m_hasSeenInit = false; ///< the rank has loaded its libraries
 };

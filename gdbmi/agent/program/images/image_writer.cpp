@@ -39,12 +39,11 @@ void sendImagePiece(Connection& recorder, std::string_view bytes, std::uint64_t 
 
 } // namespace
 
-ImageWriter::ImageWriter(CheckpointImage image, std::string key, pid_t process, const OwnLibraries& libraries,
-                         const DataLogFiles& log, pid_t parent)
-    : m_image(std::move(image)), m_key(std::move(key)), m_memory(process, parent), m_libraries(libraries),
-      m_log(log) {
+ImageWriter::ImageWriter(CheckpointImage image, std::string key, const ProcessMemory::Source& source,
+                         const OwnLibraries& libraries, const DataLogFiles& log)
+    : m_image(std::move(image)), m_key(std::move(key)), m_memory(source), m_libraries(libraries), m_log(log) {
     if (m_image.age == 0) {
-        m_image.carried = m_libraries.save(process, [](std::string_view) {});
+        m_image.carried = m_libraries.save(source.process, [](std::string_view) {});
     }
     m_memory.describe(m_libraries, m_image);
 }
@@ -149,8 +148,21 @@ void ImageWriter::writeTo(const Sink& sink) {
                 }
             });
     }
-    for (const ImageRange& run : m_image.runs) {
-        add(run, [this](std::uint64_t address, std::span<char> to) { m_memory.copy(address, to); });
+    std::uint64_t blockOfPiece = 0; // the address of its block of lent memory; 0 for other data
+    for (ImageRange run : m_image.runs) {
+        const LentMemory::Part* lent = m_memory.lentPartAt(run.begin);
+        while (run.begin < run.end) {
+            const std::uint64_t block =
+                lent != nullptr ? run.begin - (run.begin - lent->mapping) % LentMemory::kBlockBytes : 0;
+            if (std::exchange(blockOfPiece, block) != block && used != 0) {
+                flush();
+            }
+            m_sourceOfPiece = lent != nullptr ? lent->source : std::string();
+            const std::uint64_t end =
+                lent != nullptr ? std::min(run.end, block + LentMemory::kBlockBytes) : run.end;
+            add({std::exchange(run.begin, end), end},
+                [this](std::uint64_t address, std::span<char> to) { m_memory.copy(address, to); });
+        }
     }
     if (used != 0) {
         flush();

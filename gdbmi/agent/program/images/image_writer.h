@@ -14,9 +14,9 @@ namespace stopline::agent {
 class ImageWriter {
   public:
     /// Completes the description from the process, which must not run until the writer is over. Throws
-    /// ImageError. ProcessMemory explains `parent`.
-    ImageWriter(CheckpointImage image, std::string key, pid_t process, const OwnLibraries& libraries,
-                const DataLogFiles& log, pid_t parent = 0);
+    /// ImageError.
+    ImageWriter(CheckpointImage image, std::string key, const ProcessMemory::Source& source,
+                const OwnLibraries& libraries, const DataLogFiles& log);
     ~ImageWriter();
     ImageWriter(const ImageWriter&) = delete;
     ImageWriter& operator=(const ImageWriter&) = delete;
@@ -29,6 +29,8 @@ class ImageWriter {
     using Sink = std::function<void(std::string_view bytes, std::uint64_t position)>;
     /// In place of start(). The description is complete when this returns. Throws ImageError.
     void writeTo(const Sink& sink);
+    /// For a sink: the LentMemory::Part::source of its piece. Empty if other ranks do not have that memory.
+    [[nodiscard]] const std::string& sourceOfPiece() const { return m_sourceOfPiece; }
     /// The image fails for this reason, which follows "because".
     void cancel(const std::string& why);
     [[nodiscard]] bool isOver() const { return m_isOver; }
@@ -45,6 +47,7 @@ class ImageWriter {
     ProcessMemory m_memory;
     const OwnLibraries& m_libraries;
     const DataLogFiles& m_log;
+    std::string m_sourceOfPiece;
     std::string m_cancelReason;
     std::string m_failure; ///< the thread's until it is over, as the next one
     int m_writeError = 0;

@@ -59,6 +59,12 @@ bool LiveEnd::isAtEnd() const {
            header.stopCode.load() != trace::kNanStopCode;
 }
 
+bool LiveEnd::holdsAtNan() const {
+    const trace::MappingHeader& header = m_mapping.header();
+    return header.state.load() == static_cast<std::uint32_t>(trace::RankState::Stopping) &&
+           header.stopCode.load() == trace::kNanStopCode;
+}
+
 bool LiveEnd::handlesTermination() const {
     const pid_t pid = m_mapping.guard().header().pid.load();
     return !isAtEnd() && pid > 0 && !hasEnded(pid) &&

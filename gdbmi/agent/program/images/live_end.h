@@ -17,11 +17,12 @@ class LiveEnd {
     void stop(bool jobGoesOn);
     void release() { m_stopped.reset(); }
     /// Null while the rank runs.
-    [[nodiscard]] const StoppedRank* stopped() const { return m_stopped.get(); }
+    [[nodiscard]] StoppedRank* stopped() const { return m_stopped.get(); }
     /// Of the stopped rank. Throws ImageError.
     [[nodiscard]] FinalState describe() const;
     /// It waits for the recorder, and will end afterwards.
     [[nodiscard]] bool isAtEnd() const;
+    [[nodiscard]] bool holdsAtNan() const;
     /// It may write a restart file on SIGTERM, and needs all the time that is left for that.
     [[nodiscard]] bool handlesTermination() const;
     /// Why the stopped rank has to go on now, to follow "because". Empty if it can wait.

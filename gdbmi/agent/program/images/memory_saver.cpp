@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/images/memory_saver.h"
 
 #include "gdbmi/agent/host/image_needs.h"
+#include "gdbmi/agent/program/images/existing_pages.h"
 #include "gdbmi/agent/program/images/image_error.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "gdbmi/debuginfo/elf_file.h"
@@ -11,7 +12,6 @@
 #include <elf.h>
 #include <fcntl.h>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -21,35 +21,6 @@
 namespace stopline::agent {
 
 namespace {
-
-/// An entry of /proc/PID/smaps.
-struct SavedMapping : debuginfo::Mapping {
-    bool readable = false;
-    bool hasOwnPages = false;
-    std::string flags;
-};
-
-std::vector<SavedMapping> readDetailedMaps(const std::string& path) {
-    std::vector<SavedMapping> mappings;
-    std::ifstream file(path);
-    for (std::string line; std::getline(file, line);) {
-        const std::string_view name = std::string_view(line).substr(0, line.find(' '));
-        if (!name.ends_with(':')) {
-            const std::vector<debuginfo::Mapping> parsed = debuginfo::parseMaps(line + '\n');
-            if (parsed.empty()) {
-                throw ImageError("its memory map has an unknown form: " + line);
-            }
-            mappings.push_back({parsed.front(), line[name.size() + 1] == 'r', false, {}});
-        } else if (mappings.empty()) {
-            continue;
-        } else if (name == "VmFlags:") {
-            mappings.back().flags = line + ' ';
-        } else if (name == "Anonymous:" || name == "Swap:" || name.ends_with("_Hugetlb:")) {
-            mappings.back().hasOwnPages = mappings.back().hasOwnPages || !line.ends_with(" 0 kB");
-        }
-    }
-    return mappings;
-}
 
 void clearCodeSections(std::string& elf) {
     Elf64_Ehdr header{};
@@ -116,9 +87,11 @@ bool isTransportSegment(const std::string& path) {
 /// Decides which pages an image has.
 class MemorySurvey {
   public:
-    MemorySurvey(const ProcessMemory& memory, const OwnLibraries& own, CheckpointImage& image)
-        : m_memory(memory), m_folder("/proc/" + std::to_string(memory.pid())), m_own(own), m_image(image),
-          m_pageMap(::open((m_folder + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)) {
+    MemorySurvey(const ProcessMemory& memory, const OwnLibraries& own, CheckpointImage& image,
+                 StoppedRank* stopped = nullptr)
+        : m_memory(memory), m_own(own), m_image(image), m_existing(memory.pid(), stopped, image),
+          m_pageMap(
+              ::open(("/proc/" + std::to_string(memory.pid()) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)) {
         if (!m_pageMap.valid()) {
             throw ImageError::ofSystem("its memory cannot be opened");
         }
@@ -127,7 +100,7 @@ class MemorySurvey {
     /// Returns the place of the vDSO.
     ImageRange run() {
         ImageRange vdso;
-        for (const SavedMapping& mapping : readDetailedMaps(m_folder + "/smaps")) {
+        for (const SavedMapping& mapping : readDetailedMaps(m_memory.pid())) {
             if (mapping.path == "[vdso]") {
                 vdso = {mapping.begin, mapping.end};
             } else if (mapping.path == "[heap]" && m_image.isFinalState()) {
@@ -146,7 +119,7 @@ class MemorySurvey {
         const std::vector<ImageRegion> ofChild = m_image.regions;
         const auto beginOf = [](const ImageRegion& region) { return region.range.begin; };
         std::vector<ImageRange> added;
-        for (const SavedMapping& mapping : readDetailedMaps(m_folder + "/smaps")) {
+        for (const SavedMapping& mapping : readDetailedMaps(m_memory.pid())) {
             // The child can have used the addresses for mappings of its own.
             const auto after = std::ranges::lower_bound(ofChild, mapping.end, {}, beginOf);
             const bool isFree = after == ofChild.begin() || std::prev(after)->range.end <= mapping.begin;
@@ -162,6 +135,25 @@ class MemorySurvey {
         std::ranges::sort(m_image.regions, {}, beginOf);
         std::ranges::sort(m_image.runs, {}, &ImageRange::begin);
         return added;
+    }
+
+    /// For that parent too. The child has empty mappings at these addresses.
+    void addLent(const LentMemory& lent) {
+        const auto endOf = [](const ImageRegion& region) { return region.range.end; };
+        for (const LentMemory::Part& part : lent.parts()) {
+            const auto region = std::ranges::upper_bound(m_image.regions, part.range.begin, {}, endOf);
+            if (region == m_image.regions.end() || part.range.begin < region->range.begin ||
+                part.range.end > region->range.end) {
+                throw ImageError("its fork has no place for its shared memory");
+            }
+            const std::size_t firstRun = m_image.runs.size();
+            forEachBlock(part.range, [&](ImageRange block) {
+                std::vector<std::uint64_t> pages = allPages(block);
+                removeEmptyPages(pages, true);
+                addRuns(pages, firstRun);
+            });
+        }
+        std::ranges::sort(m_image.runs, {}, &ImageRange::begin);
     }
 
   private:
@@ -235,7 +227,14 @@ class MemorySurvey {
     }
 
     void addMapping(const SavedMapping& mapping) {
-        const Contents contents = contentsOf(mapping);
+        Contents contents = contentsOf(mapping);
+        std::optional<std::vector<ImageRange>> existing;
+        if (contents == Contents::Whole && m_existing.isInMemory(mapping)) {
+            existing = m_existing.of(mapping);
+            if (!existing) {
+                contents = mapping.shared || !mapping.hasFlag("ht") ? Contents::None : Contents::OwnPages;
+            }
+        }
         ImageRegion& region = m_image.regions.emplace_back();
         region.range = {mapping.begin, mapping.end};
         region.noReserve = contents == Contents::None || mapping.flags.find(" nr ") != std::string::npos;
@@ -255,20 +254,47 @@ class MemorySurvey {
         if (contents != Contents::Whole && !mapping.hasOwnPages) {
             return;
         }
-        for (ImageRange block{mapping.begin, 0}; block.begin < mapping.end; block.begin = block.end) {
-            block.end = std::min(block.begin + kBlockPages * machine::pageBytes(), mapping.end);
+        const std::size_t firstRun = m_image.runs.size();
+        forEachBlock(region.range, [&](ImageRange block) {
             std::vector<std::uint64_t> pages =
-                contents == Contents::Whole ? allPages(block) : ownPages(block);
+                contents == Contents::Whole && !existing ? allPages(block) : ownPages(block);
+            if (existing) {
+                addPagesIn(*existing, block, pages);
+            }
             if (contents != Contents::File && mapping.path != "[vdso]") {
                 removeEmptyPages(pages, contents == Contents::Whole);
             }
-            for (const std::uint64_t page : pages) {
-                if (m_image.runs.empty() || m_image.runs.back().end != page || page == mapping.begin) {
-                    m_image.runs.push_back({page, page});
-                }
-                m_image.runs.back().end += machine::pageBytes();
-            }
+            addRuns(pages, firstRun);
+        });
+    }
+
+    static void forEachBlock(ImageRange range, const std::function<void(ImageRange)>& visit) {
+        for (ImageRange block{range.begin, 0}; block.begin < range.end; block.begin = block.end) {
+            block.end = std::min(block.begin + kBlockPages * machine::pageBytes(), range.end);
+            visit(block);
         }
+    }
+
+    /// The runs before `firstRun` belong to other mappings, and do not grow.
+    void addRuns(const std::vector<std::uint64_t>& pages, std::size_t firstRun) {
+        for (const std::uint64_t page : pages) {
+            if (m_image.runs.size() == firstRun || m_image.runs.back().end != page) {
+                m_image.runs.push_back({page, page});
+            }
+            m_image.runs.back().end += machine::pageBytes();
+        }
+    }
+
+    /// The pages stay ascending.
+    static void addPagesIn(const std::vector<ImageRange>& runs, ImageRange block,
+                           std::vector<std::uint64_t>& pages) {
+        for (auto run = std::ranges::upper_bound(runs, block.begin, {}, &ImageRange::end);
+             run != runs.end() && run->begin < block.end; ++run) {
+            std::ranges::copy(allPages({std::max(run->begin, block.begin), std::min(run->end, block.end)}),
+                              std::back_inserter(pages));
+        }
+        std::ranges::sort(pages);
+        pages.erase(std::unique(pages.begin(), pages.end()), pages.end());
     }
 
     [[nodiscard]] static std::vector<std::uint64_t> allPages(ImageRange block) {
@@ -323,25 +349,26 @@ class MemorySurvey {
     }
 
     const ProcessMemory& m_memory;
-    std::string m_folder;
     const OwnLibraries& m_own;
     CheckpointImage& m_image;
+    ExistingPages m_existing;
     debuginfo::FileDescriptor m_pageMap;
 };
 
 } // namespace
 
-ProcessMemory::ProcessMemory(pid_t process, pid_t parent)
-    : m_process(process),
-      m_file(::open(("/proc/" + std::to_string(process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)),
-      m_parent(parent != 0 ? std::make_unique<ProcessMemory>(parent) : nullptr) {
+ProcessMemory::ProcessMemory(const Source& source)
+    : m_source(source),
+      m_file(::open(("/proc/" + std::to_string(source.process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)),
+      m_parent(source.parent != 0 ? std::make_unique<ProcessMemory>(Source{.process = source.parent})
+                                  : nullptr) {
     if (!m_file.valid()) {
         throw ImageError::ofSystem("its memory cannot be opened");
     }
 }
 
 void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
-    const ImageRange vdso = MemorySurvey(*this, own, image).run();
+    const ImageRange vdso = MemorySurvey(*this, own, image, m_source.stopped).run();
     if (vdso.bytes() != 0) {
         std::string bytes(vdso.bytes(), '\0');
         copy(vdso.begin, bytes);
@@ -350,6 +377,9 @@ void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
     }
     if (m_parent) {
         m_excluded = MemorySurvey(*m_parent, own, image).addExcluded();
+    }
+    if (m_source.lent != nullptr) {
+        MemorySurvey(*m_parent, own, image).addLent(*m_source.lent);
     }
 }
 
@@ -364,6 +394,9 @@ void ProcessMemory::copy(std::uint64_t address, std::span<char> bytes) const {
     const auto excluded = std::ranges::upper_bound(m_excluded, address, {}, &ImageRange::end);
     if (m_vdso.begin <= address && address < m_vdso.end) {
         m_portableVdso.copy(bytes.data(), bytes.size(), address - m_vdso.begin);
+    } else if (lentPartAt(address) != nullptr) {
+        m_parent->copy(address, bytes);
+        m_source.lent->noteStored(address, {bytes.data(), bytes.size()});
     } else if (excluded != m_excluded.end() && excluded->begin <= address) {
         m_parent->copy(address, bytes);
     } else if (read(address, bytes) != bytes.size()) {

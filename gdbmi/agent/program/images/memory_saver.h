@@ -1,7 +1,9 @@
 // Reads the memory of a process that does not run, for its image.
 #pragma once
 
+#include "gdbmi/agent/program/images/lent_memory.h"
 #include "gdbmi/agent/program/images/own_libraries.h"
+#include "gdbmi/agent/program/images/stopped_rank.h"
 #include "gdbmi/agent/protocol/checkpoint_image.h"
 
 #include <memory>
@@ -12,9 +14,16 @@ namespace stopline::agent {
 /// All members throw ImageError.
 class ProcessMemory {
   public:
-    /// `parent` is 0, or the process from which this one was forked, and which has not run since. The
-    /// mappings that it has excluded from forks then count too.
-    explicit ProcessMemory(pid_t process, pid_t parent = 0);
+    struct Source {
+        pid_t process = 0;
+        StoppedRank* stopped = nullptr; ///< holds a live process during describe()
+        /// 0, or the process from which this one was forked, and which has not run since. The mappings that
+        /// it has excluded from forks then count too.
+        pid_t parent = 0;
+        LentMemory* lent = nullptr; ///< of that parent
+    };
+
+    explicit ProcessMemory(const Source& source);
 
     /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
     void describe(const OwnLibraries& own, CheckpointImage& image);
@@ -23,10 +32,13 @@ class ProcessMemory {
 
     /// Returns how many bytes it has read before the memory ends.
     [[nodiscard]] std::size_t read(std::uint64_t address, std::span<char> bytes) const;
-    [[nodiscard]] pid_t pid() const { return m_process; }
+    [[nodiscard]] pid_t pid() const { return m_source.process; }
+    [[nodiscard]] const LentMemory::Part* lentPartAt(std::uint64_t address) const {
+        return m_source.lent != nullptr ? m_source.lent->partAt(address) : nullptr;
+    }
 
   private:
-    pid_t m_process;
+    Source m_source;
     debuginfo::FileDescriptor m_file;
     ImageRange m_vdso;
     std::string m_portableVdso; ///< takes its place

@@ -183,6 +183,17 @@ void StoppedRank::describe(const trace::DataControl& control, pid_t caller, Fina
     }
 }
 
+long StoppedRank::systemCall(processor::Word pc, long number,
+                             const std::array<processor::Word, 6>& arguments) {
+    Thread& main = m_threads.front();
+    const std::optional<long> result =
+        TracedThread(main.id).systemCall(pc, number, arguments, std::exchange(main.undelivered, 0));
+    if (!result) {
+        throw ImageError("its process has ended while it was read");
+    }
+    return *result;
+}
+
 bool StoppedRank::hasPending(int signal) const {
     return (signalsListed(m_process, "ShdPnd:") & signalBit(signal)) != 0;
 }
@@ -206,9 +217,10 @@ int signalOfBlockedHandler(pid_t thread, std::uint64_t frame) {
 }
 
 bool awaitsTermination(pid_t process) {
-    // Only libc and the library block the checkpoint signal, together with all others and for a moment.
+    // A program cannot block this one. Only libc and the library do, together with all others.
+    constexpr int kSignalOfLibc = 32;
     const std::uint64_t blocked = signalsListed(process, "SigBlk:");
-    return (blocked & signalBit(SIGTERM)) != 0 && (blocked & signalBit(trace::kCheckpointSignal)) == 0;
+    return (blocked & signalBit(SIGTERM)) != 0 && (blocked & signalBit(kSignalOfLibc)) == 0;
 }
 
 } // namespace stopline::agent

@@ -1,8 +1,10 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "gdbmi/base/processor/registers.h"
 #include "tracelib/format/control/checkpoint_control.h"
 
+#include <array>
 #include <sys/types.h>
 
 namespace stopline::agent {
@@ -21,6 +23,8 @@ class StoppedRank {
     /// Fills in the threads, and the signal of a crash. `caller` is the thread that has called MPI last.
     void describe(const trace::DataControl& control, pid_t caller, FinalState& state) const;
     [[nodiscard]] bool hasPending(int signal) const;
+    /// Has the main thread make a system call with the instruction at `pc`. Throws ImageError.
+    long systemCall(processor::Word pc, long number, const std::array<processor::Word, 6>& arguments);
 
     /// ptrace lets go of a thread only once it has stopped. Removes those that are free again.
     static void releaseLate(std::vector<pid_t>& late);

@@ -1,6 +1,8 @@
 #include "gdbmi/agent/program/live/traced_thread.h"
 
 #include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/base/processor/restoration.h"
+#include "gdbmi/base/processor/thread_state.h"
 #include "tracelib/format/control/timeout_report.h"
 
 #include <csignal>
@@ -81,6 +83,27 @@ bool TracedThread::enterGroupStop(pid_t process, int undelivered) const {
         runTo(SIGSTOP, PTRACE_CONT, undelivered) && request(PTRACE_CONT, SIGSTOP) && awaitStop() != 0;
     std::ignore = setMask(mask);
     return stopped;
+}
+
+std::optional<long> TracedThread::systemCall(processor::Word pc, long number,
+                                             const std::array<processor::Word, 6>& arguments,
+                                             int undelivered) const {
+    const processor::Registers before = registers();
+    const processor::VectorRegisters vectors = processor::readVectorRegisters(m_thread); // SVE loses them
+    const std::uint64_t mask = setMask(~std::uint64_t{0});
+    processor::Registers calling = before;
+    processor::prepareSystemCall(calling, pc, number, arguments);
+    // The thread stops at the call's entry, and at its exit.
+    bool lives = setRegisters(calling) && runTo(SIGTRAP, PTRACE_SYSCALL, undelivered) &&
+                 runTo(SIGTRAP, PTRACE_SYSCALL, 0);
+    const long result = processor::systemCallResult(registers());
+    // The kernel restarts an interrupted call of the program only after a stop of this kind.
+    lives =
+        lives && request(PTRACE_INTERRUPT) && request(PTRACE_CONT) && awaitStop() >> 8 == PTRACE_EVENT_STOP;
+    setRegisters(before);
+    std::ignore = processor::writeVectorRegisters(m_thread, vectors);
+    std::ignore = setMask(mask);
+    return lives ? std::optional(result) : std::nullopt;
 }
 
 bool TracedThread::stepOut() const {

@@ -2,6 +2,8 @@
 
 #include "gdbmi/base/processor/registers.h"
 
+#include <array>
+#include <optional>
 #include <sys/ptrace.h>
 #include <sys/types.h>
 
@@ -24,6 +26,12 @@ class TracedThread {
     /// Steps from the entry of a function that calls nothing to its caller. Signals stay pending.
     bool stepOut() const;
     // NOLINTEND(modernize-use-nodiscard)
+
+    /// Has the stopped thread make a system call with the instruction at `pc`, and leaves it stopped as it
+    /// was. `undelivered` becomes pending again. Nothing if the thread has been killed.
+    [[nodiscard]] std::optional<long> systemCall(processor::Word pc, long number,
+                                                 const std::array<processor::Word, 6>& arguments,
+                                                 int undelivered) const;
 
     [[nodiscard]] processor::Registers registers() const;
     /// The stop's signal and event, or 0 if the thread has ended. An exit is left to the agent's loop.

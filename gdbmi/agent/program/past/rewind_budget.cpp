@@ -13,6 +13,8 @@ namespace {
 /// Resident pages of files, which a checkpoint has besides its private memory.
 constexpr std::uint64_t kCheckpointFileBytes = std::uint64_t{3} << 20;
 constexpr std::uint64_t kAmpleTasksPerRank = 384;
+/// A search needs up to three copies of its rank.
+constexpr std::uint64_t kMostForksOfRequest = 3;
 
 /// Measuring takes at most 1% of a processor, and less on a crowded host. `begin` is the processor time at
 /// its start.
@@ -68,6 +70,12 @@ void RewindBudget::measure(const Processes& processes) {
             job += ProcessUse::ofTree(child);
         }
     }
+    m_commit = CommitRoom::read();
+    m_copies = processes.checkpoints.size() + m_replays.size();
+    m_forkCharge = m_commit.isLimited ? CommitRoom::chargeOf(processes.rank) : 0;
+    if (m_commit.isLimited && !processes.checkpoints.empty()) { // it has private copies of the windows
+        m_forkCharge = std::max(m_forkCharge, CommitRoom::chargeOf(processes.checkpoints.back()));
+    }
     m_nextMeasurement = nextMeasurementAfter(begin, m_localRanks);
 
     if (monotonicNs() >= m_nextHostCensus) {
@@ -120,7 +128,17 @@ std::uint64_t RewindBudget::backgroundBytes() const {
 
 /// A third is left for the job's own threads, and a third for the user's moves.
 std::uint64_t RewindBudget::backgroundProcesses() const {
-    return m_taskShare / 3;
+    return std::min(m_taskShare / 3, committableCopies());
+}
+
+/// The forks take at most half of the room that there would be without them. One of them is the new
+/// checkpoint beside the one that it replaces.
+std::uint64_t RewindBudget::committableCopies() const {
+    if (m_forkCharge == 0) {
+        return UINT64_MAX;
+    }
+    const std::uint64_t copies = (m_commit.freeBytes / m_localRanks / m_forkCharge + m_copies) / 2;
+    return copies - std::min<std::uint64_t>(copies, 1);
 }
 
 bool RewindBudget::allowsCompanions() const {
@@ -152,6 +170,13 @@ std::string RewindBudget::limitName() const {
 
 std::string RewindBudget::shortage(std::uint64_t bytes, std::uint64_t ranks) const {
     const std::uint64_t movers = std::clamp<std::uint64_t>(ranks, 1, m_localRanks);
+    const std::uint64_t forks = (bytes + m_rankBytes / 2) / std::max<std::uint64_t>(m_rankBytes, 1);
+    if (const std::uint64_t charge = std::clamp<std::uint64_t>(forks, 1, kMostForksOfRequest) * m_forkCharge;
+        !m_commit.allows(charge * movers)) {
+        return "needs " + mebibytes(charge * movers) +
+               " of the host's commit limit for its replay, and only " + mebibytes(m_commit.freeBytes / 2) +
+               " can be spared (vm.overcommit_memory is 2)";
+    }
     if (bytes * movers <= roomBytes()) {
         return {};
     }

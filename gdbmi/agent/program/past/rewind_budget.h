@@ -43,6 +43,10 @@ class RewindBudget {
     [[nodiscard]] bool allowsCompanions() const;
     /// What the host can still give to the user's moves, whatever the budget is.
     [[nodiscard]] std::uint64_t roomBytes() const;
+    /// Whether each rank of the host can copy so many bytes at once.
+    [[nodiscard]] bool allowsCopying(std::uint64_t bytes) const {
+        return bytes * m_localRanks <= roomBytes() / 2;
+    }
     /// The job itself is about to run out of memory.
     [[nodiscard]] bool exhausted() const;
 
@@ -61,6 +65,8 @@ class RewindBudget {
 
   private:
     [[nodiscard]] std::uint64_t reserve() const;
+    /// The forks for which the commit limit has room in the background.
+    [[nodiscard]] std::uint64_t committableCopies() const;
 
     std::uint64_t m_localRanks;
     std::optional<std::uint64_t> m_slurmLimit = slurmMemoryLimit();
@@ -71,6 +77,9 @@ class RewindBudget {
 
     std::uint64_t m_rankBytes = 0;
     std::uint64_t m_checkpointBytes = 0;
+    CommitRoom m_commit;
+    std::uint64_t m_forkCharge = 0; ///< 0 unless the commit is limited
+    std::uint64_t m_copies = 0;     ///< checkpoints and replays
     std::vector<pid_t> m_replays;
     ProcessUse m_replayUse;
     std::uint64_t m_peersResident = 0; ///< of the job's other processes on the host

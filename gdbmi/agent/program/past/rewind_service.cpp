@@ -96,6 +96,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
                              ? 0
                              : numberField(config, "interval", 0);
     m_control.jobKey = kJobKey;
+    m_control.room.commitIsLimited = CommitRoom::read().isLimited ? 1 : 0;
     m_control.everyEvents = unsignedField(config, "every", 0);
     if (m_use == DataUse::Alone) {
         m_control.alone = 1;
@@ -584,7 +585,27 @@ void RewindService::report() {
     }
 }
 
+/// The ranks of a host take their checkpoints together, so each assumes that the others ask too.
+void RewindService::answerRoomQuestion() {
+    trace::RoomControl& room = m_control.room;
+    const std::uint32_t question = room.asked.load();
+    if (question == room.answered.load()) {
+        return;
+    }
+    const std::uint64_t charge =
+        CommitRoom::chargeOf(m_mapping.guard().header().pid.load()) + room.reservedBytes;
+    // The rank holds the copies too, until it has forked.
+    bool fits = CommitRoom::read().allows((room.forks * charge + room.reservedBytes) * m_localRanks);
+    if (fits && room.copiedBytes != 0) {
+        measure();
+        fits = m_budget.allowsCopying(room.copiedBytes);
+    }
+    room.refusal = fits ? trace::DataLimit::None : trace::DataLimit::Fork;
+    storeAndWake(room.answered, question);
+}
+
 void RewindService::update() {
+    answerRoomQuestion();
     if (m_flight) {
         m_flight->update();
     }
@@ -699,6 +720,9 @@ void RewindService::obey(const Command& command, pid_t live) {
     } else if (const auto order = command.as<history::Order>(); order && m_longHistory) {
         m_longHistory->obey(*order);
     } else if (m_flight) {
+        if (command.is<flight::KeepRequest>() && m_longHistory) {
+            m_longHistory->endPause();
+        }
         update(); // adopts the newest checkpoint
         if (command.is<flight::KeepRequest>() && m_contributions) {
             sendData({DataHeader::Kind::Contributions, 0},

@@ -42,6 +42,10 @@ class RewindService {
     /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
     void handle(const Frame& frame, pid_t live);
     void update();
+    /// The job may stand still for an image, so update() must be called every TimerLimit::kLookMs.
+    [[nodiscard]] bool watchesPause() const {
+        return (m_longHistory && m_longHistory->watchesPause()) || (m_flight && m_flight->watchesPause());
+    }
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
     [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
@@ -77,6 +81,7 @@ class RewindService {
     void feedLongHistory();
     void measure(bool routine = false);
     void shareMemory();
+    void answerRoomQuestion();
     void endReplays(const std::string& reason);
     void limitLog();
     void discardLog();

@@ -4,6 +4,7 @@
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/features/inputs/shared_semaphores.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 #include "tracelib/preload/rank/process/segments.h"
 
 #include <cstdarg>
@@ -198,20 +199,24 @@ STOPLINE_EXPORT ssize_t recvfrom(int fd, void* buffer, size_t size, int flags, s
 }
 
 STOPLINE_EXPORT int poll(pollfd* list, nfds_t count, int timeout) {
+    const TimedWait wait(TimedWait::ofMilliseconds(timeout));
     return pollDescriptors(list, count, [&] { return STOPLINE_NEXT(poll)(list, count, timeout); });
 }
 
 STOPLINE_EXPORT int ppoll(pollfd* list, nfds_t count, const timespec* timeout, const sigset_t* mask) {
+    const TimedWait wait(TimedWait::lengthOf(timeout));
     return pollDescriptors(list, count, [&] { return STOPLINE_NEXT(ppoll)(list, count, timeout, mask); });
 }
 
 STOPLINE_EXPORT int select(int count, fd_set* in, fd_set* out, fd_set* errors, timeval* timeout) {
+    const TimedWait wait(TimedWait::lengthOf(timeout));
     return selectDescriptors(count, {in, out, errors}, timeout,
                              [&] { return STOPLINE_NEXT(select)(count, in, out, errors, timeout); });
 }
 
 STOPLINE_EXPORT int pselect(int count, fd_set* in, fd_set* out, fd_set* errors, const timespec* timeout,
                             const sigset_t* mask) {
+    const TimedWait wait(TimedWait::lengthOf(timeout));
     return selectDescriptors(count, {in, out, errors}, nullptr,
                              [&] { return STOPLINE_NEXT(pselect)(count, in, out, errors, timeout, mask); });
 }

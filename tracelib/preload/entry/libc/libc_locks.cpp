@@ -144,8 +144,7 @@ int awaitCondition(const void* caller, Condition* condition, pthread_mutex_t* mu
     if (!takesSignal && !thread.inLibrary &&
         (rank.signals.isReserved(kNumber) ||
          kindOfCode(caller) == CodeKind::Private)) { // it can start before us
-        const SignalMask mask = SignalMask{1} << (kNumber - 1);
-        kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &mask, 0, sizeof mask);
+        checkpointSignal.hideBlock();
         takesSignal = true;
     }
     if (!thread.inLibrary) { // also in the live rank, because the wait can last into a replay
@@ -225,7 +224,9 @@ STOPLINE_EXPORT int pthread_spin_trylock(pthread_spinlock_t* lock) noexcept {
 }
 
 STOPLINE_EXPORT int sem_wait(sem_t* semaphore) {
-    return takeSemaphore(STOPLINE_CALLER, semaphore, [=] { return STOPLINE_NEXT(sem_wait)(semaphore); });
+    const auto wait = [=] { return STOPLINE_NEXT(sem_wait)(semaphore); };
+    return takeSemaphore(STOPLINE_CALLER, semaphore,
+                         [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
 }
 
 STOPLINE_EXPORT int sem_trywait(sem_t* semaphore) noexcept {
@@ -275,7 +276,7 @@ STOPLINE_EXPORT int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t
 
 STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                                            const timespec* time) {
-    const Deadline deadline(clockOf(condition), time, STOPLINE_CALLER);
+    const Deadline deadline(clockOf(condition), time, STOPLINE_CALLER, Deadline::Of::Condition);
     return awaitCondition(
         STOPLINE_CALLER, condition, mutex,
         [&] { return STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, deadline.get()); },
@@ -284,7 +285,7 @@ STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mu
 
 STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                                            const timespec* time) {
-    const Deadline deadline(clock, time, STOPLINE_CALLER);
+    const Deadline deadline(clock, time, STOPLINE_CALLER, Deadline::Of::Condition);
     const auto next = STOPLINE_NEXT(pthread_cond_clockwait);
     return awaitCondition(
         STOPLINE_CALLER, condition, mutex,

@@ -334,7 +334,3 @@ STOPLINE_EXPORT char* get_current_dir_name() noexcept {
     }
     return name;
 }
-
-STOPLINE_EXPORT unsigned alarm(unsigned seconds) noexcept {
-    return static_cast<unsigned>(InputCall("alarm").run([seconds] { return STOPLINE_NEXT(alarm)(seconds); }));
-}

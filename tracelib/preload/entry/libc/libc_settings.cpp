@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 
 #include <cstdio>
 #include <cstdlib>
@@ -54,7 +55,13 @@ STOPLINE_EXPORT int getitimer(__itimer_which_t timer, itimerval* value) noexcept
 }
 
 STOPLINE_EXPORT int setitimer(__itimer_which_t timer, const itimerval* value, itimerval* old) noexcept {
-    const auto call = [=] { return STOPLINE_NEXT(setitimer)(timer, value, old); };
+    const auto call = [=] {
+        const int result = STOPLINE_NEXT(setitimer)(timer, value, old);
+        if (timer == ITIMER_REAL) {
+            programTimers.noteAlarm();
+        }
+        return result;
+    };
     // Profilers set the timer in their signal handlers, and do not ask for the old value.
     return old != nullptr ? changeSetting("setitimer", call, Filled::object(old)) : call();
 }

@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
 #include "tracelib/preload/features/python/script_start.h"
+#include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/trap_guard.h"
 
@@ -10,17 +11,6 @@
 using namespace stopline::preload;
 
 namespace {
-
-/// Helper threads often block all signals, which would keep them out of checkpoints.
-const sigset_t* withoutCheckpointSignal(int how, const sigset_t* change, sigset_t& copy) {
-    if (change == nullptr || how == SIG_UNBLOCK ||
-        !rank.signals.isReserved(stopline::trace::kCheckpointSignal)) {
-        return change;
-    }
-    copy = *change;
-    sigdelset(&copy, stopline::trace::kCheckpointSignal);
-    return &copy;
-}
 
 int setCountedAction(int number, const struct sigaction* action, struct sigaction* old) {
     const CrashWatch::Lifted lifted(number);
@@ -45,16 +35,25 @@ int setCountedAction(int number, const struct sigaction* action, struct sigactio
     return result;
 }
 
-sighandler_t setHandler(int number, sighandler_t handler, sighandler_t (*set)(int, sighandler_t)) {
+void setReservedAction(int number, const SignalAction* action, SignalAction* old) {
+    rank.signals.setAction(number, action, old);
+    if (number == stopline::trace::kCheckpointSignal && action != nullptr) {
+        checkpointSignal.noteAction(*action);
+    }
+}
+
+/// `flags` are those that `set` gives to an action.
+sighandler_t setHandler(int number, sighandler_t handler, sighandler_t (*set)(int, sighandler_t),
+                        unsigned flags) {
     if (!rank.signals.isReserved(number)) {
         const CrashWatch::Lifted lifted(number);
         const sighandler_t previous =
             rank.handlers.install(number, handler, [&](sighandler_t used) { return set(number, used); });
         return restoreTrapGuard(number, previous) ? SIG_DFL : previous;
     }
-    const SignalAction next{reinterpret_cast<void*>(handler), SA_RESTART, nullptr, 0};
+    const SignalAction next{reinterpret_cast<void*>(handler), flags, nullptr, 0};
     SignalAction last{};
-    rank.signals.setAction(number, &next, &last);
+    setReservedAction(number, &next, &last);
     return reinterpret_cast<sighandler_t>(last.handler);
 }
 
@@ -72,7 +71,7 @@ STOPLINE_EXPORT int sigaction(int number, const struct sigaction* action, struct
         next.flags = static_cast<unsigned>(action->sa_flags);
         std::memcpy(&next.mask, &action->sa_mask, sizeof next.mask);
     }
-    rank.signals.setAction(number, action != nullptr ? &next : nullptr, &last);
+    setReservedAction(number, action != nullptr ? &next : nullptr, &last);
     if (old != nullptr) {
         *old = {};
         old->sa_handler = reinterpret_cast<sighandler_t>(last.handler);
@@ -83,20 +82,22 @@ STOPLINE_EXPORT int sigaction(int number, const struct sigaction* action, struct
 }
 
 STOPLINE_EXPORT sighandler_t signal(int number, sighandler_t handler) noexcept {
-    return setHandler(number, handler, STOPLINE_NEXT(signal));
+    return setHandler(number, handler, STOPLINE_NEXT(signal), SA_RESTART);
 }
 
 STOPLINE_EXPORT sighandler_t sysv_signal(int number, sighandler_t handler) noexcept {
-    return setHandler(number, handler, STOPLINE_NEXT(sysv_signal));
+    return setHandler(number, handler, STOPLINE_NEXT(sysv_signal), SA_RESETHAND | SA_NODEFER);
 }
 STOPLINE_ALIAS(__sysv_signal, sysv_signal); // signal() of programs that are compiled as strict ISO C
 
 STOPLINE_EXPORT int sigprocmask(int how, const sigset_t* change, sigset_t* old) noexcept {
-    sigset_t copy;
-    return STOPLINE_NEXT(sigprocmask)(how, withoutCheckpointSignal(how, change, copy), old);
+    return checkpointSignal.changeMask(how, change, old, [how](const sigset_t* used, sigset_t* before) {
+        return STOPLINE_NEXT(sigprocmask)(how, used, before);
+    });
 }
 
 STOPLINE_EXPORT int pthread_sigmask(int how, const sigset_t* change, sigset_t* old) noexcept {
-    sigset_t copy;
-    return STOPLINE_NEXT(pthread_sigmask)(how, withoutCheckpointSignal(how, change, copy), old);
+    return checkpointSignal.changeMask(how, change, old, [how](const sigset_t* used, sigset_t* before) {
+        return STOPLINE_NEXT(pthread_sigmask)(how, used, before);
+    });
 }

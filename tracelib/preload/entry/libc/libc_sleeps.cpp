@@ -1,6 +1,7 @@
 // libc functions in which helper threads sleep. See ProgramThreads::sleepIn().
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -16,19 +17,32 @@ auto asleep(Function function, Arguments... arguments) {
         rank.programThreads.repeatableSleep([&] { return function(arguments...); }));
 }
 
+/// `take` returns a signal. A pause holds the thread before its sleep is over, so the signal is noted inside.
+template <typename Take>
+int takeSignal(Take take) {
+    return asleep([&] {
+        const int number = take();
+        programTimers.noteSignal(number);
+        return number;
+    });
+}
+
 } // namespace
 
 STOPLINE_EXPORT int nanosleep(const timespec* time, timespec* left) {
+    const TimedWait wait(TimedWait::lengthOf(time));
     return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(nanosleep)(time, left); });
 }
 
 #ifndef STOPLINE_DIALECT_OPENMPI // init_openmpi.cpp has one of its own
 STOPLINE_EXPORT int usleep(useconds_t microseconds) {
+    const TimedWait wait(microseconds * stopline::TimeNs{1000});
     return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(usleep)(microseconds); });
 }
 #endif
 
 STOPLINE_EXPORT unsigned sleep(unsigned seconds) {
+    const TimedWait wait(seconds * stopline::TimeNs{1'000'000'000});
     return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(sleep)(seconds); });
 }
 
@@ -41,22 +55,29 @@ STOPLINE_EXPORT int sigsuspend(const sigset_t* mask) {
 }
 
 STOPLINE_EXPORT int sigwait(const sigset_t* signals, int* number) {
-    return asleep(STOPLINE_NEXT(sigwait), signals, number);
+    return asleep([=] {
+        const int error = STOPLINE_NEXT(sigwait)(signals, number);
+        programTimers.noteSignal(error == 0 ? *number : 0);
+        return error;
+    });
 }
 
 STOPLINE_EXPORT int sigwaitinfo(const sigset_t* signals, siginfo_t* info) {
-    return asleep(STOPLINE_NEXT(sigwaitinfo), signals, info);
+    return takeSignal([=] { return STOPLINE_NEXT(sigwaitinfo)(signals, info); });
 }
 
 STOPLINE_EXPORT int sigtimedwait(const sigset_t* signals, siginfo_t* info, const timespec* timeout) {
-    return asleep(STOPLINE_NEXT(sigtimedwait), signals, info, timeout);
+    const TimedWait wait(TimedWait::lengthOf(timeout));
+    return takeSignal([=] { return STOPLINE_NEXT(sigtimedwait)(signals, info, timeout); });
 }
 
 STOPLINE_EXPORT int epoll_wait(int fd, epoll_event* events, int count, int timeout) {
+    const TimedWait wait(TimedWait::ofMilliseconds(timeout));
     return asleep(STOPLINE_NEXT(epoll_wait), fd, events, count, timeout);
 }
 
 STOPLINE_EXPORT int epoll_pwait(int fd, epoll_event* events, int count, int timeout, const sigset_t* mask) {
+    const TimedWait wait(TimedWait::ofMilliseconds(timeout));
     return asleep(STOPLINE_NEXT(epoll_pwait), fd, events, count, timeout, mask);
 }
 

@@ -38,10 +38,11 @@ STOPLINE_EXPORT int mtx_timedlock(mtx_t* mutex, const timespec* time) {
 }
 
 STOPLINE_EXPORT int clock_nanosleep(clockid_t clock, int flags, const timespec* time, timespec* left) {
-    const Deadline deadline(clock, time, __builtin_return_address(0));
+    const bool isAbsolute = (flags & TIMER_ABSTIME) != 0;
+    const Deadline deadline(clock, isAbsolute ? time : nullptr, __builtin_return_address(0));
+    const TimedWait wait(TimedWait::lengthOf(isAbsolute ? nullptr : time));
     return pacedSleep(__builtin_return_address(0), [&] {
-        return STOPLINE_NEXT(clock_nanosleep)(clock, flags,
-                                              (flags & TIMER_ABSTIME) != 0 ? deadline.get() : time, left);
+        return STOPLINE_NEXT(clock_nanosleep)(clock, flags, isAbsolute ? deadline.get() : time, left);
     });
 }
 

@@ -3,6 +3,7 @@
 // from it what the gdbs need (64 ranks on 2 cores: half a minute).
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 
 #include <algorithm>
 #include <ctime>
@@ -23,5 +24,6 @@ extern "C" __attribute__((visibility("default"))) int usleep(useconds_t microsec
                        rank.header->gateOpen.load(std::memory_order_relaxed) != 0; // only where there is a debugger
     const useconds_t pause = waits ? std::max(microseconds, kPause) : microseconds;
     const timespec time{static_cast<time_t>(pause / 1'000'000), static_cast<long>(pause % 1'000'000) * 1000};
+    const TimedWait wait(pause * stopline::TimeNs{1000});
     return pacedSleep(__builtin_return_address(0), [&time] { return STOPLINE_NEXT(nanosleep)(&time, nullptr); });
 }

@@ -36,7 +36,9 @@
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
+#include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/library_work.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 #include "tracelib/preload/rank/process/signals.h"
 
 #include <cstdio>
@@ -111,6 +113,8 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         dataLog.logger.open(*m_control, dataLog.state);
         contributionLog.open(*m_control);
         rank.logMode = LogMode::Log;
+        m_control->residency.systemCallEnd = static_cast<std::uint64_t>(toWord(+stoplineSystemCallReturn));
+        programTimers.noteAlarm(); // it survives an exec
     }
     InputCall::enable();
     if (otherBuild.isOn() && !InputCall::logHas(LogRevision::AnySite)) {
@@ -590,9 +594,11 @@ void ReplayLayer::cutHistory(CheckpointKind kind) {
         return; // a later call takes it
     }
     HistoryPause pause(*m_control, dataLog.state.position);
-    checkpoint(kind, &m_control->historySlot);
+    if (pause.mayFork()) {
+        checkpoint(kind, &m_control->historySlot, &pause);
+    }
     if (!rank.replays()) {
-        pause.awaitImage();
+        pause.finish();
     }
 }
 
@@ -606,7 +612,7 @@ void ReplayLayer::checkpointEnd(trace::EndCheckpoint which) {
     }
 }
 
-void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
+void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end, HistoryPause* pause) {
     if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
@@ -656,7 +662,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         }
     }
     if (!rank.replays() && rank.forkSafety.hazard() != trace::ForkHazard::None &&
-        !(end == &m_control->historySlot && HistoryPause::canForkDespite(rank.forkSafety.hazard()))) {
+        !(pause != nullptr && HistoryPause::canForkDespite(rank.forkSafety.hazard()))) {
         if (m_control->forkHazard.load() == trace::ForkHazard::None) {
             m_control->logCeiling =
                 dataLog.state.position.totalBytes() + m_control->logStep; // until the shadow runs
@@ -675,8 +681,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
-    if (const ForkBlocks past =
-            m_checkpointer.take(*m_control, info, isProbe() || end != nullptr || endsInCheckpoint(), own);
+    if (const ForkBlocks past = m_checkpointer.take(
+            *m_control, info, isProbe() || end != nullptr || endsInCheckpoint(), own, pause);
         past.header != nullptr) {
         becomePast(*past.header, *past.replay, info);
         return;
@@ -778,9 +784,10 @@ trace::FinalStateResult ReplayLayer::enterFinalState(const trace::FinalStateRequ
     return result;
 }
 
-void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
-    if (info->si_code != SI_TKILL) {
-        rank.signals.forward(number, info, context);
+void ReplayLayer::onSignal(int /*number*/, siginfo_t* info, void* context) {
+    ProgramThreads::noteInterruption();
+    if (!CheckpointSignal::isForLibrary(*info)) {
+        checkpointSignal.deliver(info, context);
         return;
     }
     const LibraryScope scope;

@@ -105,7 +105,8 @@ class ReplayLayer {
     [[nodiscard]] bool checkpointIsDue();
     void awaitShadow() const;
     /// `end` is the slot of a checkpoint that only verifies replays.
-    void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr);
+    void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr,
+                    HistoryPause* pause = nullptr);
     /// Forks for the image of a long history, and waits until that is written.
     void cutHistory(trace::CheckpointKind kind);
     void checkpointEnd(trace::EndCheckpoint which);

@@ -4,10 +4,12 @@
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
 #include "tracelib/preload/features/checkpoint/copy_ahead.h"
+#include "tracelib/preload/features/checkpoint/fork_room.h"
 #include "tracelib/preload/features/checkpoint/hot_blocks.h"
 #include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
 
@@ -145,7 +147,7 @@ long Checkpointer::forkForAgent(long agent) {
 }
 
 ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
-                              CheckpointSlot* ownSlot) {
+                              CheckpointSlot* ownSlot, HistoryPause* pause) {
     // A replay ends at the first exit handler that asks. By the next one, destructors have changed variables.
     static constinit bool hasTriedAtExit = false;
     if (ownSlot == &control.ends[trace::kAtExit] && std::exchange(hasTriedAtExit, true)) {
@@ -154,9 +156,18 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
-    info.bytes = privateBytes() + rank.mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
+    const std::uint64_t copiedBytes =
+        rank.mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
+    info.bytes = privateBytes() + copiedBytes;
     awaitOwnDescriptors();
     DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
+    if (refusal == DataLimit::None && !rank.replays()) {
+        // The checkpoint of a cut forks once more, for its image.
+        refusal =
+            askForRoom(control, {.forks = pause != nullptr ? 2U : 1U,
+                                 .copiedBytes = pause != nullptr ? 0 : copiedBytes,
+                                 .reservedBytes = rank.mappedFiles.bytes() + WindowCopies::reservedBytes()});
+    }
     CheckpointSlot* slot = nullptr;
     if (refusal == DataLimit::None) {
         slot = ownSlot != nullptr ? ownSlot : claimSlot(control);
@@ -179,7 +190,9 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
         if (isPeriodic && info.replayed == 0 && provideForBlocks(hotBlocks, info.bytes)) {
             hotBlocks->choose(info.bytes);
         }
-        const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
+        m_lent.clear();
+        LentPages* const lent = pause != nullptr ? &m_lent : nullptr;
+        const bool copied = rank.mappedFiles.copy(lent) && (info.replayed != 0 || m_windows.make(lent));
         const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
             return freeze(control, *slot);
@@ -190,7 +203,10 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
         }
         m_windows.discard();
         rank.mappedFiles.discardCopies();
-        if (child > 0 && isPeriodic && info.replayed == 0) {
+        if (child > 0 && pause != nullptr) {
+            m_lent.publish(control.pause);
+            pause->awaitImage(m_signalMask);
+        } else if (child > 0 && isPeriodic && info.replayed == 0) {
             m_incomplete = slot;
         } else if (child > 0 && isPeriodic && control.alone == 0 && control.copies.allowsCompanions != 0) {
             prepareCopyAhead(info.bytes);
@@ -231,7 +247,9 @@ void Checkpointer::complete(trace::DataControl& control, CheckpointSchedule& sch
 ForkBlocks Checkpointer::freeze(trace::DataControl& control, CheckpointSlot& slot) {
     kernel(SYS_prctl, PR_GET_NAME, m_name);
     becomeCheckpoint(control.agent);
-    if (!rank.mappedFiles.install() || !m_windows.install() || !detachDescriptors()) {
+    const bool isCut = &slot == &control.historySlot; // it ends before a library can change
+    if (!rank.mappedFiles.install() || !(isCut || rank.mappedFiles.copyLibraries()) || !m_windows.install() ||
+        !detachDescriptors()) {
         slot.state.store(CheckpointSlot::State::Free);
         kernel(SYS_exit_group, 1);
     }
@@ -278,6 +296,9 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
         auto* header = static_cast<trace::MappingHeader*>(block); // both kinds begin with it
         kernel(SYS_close, file);
         const long child = block == nullptr ? -1 : kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
+        if (child >= 0 && &slot == &control.historySlot) { // both tell it, because either may be killed first
+            control.pause.imagePid = static_cast<std::int32_t>(child != 0 ? child : kernel(SYS_getpid));
+        }
         if (child == 0) {
             dieWithAgent(agent);
             kernel(SYS_prctl, PR_SET_PTRACER, agent);
@@ -314,6 +335,7 @@ const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate) {
     }
     rank.signals.unblockReserved(m_signalMask);
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof m_signalMask);
+    checkpointSignal.hideBlock();
     return nullptr;
 }
 

@@ -9,6 +9,7 @@
 // checkpoints to keep; see chooseVictim() and resources/docs/internals/checkpoints.md.
 #pragma once
 
+#include "tracelib/preload/features/checkpoint/history_pause.h"
 #include "tracelib/preload/features/checkpoint/schedule.h"
 #include "tracelib/preload/features/checkpoint/window_copies.h"
 #include "tracelib/preload/rank/process/threads.h"
@@ -25,9 +26,9 @@ class Checkpointer {
   public:
     /// Returns nothing in the caller. Returns again, with its control blocks, in each past process. That
     /// process has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
-    /// outside the budget.
+    /// outside the budget. With `pause`, the fork is that of a cut, and this returns after its end.
     ForkBlocks take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
-                    trace::CheckpointSlot* ownSlot = nullptr);
+                    trace::CheckpointSlot* ownSlot, HistoryPause* pause);
     /// Follows take() and CheckpointSchedule::taken(). If that was a periodic checkpoint of the live rank, it
     /// replaces the last interim one and copies the hot blocks. Threads and signal handlers run meanwhile.
     void complete(trace::DataControl& control, CheckpointSchedule& schedule);
@@ -43,6 +44,7 @@ class Checkpointer {
     ForkBlocks serve(trace::DataControl& control, trace::CheckpointSlot& slot);
 
     WindowCopies m_windows;
+    LentPages m_lent;
     trace::CheckpointSlot* m_incomplete = nullptr;
     trace::ThreadGate* m_seekersGate = nullptr;
     std::int32_t m_interim = 0; ///< its pid

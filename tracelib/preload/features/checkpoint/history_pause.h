@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/preload/rank/process/signals.h"
 
 namespace stopline::preload {
 
@@ -18,14 +19,27 @@ class HistoryPause {
 
     /// From here on, the rank keeps the messages that may cross the cut.
     HistoryPause(trace::DataControl& control, const trace::LogPosition& position);
-    /// After the fork. The pages stay shared while the rank waits, so the image needs no memory. A deadline
-    /// or a signal ends the wait, and the agent then gives the image up.
-    void awaitImage();
+    /// False if the set is given up already, or a timer leaves no time for a fork.
+    [[nodiscard]] bool mayFork();
+    /// After the fork, while the other threads are held and all signals are blocked. `programsMask` is the
+    /// mask that the thread had before. The pages stay shared while the rank waits, so the image needs no
+    /// memory. The forks are gone when this returns, also if the image is given up.
+    void awaitImage(SignalMask programsMask);
+    /// The rank goes on, whether or not it has forked.
+    void finish();
 
   private:
+    [[nodiscard]] trace::PauseEnd reasonToEnd(SignalMask programsMask) const;
+    [[nodiscard]] bool hasUrgentSignal(SignalMask programsMask) const;
+    void endForks() const;
+    void markChangedPages() const;
+
     trace::DataControl& m_control;
     std::uint32_t m_cut;
     TimeNs m_begin;
+    std::uint32_t m_signalsBefore;
+    SignalMask m_pendingBefore;
+    long m_faultsAtFork = 0;
 };
 
 } // namespace stopline::preload

@@ -27,47 +27,51 @@ std::uint64_t forEachWindowMapping(Visit visit) {
     return offset;
 }
 
-/// The rest of a mapping belongs to MPI or to other ranks.
-template <typename Visit>
-void forEachWindowPage(AddressRange mapping, Visit visit) {
-    UntouchedPages untouched(mapping);
-    for (const WindowRegion& region : dataLog.windows.slots()) {
+/// Visits the existing pages of its windows. The rest of a mapping belongs to MPI or to other ranks.
+bool forEachWindowRun(AddressRange mapping, Call<AddressRange> visit) {
+    return std::ranges::all_of(dataLog.windows.slots(), [&](const WindowRegion& region) {
         const AddressRange pages = AddressRange{region.address, region.bytes}.wholePages();
-        const std::uint64_t end = region.mapping == mapping.begin ? std::min(pages.end(), mapping.end()) : 0;
-        for (std::uint64_t page = pages.begin; page < end; page += machine::pageBytes()) {
-            if (!untouched.contains(page)) {
-                visit(page);
-            }
-        }
-    }
+        return region.mapping != mapping.begin ||
+               forEachTouchedRun({pages.begin, std::min(pages.end(), mapping.end()) - pages.begin}, visit);
+    });
 }
 
 } // namespace
 
 std::uint64_t WindowCopies::bytes() {
-    std::uint64_t pages = 0;
+    std::uint64_t bytes = 0;
     forEachWindowMapping([&](AddressRange mapping, std::uint64_t) {
-        forEachWindowPage(mapping, [&](std::uint64_t) { ++pages; });
+        forEachWindowRun(mapping, [&](AddressRange run) {
+            bytes += run.bytes;
+            return 0;
+        });
     });
-    return pages * machine::pageBytes();
+    return bytes;
 }
 
-bool WindowCopies::make() {
-    m_areaBytes = forEachWindowMapping([](AddressRange, std::uint64_t) {});
+std::uint64_t WindowCopies::reservedBytes() {
+    return forEachWindowMapping([](AddressRange, std::uint64_t) {});
+}
+
+bool WindowCopies::make(LentPages* lent) {
+    m_areaBytes = reservedBytes();
     if (m_areaBytes == 0) {
         return true;
     }
     m_area = reinterpret_cast<std::uint64_t>(mapAside(-1, m_areaBytes, PROT_READ | PROT_WRITE));
-    if (m_area == 0) {
-        return false;
-    }
+    bool done = m_area != 0;
     forEachWindowMapping([&](AddressRange mapping, std::uint64_t offset) {
-        forEachWindowPage(mapping, [&](std::uint64_t page) {
-            std::memcpy(reinterpret_cast<void*>(m_area + offset + (page - mapping.begin)),
-                        reinterpret_cast<const void*>(page), machine::pageBytes());
-        });
+        const auto take = [&](AddressRange run) {
+            if (lent != nullptr) {
+                return lent->add(run, mapping.begin) ? 0 : -1;
+            }
+            std::memcpy(reinterpret_cast<void*>(m_area + offset + (run.begin - mapping.begin)),
+                        reinterpret_cast<const void*>(run.begin), run.bytes);
+            return 0;
+        };
+        done = done && forEachWindowRun(mapping, take);
     });
-    return true;
+    return done;
 }
 
 bool WindowCopies::install() {

@@ -2,6 +2,8 @@
 // there.
 #pragma once
 
+#include "tracelib/preload/rank/process/lent_pages.h"
+
 #include <cstdint>
 
 namespace stopline::preload {
@@ -11,9 +13,11 @@ class WindowCopies {
   public:
     /// The memory that the copies would take.
     [[nodiscard]] static std::uint64_t bytes();
+    /// The address space that they would take.
+    [[nodiscard]] static std::uint64_t reservedBytes();
 
-    /// Before the fork. False without memory.
-    bool make();
+    /// Before the fork. With `lent`, the copies stay empty. False without memory.
+    bool make(LentPages* lent);
     /// In the child: moves the copies to the addresses of the windows.
     bool install();
     /// In the parent.

@@ -9,8 +9,13 @@
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/written_data.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 
 #include <algorithm>
+#include <cstdio>
+#include <linux/magic.h>
+#include <sys/signalfd.h>
+#include <sys/statfs.h>
 
 namespace stopline::preload {
 
@@ -47,6 +52,45 @@ long mapPrivately(long address, std::size_t length, int flags, int fd, off_t off
         dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for a file that it maps");
     }
     return address;
+}
+
+bool isFileInMemory(int fd) {
+    struct statfs system {};
+    return kernel(SYS_fstatfs, fd, &system) == 0 && system.f_type == TMPFS_MAGIC;
+}
+
+/// Null without memory. Reading a hole of a file in memory would allocate a page, so those are left out.
+void* copyOfMapping(AddressRange range, bool isInMemory) {
+    auto* const copy = static_cast<std::byte*>(mapAside(-1, range.bytes, PROT_READ | PROT_WRITE));
+    const auto take = [&](AddressRange part) {
+        std::memcpy(copy + (part.begin - range.begin), fromWord<const void*>(toWord(part.begin)), part.bytes);
+        return 0;
+    };
+    if (copy != nullptr && isInMemory) {
+        forEachTouchedRun(range, take);
+    } else if (copy != nullptr) {
+        take(range);
+    }
+    return copy;
+}
+
+/// A pause holds a thread that has slept in a read, so the signals that it has got must end the pause.
+void noteSignalsRead(int fd, const iovec* parts, long bytes) {
+    constexpr long kRecordBytes = sizeof(signalfd_siginfo);
+    if (bytes < kRecordBytes || bytes % kRecordBytes != 0 || parts->iov_len < std::size_t(bytes) ||
+        !rank.programThreads.isCapturing()) {
+        return;
+    }
+    char link[32];
+    char target[32] = {};
+    std::snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    kernel(SYS_readlinkat, AT_FDCWD, link, target, sizeof target - 1);
+    for (long done = 0; done < bytes && std::string_view(target) == "anon_inode:[signalfd]";
+         done += kRecordBytes) {
+        std::uint32_t number = 0; // the first field
+        std::memcpy(&number, static_cast<const std::byte*>(parts->iov_base) + done, sizeof number);
+        programTimers.noteSignal(static_cast<int>(number));
+    }
 }
 
 } // namespace
@@ -189,7 +233,11 @@ long LoggedDescriptors::read(int fd, const iovec* parts, int count, off_t offset
         .needs(fd)
         .sleeps(kind == Kind::Stream || kind == Kind::Unlogged);
     if (!input.active() || parts == nullptr) {
-        return input.run(call);
+        return input.run([&] {
+            const long bytes = call();
+            noteSignalsRead(fd, parts, parts != nullptr ? bytes : 0);
+            return bytes;
+        });
     }
     if (count == 1 && kind != Kind::LargeFile) {
         const long size =
@@ -278,7 +326,7 @@ long LoggedDescriptors::mapSharedMemory(std::size_t length, int protection, int 
     if (input.replayed()) {
         kernel(SYS_mprotect, range.begin, length, protection);
     } else {
-        rank.mappedFiles.add(range);
+        rank.mappedFiles.add(range, MappedFiles::Kind::Memory);
     }
     sharedMappings.add({range, std::uint64_t(live), protection, true}, {});
     return toWord(range.begin);
@@ -332,10 +380,12 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     // Memory that a peer writes must not change between its hash and its copy in the log.
     const bool isFollowed = peers == Peers::OfMemory ||
                             (peers == Peers::OfFile && length <= SharedMappings::kMostLoggedFileBytes);
-    void* const copy =
-        isFollowed && bytes > 0 && !input.replayed() ? mapAside(-1, bytes, PROT_READ | PROT_WRITE) : nullptr;
-    auto* const contents = static_cast<std::byte*>(
-        copy != nullptr ? std::memcpy(copy, fromWord<void*>(address), bytes) : fromWord<void*>(address));
+    const bool isInMemory = !input.replayed() && isFileInMemory(fd);
+    const bool hasHoles = isInMemory && status.st_blocks * S_BLKSIZE < status.st_size;
+    void* const copy = (isFollowed || hasHoles) && bytes > 0 && !input.replayed()
+                           ? copyOfMapping({range.begin, bytes}, isInMemory)
+                           : nullptr;
+    auto* const contents = static_cast<std::byte*>(copy != nullptr ? copy : fromWord<void*>(address));
     for (std::size_t done = 0; done < bytes; done += kPieceBytes) {
         input.exchange(contents + done, std::min(bytes - done, kPieceBytes));
     }
@@ -350,7 +400,7 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
         kernel(SYS_mprotect, address, length, protection);
     }
     if (!input.replayed() && S_ISREG(status.st_mode) && !large) {
-        rank.mappedFiles.add(range);
+        rank.mappedFiles.add(range, isInMemory ? MappedFiles::Kind::Memory : MappedFiles::Kind::Data);
     }
     return fromWord<void*>(address);
 }

@@ -202,6 +202,23 @@ void SharedMappings::noteCheckpoint() {
     }
 }
 
+void SharedMappings::markChanged(AddressRange range) {
+    for (Entry& entry : m_entries) {
+        const std::uint64_t base = entry.mapping.range.begin;
+        if (entry.state != State::Used || isLargeFile(entry.mapping) || range.end() <= base) {
+            continue;
+        }
+        const std::uint64_t first = (std::max(range.begin, base) - base) / machine::pageBytes();
+        const std::uint64_t end = std::min((range.end() - base) / machine::pageBytes(), entry.endPage.load());
+        UntouchedPages untouched(entry.mapping.range);
+        for (std::uint64_t page = std::max(first, entry.firstPage.load()); page < end; ++page) {
+            if (!entry.mapping.isMemory || !untouched.contains(base + page * machine::pageBytes())) {
+                entry.hashes[page] = kUnknownContents;
+            }
+        }
+    }
+}
+
 void SharedMappings::scanAll(Moment moment) {
     const long pageMap = openPageMap();
     for (Entry& entry : m_entries) {

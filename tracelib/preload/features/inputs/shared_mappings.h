@@ -35,6 +35,8 @@ class SharedMappings {
     void afterCall() { exchange(Moment::AfterCall); }
     /// A checkpoint has seen changes that are not logged yet.
     void noteCheckpoint();
+    /// An image may have other contents there than the log, so the next call logs these pages.
+    void markChanged(AddressRange range);
 
   private:
     enum class Moment : std::uint8_t { BeforeCall, AfterCall, Checkpoint };

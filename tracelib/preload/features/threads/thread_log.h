@@ -1,6 +1,7 @@
 // The streams of format/logs/thread_log.h. The live rank writes them, and a replay reads them.
 #pragma once
 
+#include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <optional>
@@ -13,7 +14,7 @@ using trace::ThreadStep;
 inline void takePendingSignal() {
     if (thread.signalPending && !thread.inStep && !thread.hasTurn) [[unlikely]] {
         thread.signalPending = false;
-        kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), trace::kCheckpointSignal);
+        CheckpointSignal::send(kernel(SYS_gettid));
     }
 }
 

@@ -29,6 +29,8 @@ class WindowLogger {
     trace::DataLimit after(const LoggedCall& call, bool succeeded);
     /// A checkpoint has seen changes that are not logged yet.
     void noteCheckpoint();
+    /// An image may have other contents there than the log.
+    void markChanged(AddressRange pages) { m_scanner.markChanged(pages); }
     /// The log has ended, so this rank no longer announces its writes.
     void close();
 

@@ -70,6 +70,24 @@ std::uint64_t WindowScanner::scanAll(bool large, WindowOutput* output) {
     return bytes;
 }
 
+void WindowScanner::markChanged(AddressRange pages) {
+    for (const WindowRegion& region : dataLog.windows.slots()) {
+        const std::uint32_t slot = dataLog.windows.slotOf(region);
+        const Blocks blocks = slot < m_blocks.capacity() ? m_blocks[slot] : Blocks{};
+        const std::uint64_t begin = std::max(pages.begin, region.address);
+        const std::uint64_t end = std::min(pages.end(), region.address + region.bytes);
+        if (blocks.count == 0 || begin >= end) {
+            continue;
+        }
+        forEachTouchedRun({begin, end - begin}, [&](AddressRange run) {
+            const std::uint64_t first = (std::max(run.begin, begin) - region.address) / blocks.size;
+            const std::uint64_t last = (std::min(run.end(), end) - 1 - region.address) / blocks.size;
+            std::fill(blocks.hashes + first, blocks.hashes + last + 1, kMarkedHash);
+            return 0;
+        });
+    }
+}
+
 void WindowScanner::log(Urgency urgency, WindowOutput& output) {
     if (idle() || scanAll(false, &output) == m_bytes || urgency == Urgency::FailedPoll) {
         return;

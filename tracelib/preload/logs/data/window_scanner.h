@@ -2,6 +2,7 @@
 // without a call, and windows with members on other hosts.
 #pragma once
 
+#include "tracelib/preload/base/pages.h"
 #include "tracelib/preload/logs/data/window_output.h"
 
 namespace stopline::preload {
@@ -20,6 +21,8 @@ class WindowScanner {
     /// Notes changed blocks of the small regions for the next log(). A peer may restore their logged contents
     /// before that, which a replay would miss.
     void mark() { scanAll(false, nullptr); }
+    /// The next log() takes the blocks that overlap these pages, whatever they hold then.
+    void markChanged(AddressRange pages);
     /// Logs the changed blocks, or that there was no time for the large regions.
     void log(Urgency urgency, WindowOutput& output);
     /// Null `output`: only marks.

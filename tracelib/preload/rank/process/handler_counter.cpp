@@ -2,12 +2,30 @@
 
 #include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/rank/process/program_timers.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
 
 #include <algorithm>
 
 namespace stopline::preload {
+
+namespace {
+
+__thread std::atomic<std::uint64_t> handlerRunsOfThread __attribute__((tls_model("initial-exec")));
+
+} // namespace
+
+std::uint64_t HandlerCounter::runsInThread() {
+    return handlerRunsOfThread.load();
+}
+
+void HandlerCounter::noteRun(int number) {
+    m_lastSignal = number;
+    ++m_runs;
+    ++handlerRunsOfThread;
+    programTimers.noteSignal(number);
+}
 
 void HandlerCounter::start() {
     m_started = true;
@@ -44,8 +62,7 @@ sighandler_t HandlerCounter::countingHandler() {
 
 /// The kernel passes three arguments to either kind of handler. The tail call leaves no frame on the stack.
 void HandlerCounter::onSignal(int number, siginfo_t* info, void* context) {
-    rank.handlers.m_lastSignal = number;
-    ++rank.handlers.m_runs;
+    rank.handlers.noteRun(number);
     fromWord<ProgramSignals::Handler>(toWord(rank.handlers.m_handlers[number].load()))(number, info, context);
 }
 

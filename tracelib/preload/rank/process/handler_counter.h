@@ -27,6 +27,9 @@ class HandlerCounter {
 
     [[nodiscard]] std::uint64_t runs() const { return m_runs.load(std::memory_order_relaxed); }
     [[nodiscard]] int lastSignal() const { return m_lastSignal.load(std::memory_order_relaxed); }
+    [[nodiscard]] static std::uint64_t runsInThread();
+    /// A handler of the program is about to run in the calling thread.
+    void noteRun(int number);
 
   private:
     [[nodiscard]] bool counts(int number) const;

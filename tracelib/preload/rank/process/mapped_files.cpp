@@ -9,6 +9,25 @@
 
 namespace stopline::preload {
 
+namespace {
+
+/// The pages after the end of a mapped file cannot be read.
+std::uint64_t readableBytesOf(AddressRange range) {
+    const long self = kernel(SYS_getpid);
+    std::uint64_t readable = 0;
+    for (std::uint64_t end = range.bytes / machine::pageBytes(); readable < end;) {
+        const std::uint64_t page = (readable + end) / 2;
+        if (char byte = 0; peekMemory(self, toWord(range.begin + page * machine::pageBytes()), &byte, 1)) {
+            readable = page + 1;
+        } else {
+            end = page;
+        }
+    }
+    return readable * machine::pageBytes();
+}
+
+} // namespace
+
 void MappedFiles::add(AddressRange range, Kind kind) {
     range = range.wholePages();
     remove(range);
@@ -45,8 +64,8 @@ void MappedFiles::remove(AddressRange range) {
     }
 }
 
-bool MappedFiles::copyAll(Kind kind) {
-    if (bytes() == 0 || (kind == Kind::Library && !hasLibraries())) {
+bool MappedFiles::copyAll(bool libraries, LentPages* lent) {
+    if (bytes() == 0 || (libraries && !hasLibraries())) {
         return true;
     }
     bool done = true;
@@ -55,8 +74,8 @@ bool MappedFiles::copyAll(Kind kind) {
             const AddressRange own{mapping.begin, mapping.bytes};
             const std::uint64_t begin = std::max(own.begin, found.range.begin);
             const std::uint64_t end = std::min(own.end(), found.range.end());
-            if (begin < end && mapping.kind == kind) {
-                done = done && copyPart({begin, end - begin}, found.protection);
+            if (begin < end && (mapping.kind == Kind::Library) == libraries) {
+                done = done && copyPart({begin, end - begin}, found.protection, mapping.kind, lent);
             }
         }
         return done ? 0 : -1;
@@ -64,22 +83,32 @@ bool MappedFiles::copyAll(Kind kind) {
     return forEachMapping(copyOverlaps) && done;
 }
 
-bool MappedFiles::copyPart(AddressRange range, int protection) {
-    const iovec to{m_copies.reserve(m_copyCount + 1) ? mapAside(-1, range.bytes, PROT_READ | PROT_WRITE)
-                                                     : nullptr,
-                   range.bytes};
-    if (to.iov_base == nullptr) {
+bool MappedFiles::copyPart(AddressRange range, int protection, Kind kind, LentPages* lent) {
+    if (kind != Kind::Memory) {
+        range.bytes = readableBytesOf(range);
+    } else if ((protection & PROT_READ) == 0) {
+        range.bytes = 0;
+    }
+    if (range.bytes == 0) {
+        return true;
+    }
+    auto* const copy = static_cast<std::byte*>(
+        m_copies.reserve(m_copyCount + 1) ? mapAside(-1, range.bytes, PROT_READ | PROT_WRITE) : nullptr);
+    if (copy == nullptr) {
         return false;
     }
-    // The kernel stops at the end of the file, where memcpy would raise SIGBUS.
-    const iovec from{fromWord<void*>(toWord(range.begin)), range.bytes};
-    const long copied = std::max(kernel(SYS_process_vm_readv, kernel(SYS_getpid), &to, 1, &from, 1, 0), 0L);
-    kernel(SYS_munmap, toWord(to.iov_base) + copied, toWord(range.bytes) - copied);
-    if (copied > 0) {
-        m_copies[m_copyCount++] = {
-            {range.begin, std::uint64_t(copied)}, std::uint64_t(toWord(to.iov_base)), protection};
-    }
-    return true;
+    m_copies[m_copyCount++] = {range, std::uint64_t(toWord(copy)), protection};
+    const auto take = [&](AddressRange pages) {
+        if (lent != nullptr) {
+            return lent->add(pages, range.begin) ? 0 : -1;
+        }
+        // Another process can shorten the file, and memcpy would then raise SIGBUS.
+        const iovec to{copy + (pages.begin - range.begin), pages.bytes};
+        const iovec from{fromWord<void*>(toWord(pages.begin)), pages.bytes};
+        kernel(SYS_process_vm_readv, kernel(SYS_getpid), &to, 1, &from, 1, 0);
+        return 0;
+    };
+    return kind == Kind::Memory ? forEachTouchedRun(range, take) : take(range) == 0;
 }
 
 bool MappedFiles::moveBack(Copy& copy) {
@@ -93,11 +122,11 @@ bool MappedFiles::install() {
     const bool done = std::ranges::all_of(copies(), moveBack);
     m_copyCount = 0;
     for (const Mapping& mapping : m_mappings) {
-        if (mapping.bytes != 0 && mapping.kind == Kind::Data) {
+        if (mapping.bytes != 0 && mapping.kind != Kind::Library) {
             remove({mapping.begin, mapping.bytes});
         }
     }
-    return done && copyAll(Kind::Library);
+    return done;
 }
 
 bool MappedFiles::restoreLibraries() {

@@ -3,6 +3,7 @@
 
 #include "tracelib/preload/base/pages.h"
 #include "tracelib/preload/base/pool.h"
+#include "tracelib/preload/rank/process/lent_pages.h"
 
 #include <atomic>
 #include <span>
@@ -13,7 +14,8 @@ namespace stopline::preload {
 class MappedFiles {
   public:
     enum class Kind : std::uint8_t {
-        Data, ///< only of the live rank; the mappings that a replay makes are private already
+        Data,   ///< only of the live rank; the mappings that a replay makes are private already
+        Memory, ///< the same of a file in memory. Reading one of its holes would allocate a page
         /// Debuggers find a library by its mappings. Its copy is therefore used only if the file has been
         /// overwritten, which changes even the pages that the process has written.
         Library,
@@ -26,13 +28,14 @@ class MappedFiles {
     /// The memory that the copies would take.
     [[nodiscard]] std::uint64_t bytes() const { return m_bytes.load(); }
     [[nodiscard]] bool hasLibraries() const { return m_hasLibraries.load(); }
-    /// Before the fork. False without memory.
-    bool copy() { return copyAll(Kind::Data); }
+    /// Before the fork. With `lent`, the copies stay empty. False without memory.
+    bool copy(LentPages* lent) { return copyAll(false, lent); }
     /// In the parent.
     void discardCopies();
-    /// In the child: moves the copies to the addresses of the mappings, and forgets those. It copies the
-    /// libraries only now, when gdb has taken its breakpoints out.
+    /// In the child: moves the copies to the addresses of the mappings, and forgets those.
     bool install();
+    /// Follows install(), when gdb has taken its breakpoints out.
+    bool copyLibraries() { return copyAll(true, nullptr); }
     /// In a past process.
     bool restoreLibraries();
 
@@ -51,8 +54,8 @@ class MappedFiles {
     };
 
     [[nodiscard]] std::span<Copy> copies() { return {m_copies.data(), m_copyCount}; }
-    bool copyAll(Kind kind);
-    bool copyPart(AddressRange range, int protection);
+    bool copyAll(bool libraries, LentPages* lent);
+    bool copyPart(AddressRange range, int protection, Kind kind, LentPages* lent);
     static bool moveBack(Copy& copy);
 
     Mapping m_mappings[256] = {};

@@ -13,10 +13,6 @@ namespace {
 /// The reserved signals that the thread believes to be blocked.
 __thread SignalMask blockedByProgram __attribute__((tls_model("initial-exec")));
 
-constexpr SignalMask maskOf(int number) {
-    return SignalMask{1} << (number - 1);
-}
-
 /// Of a past process. The kernel kills one whose system call is trapped while SIGSYS is blocked.
 constexpr SignalMask kNeededInHandlers = maskOf(SIGSYS) | maskOf(trace::kCheckpointSignal);
 
@@ -28,7 +24,7 @@ void ProgramSignals::reserve(int number, Handler handler, bool exclusive) {
     action.sa_sigaction = handler;
     action.sa_flags = SA_SIGINFO | (exclusive ? SA_RESTART : SA_NODEFER);
     if (exclusive) {
-        sigfillset(&action.sa_mask);
+        std::memset(&action.sa_mask, 0xff, sizeof action.sa_mask); // libc's own signals too
     }
     m_reserved &= ~maskOf(number); // a past process would take this call for the program's
     STOPLINE_NEXT(sigaction)(number, &action, nullptr);

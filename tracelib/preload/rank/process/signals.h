@@ -19,6 +19,10 @@ struct SignalAction {
     SignalMask mask;
 };
 
+constexpr SignalMask maskOf(int number) {
+    return SignalMask{1} << (number - 1);
+}
+
 inline long kernelAction(int number, const SignalAction* action, SignalAction* old) {
     return kernel(SYS_rt_sigaction, number, action, old, sizeof(SignalMask));
 }

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
 #include "tracelib/preload/rank/process/thread_state.h"
@@ -20,7 +21,7 @@ constexpr TimeNs kCapturePatience = 500'000'000;
 /// No live job waits for a replay, whose threads can be slow to get a core on a busy host.
 constexpr TimeNs kReplayPatience = 5'000'000'000;
 
-__thread volatile bool wasParked __attribute__((tls_model("initial-exec")));
+__thread volatile bool wasInterrupted __attribute__((tls_model("initial-exec")));
 
 template <typename Test>
 bool allOtherThreads(const trace::DataControl& control, Test test) {
@@ -66,12 +67,12 @@ void ProgramThreads::afterMpiInit(trace::DataControl& control, Call<int> isProgr
 std::optional<long> ProgramThreads::sleepIn(Call<> call) {
     using State = Sleeper::State;
     if ((isMainThread() && !m_hasOtherCallers) || thread.inLibrary) {
-        return call();
+        return checkpointSignal.shield(call);
     }
     Sleeper* const volatile self = std::ranges::find_if(
         m_sleepers, [](Sleeper& one) { return one.change(State::Free, State::Claimed); });
     if (self == std::end(m_sleepers)) {
-        return call();
+        return checkpointSignal.shield(call);
     }
     SignalMask mask = 0;
     kernel(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, sizeof mask);
@@ -84,11 +85,12 @@ std::optional<long> ProgramThreads::sleepIn(Call<> call) {
         onRestart();
         rank.signals.unblockReserved(mask);
         kernel(SYS_rt_sigprocmask, SIG_SETMASK, &mask, 0, sizeof mask);
+        checkpointSignal.hideBlock();
         return std::nullopt;
     }
     self->state = State::Asleep;
     awaitRelease(); // a signal may be on its way
-    const long result = call();
+    const long result = checkpointSignal.shield(call);
     do {
         awaitRelease();
     } while (!self->change(State::Asleep, State::Free));
@@ -105,13 +107,18 @@ long ProgramThreads::repeatableSleep(Call<> call) {
 
 int ProgramThreads::waitThroughCheckpoints(Call<> wait) {
     const int savedErrno = errno;
-    for (const std::uint64_t handlerRuns = rank.handlers.runs();; errno = savedErrno) {
-        wasParked = false;
+    for (const std::uint64_t handlerRuns = HandlerCounter::runsInThread();; errno = savedErrno) {
+        wasInterrupted = false;
         const auto result = static_cast<int>(wait());
-        if (result == 0 || errno != EINTR || !wasParked || rank.handlers.runs() != handlerRuns) {
+        if (result == 0 || errno != EINTR || !wasInterrupted ||
+            HandlerCounter::runsInThread() != handlerRuns) {
             return result;
         }
     }
+}
+
+void ProgramThreads::noteInterruption() {
+    wasInterrupted = true;
 }
 
 void ProgramThreads::awaitRelease() {
@@ -194,9 +201,7 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
         }
     }
     const auto canStop = [&](int tid) { return holdSleeper(tid) || canInterrupt(tid); };
-    const auto signal = [&](int tid) {
-        return holdSleeper(tid) || kernel(SYS_tgkill, pid, tid, trace::kCheckpointSignal) == 0;
-    };
+    const auto signal = [&](int tid) { return holdSleeper(tid) || CheckpointSignal::send(tid); };
     if (!signalled && !(allOtherThreads(control, canStop) && allOtherThreads(control, signal))) {
         return false;
     }
@@ -255,7 +260,6 @@ void ProgramThreads::finishStop() {
 }
 
 void ProgramThreads::park() {
-    wasParked = true;
     Parked self{};
     self.describeThisThread();
     if (std::ranges::any_of(m_sleepers, [&self](const Sleeper& one) {

@@ -18,14 +18,17 @@ class ProgramThreads {
     void afterMpiInit(trace::DataControl& control, Call<int> isProgramThread) const;
     /// Other threads than the main one make MPI calls, and so take checkpoints.
     void expectOtherCallers() { m_hasOtherCallers = true; }
+    [[nodiscard]] bool hasOtherCallers() const { return m_hasOtherCallers; }
 
     /// Makes a call that may sleep in the kernel and takes no lock. Returns nothing in a past process whose
     /// checkpoint was taken during the call: there, the call has not been made.
     std::optional<long> sleepIn(Call<> call);
     /// The same, but a past process makes the call again.
     long repeatableSleep(Call<> call);
-    /// Repeats a wait with a deadline if only a checkpoint has made it fail with EINTR.
+    /// Repeats a wait for a semaphore if only the library's signal handler has made it fail with EINTR.
     static int waitThroughCheckpoints(Call<> wait);
+    /// Called by that handler.
+    static void noteInterruption();
     /// The kernel's id of the thread that libc knows as `id`.
     [[nodiscard]] long currentId(long id) const;
 

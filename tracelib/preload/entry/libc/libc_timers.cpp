@@ -1,0 +1,74 @@
+// The program's timers, except setitimer. See ProgramTimers.
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/rank/process/program_timers.h"
+
+#include <csignal>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+using namespace stopline::preload;
+using stopline::trace::TimerKind;
+
+namespace {
+
+/// 0 if the timer sends none.
+int signalOfTimer(const sigevent* event) {
+    if (event == nullptr) {
+        return SIGALRM;
+    }
+    return event->sigev_notify == SIGEV_NONE || event->sigev_notify == SIGEV_THREAD ? 0 : event->sigev_signo;
+}
+
+std::uint64_t idOfTimer(timer_t timer) {
+    return static_cast<std::uint64_t>(toWord(timer));
+}
+
+} // namespace
+
+STOPLINE_EXPORT unsigned alarm(unsigned seconds) noexcept {
+    return static_cast<unsigned>(InputCall("alarm").run([seconds] {
+        const unsigned left = STOPLINE_NEXT(alarm)(seconds);
+        programTimers.noteAlarm();
+        return left;
+    }));
+}
+
+STOPLINE_EXPORT useconds_t ualarm(useconds_t microseconds, useconds_t interval) noexcept {
+    const useconds_t left = STOPLINE_NEXT(ualarm)(microseconds, interval);
+    programTimers.noteAlarm();
+    return left;
+}
+
+STOPLINE_EXPORT int timer_create(clockid_t clock, sigevent* event, timer_t* timer) noexcept {
+    const int result = STOPLINE_NEXT(timer_create)(clock, event, timer);
+    if (result == 0) {
+        programTimers.noteCreated(idOfTimer(*timer), clock, signalOfTimer(event));
+    }
+    return result;
+}
+
+STOPLINE_EXPORT int timer_delete(timer_t timer) noexcept {
+    programTimers.noteDeleted(idOfTimer(timer)); // first, because another thread may get its id next
+    return STOPLINE_NEXT(timer_delete)(timer);
+}
+
+// The kernel is asked for the time that is left, because a setting can be absolute.
+
+STOPLINE_EXPORT int timer_settime(timer_t timer, int flags, const itimerspec* value,
+                                  itimerspec* old) noexcept {
+    const int result = STOPLINE_NEXT(timer_settime)(timer, flags, value, old);
+    if (itimerspec left{}; result == 0 && ProgramTimers::areWatched() && timer_gettime(timer, &left) == 0) {
+        programTimers.noteSetting(TimerKind::Posix, idOfTimer(timer), left);
+    }
+    return result;
+}
+
+STOPLINE_EXPORT int timerfd_settime(int fd, int flags, const itimerspec* value, itimerspec* old) noexcept {
+    const int result = STOPLINE_NEXT(timerfd_settime)(fd, flags, value, old);
+    if (itimerspec left{}; result == 0 && ProgramTimers::areWatched() && !thread.inLibrary &&
+                           kernel(SYS_timerfd_gettime, fd, &left) == 0) {
+        programTimers.noteSetting(TimerKind::Descriptor, static_cast<std::uint64_t>(fd), left);
+    }
+    return result;
+}

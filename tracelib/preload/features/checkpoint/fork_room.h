@@ -1,0 +1,19 @@
+// Asks the agent whether the host has room for a fork of the live rank.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_control.h"
+
+namespace stopline::preload {
+
+struct ForkNeeds {
+    std::uint32_t forks = 1;
+    std::uint64_t copiedBytes = 0;   ///< of shared memory and mapped files
+    std::uint64_t reservedBytes = 0; ///< of address space for those copies
+};
+
+/// The budget of checkpoints suffices for pages that are copied on write, because the agent can end a
+/// checkpoint while it grows. Copies of shared memory and the commit charge are taken at once, so they need a
+/// fresh measurement. Returns why the fork must not be made, or None.
+[[nodiscard]] trace::DataLimit askForRoom(trace::DataControl& control, const ForkNeeds& needs);
+
+} // namespace stopline::preload
