@@ -59,15 +59,15 @@ enum class PauseEnd : std::uint32_t { None, Released, LongestPause, Signal, Time
 struct PauseControl {
     static constexpr std::uint32_t kChangedRanges = 256;
 
-    std::atomic<TimeNs> limitNs;           // A: the program's timers need the rank to go on by then
-    std::atomic<std::uint32_t> signals;    // L: counts those that end a pause
-    std::atomic<PauseEnd> end;             // L: of the pause of HistoryControl::takenCut
-    std::atomic<std::int32_t> imagePid;    // L: the checkpoint's fork, whose memory is read
-    std::atomic<std::uint32_t> writtenCut; // A: stored before the rank is released
-    std::uint64_t lentAddress;             // L: of LentRange entries in the rank's memory
-    std::uint64_t lentCount;               // L
-    std::uint32_t changedCount;            // W
-    ChangedRange changed[kChangedRanges];  // W: lent pages that no longer have the contents of the image
+    std::atomic<TimeNs> limitNs;              // A: the program's timers need the rank to go on by then
+    std::atomic<std::uint32_t> urgentSignals; // L: counts those that end a pause
+    std::atomic<PauseEnd> end;                // L: of the pause of HistoryControl::takenCut
+    std::atomic<std::int32_t> imagePid;       // L: the checkpoint's fork, whose memory is read
+    std::atomic<std::uint32_t> writtenCut;    // A: stored before the rank is released
+    std::uint64_t lentAddress;                // L: of LentRange entries in the rank's memory
+    std::uint64_t lentCount;                  // L
+    std::uint32_t changedCount;               // W
+    ChangedRange changed[kChangedRanges];     // W: lent pages that no longer have the contents of the image
 };
 
 /// The live rank asks before a fork that needs room at once.

@@ -13,7 +13,7 @@ PauseWatch::PauseWatch(trace::DataControl& control, Mapping& mapping)
 
 history::TimerRoom PauseWatch::answer(std::uint64_t question) {
     constexpr std::uint32_t kMostWarnings = 2;
-    const std::uint32_t signals = m_control.pause.signals.load();
+    const std::uint32_t signals = m_control.pause.urgentSignals.load();
     m_getsManySignals = signals - std::exchange(m_signalsAtAnswer, signals) > kMostWarnings;
     const std::int64_t now = monotonicNs();
     const TimerLimit limit = TimerLimit::of(m_control.timers, m_mapping.guard().header().pid.load(), now);
@@ -26,7 +26,7 @@ history::TimerRoom PauseWatch::answer(std::uint64_t question) {
 void PauseWatch::open(std::int64_t mostPauseNs) {
     m_beginNs = monotonicNs();
     m_jobLimitNs = m_beginNs + std::min(mostPauseNs, TimerLimit::kNever - m_beginNs);
-    m_signalsAtBegin = m_control.pause.signals.load();
+    m_signalsAtBegin = m_control.pause.urgentSignals.load();
     m_control.pause.limitNs = m_jobLimitNs;
 }
 
@@ -45,7 +45,7 @@ std::string PauseWatch::look() {
     if (monotonicNs() >= own.endNs) {
         return "has " + own.timerText() + " that would expire during the pause";
     }
-    if (m_control.pause.signals.load() != m_signalsAtBegin && !m_getsManySignals) {
+    if (m_control.pause.urgentSignals.load() != m_signalsAtBegin && !m_getsManySignals) {
         return "has got a signal";
     }
     if (m_control.room.commitIsLimited != 0 && CommitRoom::read().freeBytes < CommitRoom::chargeOf(rank)) {

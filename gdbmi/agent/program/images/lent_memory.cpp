@@ -15,6 +15,9 @@ namespace stopline::agent {
 
 namespace {
 
+/// A smaller mapping is not worth the wait for another rank's writer.
+constexpr std::uint64_t kFewestSharedBytes = 4 * LentMemory::kBlockBytes;
+
 /// Odd, or 0 for zeros, which an image leaves out.
 std::uint64_t hashOfLentPage(const char* page) {
     const std::size_t bytes = machine::pageBytes();
@@ -67,7 +70,6 @@ LentMemory::LentMemory(pid_t rank, const trace::PauseControl& control) {
 }
 
 void LentMemory::nameSources(pid_t rank) {
-    constexpr std::uint64_t kFewestSharedBytes = 4 * kBlockBytes;
     std::map<std::uint64_t, std::uint64_t> bytesOfMapping;
     for (const Part& part : m_parts) {
         bytesOfMapping[part.mapping] += part.range.bytes();

@@ -60,7 +60,7 @@ bool HistoryPause::canForkDespite(trace::ForkHazard hazard) {
 
 HistoryPause::HistoryPause(trace::DataControl& control, const trace::LogPosition& position)
     : m_control(control), m_cut(control.history.wantedCut.load()), m_begin(kernelTime()),
-      m_signalsBefore(control.pause.signals.load()), m_pendingBefore(pendingSignals()) {
+      m_signalsBefore(control.pause.urgentSignals.load()), m_pendingBefore(pendingSignals()) {
     control.pause.end = PauseEnd::None;
     control.pause.imagePid = 0;
     control.historySlot.pid = 0;
@@ -84,7 +84,7 @@ bool HistoryPause::hasUrgentSignal(SignalMask programsMask) const {
             return true;
         }
     }
-    return m_control.pause.signals.load() != m_signalsBefore;
+    return m_control.pause.urgentSignals.load() != m_signalsBefore;
 }
 
 PauseEnd HistoryPause::reasonToEnd(SignalMask programsMask) const {

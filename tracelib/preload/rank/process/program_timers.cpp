@@ -188,7 +188,7 @@ bool ProgramTimers::isRoutine(int signal) const {
 
 void ProgramTimers::noteSignal(int signal) const {
     if (signal > 0 && signal < NSIG && rank.owner && rank.logMode == LogMode::Log && !isRoutine(signal)) {
-        ++rank.dataControl->pause.signals;
+        ++rank.dataControl->pause.urgentSignals;
     }
 }
 
