@@ -13,7 +13,7 @@ namespace stopline::history {
 /// Each host has one file of each kind in each set. All its ranks append to it.
 enum class FileKind : std::uint8_t {
     Images, ///< only their data, in pieces
-    States, ///< records of the kinds Image, Ledger and FloatFlags
+    States, ///< records of the kinds Image, Ledger, FloatFlags and SharedPieces
     Counts,
     Log, ///< from the set's cut to the next one
     Handovers,
@@ -27,7 +27,8 @@ enum class RecordKind : std::uint32_t {
     Index,
     FloatFlags,
     Handover,
-    HandoverTotals
+    HandoverTotals,
+    SharedPieces
 };
 
 struct SetFile {
