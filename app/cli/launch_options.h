@@ -42,7 +42,7 @@ struct LaunchOptions {
                              QStringLiteral("file")};
 
     QCommandLineOption keep{QStringLiteral("keep"),
-                            QStringLiteral("Trace buffer size per rank, such as 256K or 2G (default 1G, or 16M "
+                            QStringLiteral("Trace buffer size per rank, such as 256K or 2G (default up to 1G, or 16M "
                                            "with --last or --history). The oldest events are dropped when it fills."),
                             QStringLiteral("size")};
 

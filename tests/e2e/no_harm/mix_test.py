@@ -21,10 +21,12 @@ def program(seed: int, computes: str, writes: str) -> list[str]:
     chance = random.Random(seed)
     threads = 600 if computes == "threads" else chance.choice([0, chance.randrange(20, 200)])
     window = 600 if computes == "window" else chance.choice([0, chance.randrange(20, 200)])
+    table = 600 if computes == "table" else 0
     options = {
-        "steps": 200, "threads": threads, "window": window, "ballast": RANK_MIB - threads - window // 2,
+        "steps": 150, "threads": threads, "window": window, "table": table,
+        "ballast": RANK_MIB - threads - (window + table) // 2,
         "timer": 1 if computes == "timer" else chance.choice([0, 600]),
-        "tags": 4000 if computes == "tags" else chance.choice([0, 50]),
+        "tags": 6000 if computes == "tags" else chance.choice([0, 50]),
         "create": chance.randrange(400, 500),
         **{kind: chance.randrange(2, 8, 2) for kind in ("stdout", "mmap", "iwrite", "aio")}}
     if writes != "create":
@@ -81,6 +83,9 @@ class Tests(TightCase):
 
     def test_tags_and_many_files(self):
         self.compare(4, "tags", "create")
+
+    def test_shared_table_and_asynchronous_writes(self):
+        self.compare(5, "table", "aio")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
    ballast=MIB    private memory of each rank
    threads=MIB    a second thread keeps writing so much memory
    window=MIB     a window that the ranks share
+   table=MIB      a table in POSIX shared memory, which rank 0 fills before the others map it
    timer=SECONDS  a watchdog that each step sets anew
    tags=COUNT     exchanges in each step, a multiple of 50, each with a new tag. One more takes a whole step.
    steps=COUNT    each takes at least 20 ms
@@ -115,6 +116,25 @@ static char* mapResult(long bytes) {
     return mapping;
 }
 
+static word sumOfTable(long bytes) {
+    char name[32];
+    int owner = getpid();
+    MPI_Bcast(&owner, 1, MPI_INT, 0, MPI_COMM_WORLD);
+    snprintf(name, sizeof name, "/mix-%d", owner);
+    const int file = shm_open(name, O_RDWR | O_CREAT, 0600);
+    require(file >= 0 && ftruncate(file, bytes) == 0, name);
+    MPI_Barrier(MPI_COMM_WORLD);
+    memset(piece, 5, MIB);
+    for (long done = 0; rank == 0 && done < bytes; done += MIB) {
+        require(write(file, piece, MIB) == MIB, name);
+    }
+    MPI_Barrier(MPI_COMM_WORLD);
+    const char* table = mmap(NULL, bytes, PROT_READ, MAP_SHARED, file, 0);
+    MPI_Barrier(MPI_COMM_WORLD);
+    shm_unlink(name);
+    return (word)table[0] + (word)table[bytes - 1];
+}
+
 static void writeWithMpi(long pieces) {
     MPI_File file;
     MPI_Request request;
@@ -208,6 +228,9 @@ int main(int argc, char** argv) {
         if (rank == 0) {
             memset(table, 3, tableBytes);
         }
+    }
+    if (option("table") != 0) {
+        state += sumOfTable(option("table") * MIB);
     }
     if (rank == 0 && option("gate") != 0) {
         fclose(fopen("../running", "w"));

@@ -4,12 +4,12 @@
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
 #include "tracelib/preload/features/checkpoint/copy_ahead.h"
-#include "tracelib/preload/features/checkpoint/fork_room.h"
 #include "tracelib/preload/features/checkpoint/hot_blocks.h"
 #include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/rank/process/checkpoint_signal.h"
+#include "tracelib/preload/rank/process/fork_room.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
 

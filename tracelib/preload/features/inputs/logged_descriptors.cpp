@@ -9,6 +9,7 @@
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/written_data.h"
+#include "tracelib/preload/rank/process/fork_room.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 
 #include <algorithm>
@@ -72,6 +73,15 @@ void* copyOfMapping(AddressRange range, bool isInMemory) {
         take(range);
     }
     return copy;
+}
+
+/// All ranks of a host may map one large table, and each would copy it. Without room for that, the log ends.
+bool hasRoomForCopy(const struct stat& file, std::uint64_t mappedBytes) {
+    const std::uint64_t bytes = std::min(mappedBytes, std::uint64_t(file.st_blocks) * S_BLKSIZE);
+    if (askForRoom(*rank.dataControl, {.forks = 0, .copiedBytes = bytes}) != trace::DataLimit::None) {
+        dataLog.logger.end(trace::DataLimit::Memory);
+    }
+    return !dataLog.logger.ended();
 }
 
 /// A pause holds a thread that has slept in a read, so the signals that it has got must end the pause.
@@ -378,8 +388,7 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     const bool hasContents = !large && (protection != PROT_NONE || InputCall::isCurrentLog()) &&
                              status.st_size > offset &&
                              (status.st_blocks != 0 || status.st_size < kLargeFileBytes);
-    const std::size_t bytes =
-        hasContents ? std::min(length, static_cast<std::size_t>(status.st_size - offset)) : 0;
+    std::size_t bytes = hasContents ? std::min(length, static_cast<std::size_t>(status.st_size - offset)) : 0;
     if (!input.replayed() && (protection & PROT_READ) == 0) { // the program may make it readable later
         kernel(SYS_mprotect, address, length, protection | PROT_READ);
     }
@@ -388,9 +397,14 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
                             (peers == Peers::OfFile && length <= SharedMappings::kMostLoggedFileBytes);
     const bool isInMemory = !input.replayed() && isFileInMemory(fd);
     const bool hasHoles = isInMemory && status.st_blocks * S_BLKSIZE < status.st_size;
-    void* const copy = (isFollowed || hasHoles) && bytes > 0 && !input.replayed()
-                           ? copyOfMapping({range.begin, bytes}, isInMemory)
-                           : nullptr;
+    void* copy = nullptr;
+    if ((isFollowed || hasHoles) && bytes > 0 && !input.replayed()) {
+        if (hasRoomForCopy(status, bytes)) {
+            copy = copyOfMapping({range.begin, bytes}, isInMemory);
+        } else {
+            bytes = 0;
+        }
+    }
     auto* const contents = static_cast<std::byte*>(copy != nullptr ? copy : fromWord<void*>(address));
     for (std::size_t done = 0; done < bytes; done += kPieceBytes) {
         input.exchange(contents + done, std::min(bytes - done, kPieceBytes));

@@ -1,4 +1,4 @@
-#include "tracelib/preload/features/checkpoint/fork_room.h"
+#include "tracelib/preload/rank/process/fork_room.h"
 
 #include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/kernel.h"

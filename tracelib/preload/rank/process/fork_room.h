@@ -1,4 +1,4 @@
-// Asks the agent whether the host has room for a fork of the live rank.
+// Asks the agent whether the host has room for a fork of the live rank, or for a copy of its shared memory.
 #pragma once
 
 #include "tracelib/format/control/checkpoint_control.h"
