@@ -7,6 +7,8 @@
 #include "replay/session/language/source_expressions.h"
 #include "replay/session/search/scans.h"
 
+#include <QRegularExpression>
+
 namespace stopline::replay {
 
 namespace {
@@ -53,7 +55,9 @@ Task<> VisitCollector::collectInto(PastValues& values, const std::function<void(
 
 Task<> VisitCollector::ask(const VisitQuery& query, RankVisits& visits,
                            const std::function<void()>& changed) const {
-    for (const QString& expression : QStringList{query.expression, query.condition} + query.further) {
+    static const QRegularExpression kCounters(QStringLiteral(R"(\sfor\s+\w+\s*=.*)")); // of a section
+    for (QString expression : QStringList{query.expression, query.condition} + query.further) {
+        expression.remove(kCounters);
         if (visits.error = whyAssignsAt(query.file, expression); !visits.error.isEmpty()) {
             co_return Unit{};
         }
