@@ -10,8 +10,8 @@ static unsigned seconds;
 static pthread_mutex_t held = PTHREAD_MUTEX_INITIALIZER;
 
 static void *help(void *unused) {
-    if (seconds == 0) pthread_mutex_lock(&held);
     sleep(seconds);
+    if (seconds == 0) pthread_mutex_lock(&held);
     MPI_Send(&rank, 1, MPI_INT, 1 - rank, 0, MPI_COMM_WORLD);
     return unused;
 }
