@@ -44,6 +44,24 @@ bool renameInPlace(const QString& from, const QString& to) {
     return std::rename(QFile::encodeName(from).constData(), QFile::encodeName(to).constData()) == 0;
 }
 
+/// The user may have linked the old folder to another file system, which a rename cannot leave. The new
+/// folder is then a link to one inside it.
+void makeFolderFor(const FileMove& part) {
+    constexpr auto kPrivate = QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner;
+    const QFileInfo old(QFileInfo(part.from).path());
+    const QFileInfo folder(QFileInfo(part.to).path());
+    if (folder.exists()) {
+        return;
+    }
+    if (old.isSymLink()) {
+        const QString inside = QDir(old.canonicalFilePath()).filePath(folder.fileName());
+        QDir().mkdir(inside, kPrivate);
+        QFile::link(inside, folder.filePath());
+    } else {
+        QDir().mkdir(folder.filePath(), kPrivate);
+    }
+}
+
 /// Either all files move, or none. Folders that this leaves empty are removed, except the recording's own.
 Status moveTogether(const std::vector<FileMove>& parts, const FileMove& recording) {
     Status status = Unit{};
@@ -58,7 +76,7 @@ Status moveTogether(const std::vector<FileMove>& parts, const FileMove& recordin
     };
     for (const FileMove& part : parts) {
         if (status) {
-            QDir().mkdir(QFileInfo(part.to).path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
+            makeFolderFor(part);
             move(part);
         }
     }

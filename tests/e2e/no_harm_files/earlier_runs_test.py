@@ -4,6 +4,7 @@ import os
 import re
 import signal
 import subprocess
+import tempfile
 import unittest
 from collections.abc import Iterator
 
@@ -80,6 +81,14 @@ class Tests(FilesCase):
         self.stopline("record", *app())
         self.assertIn("Saved part.stopline", self.stopline("replay", "run.2.stopline.part", "--at", "2s", "--last",
                                                            "1s", "--save", 0, "-o", "part.stopline"))
+
+    def test_history_on_another_file_system(self) -> None:
+        elsewhere = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
+        (self.folder / "run.stopline.history").symlink_to(elsewhere)
+        self.stopline("record", *HISTORY, *app(steps=5))
+        self.assertRegex(self.stopline("record", *app()), moved("run.stopline", "run.2.stopline"))
+        self.assertEqual(os.listdir(elsewhere), ["run.2.stopline.history"])
+        self.assertRegex(self.stopline("info", "run.2.stopline"), r"\n  Set 1 at ")
 
     def test_parts_find_their_run(self) -> None:
         self.stopline("record", *HISTORY, *app(steps=15, ranks=2))
