@@ -1,4 +1,5 @@
 """Builds programs/app.c in the test's folder, with a umask that lets everybody read new files."""
+import hashlib
 import os
 import shutil
 import stat
@@ -49,7 +50,8 @@ class FilesCase(Case):
     def names(self, pattern: str) -> list[str]:
         return sorted(str(path.relative_to(self.folder)) for path in self.folder.glob(pattern))
 
-    def contents(self, pattern: str = "**/*") -> dict[str, bytes | None]:
-        """Directories and symbolic links have none."""
-        return {name: self.read(name) if stat.S_ISREG((self.folder / name).lstat().st_mode) else None
+    def contents(self, pattern: str = "**/*") -> dict[str, str | None]:
+        """Digests, because unittest needs many minutes to show a difference of large files."""
+        return {name: hashlib.sha256(self.read(name)).hexdigest()
+                if stat.S_ISREG((self.folder / name).lstat().st_mode) else None
                 for name in self.names(pattern)}

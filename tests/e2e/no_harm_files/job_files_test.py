@@ -48,7 +48,7 @@ class Tests(FilesCase):
         output = self.script("break finish; run; wait; point 0 call 1 before; stopline past; go; delete all; continue; "
                              "wait exited", "--rewind", "rerun", *job("./fortified", ranks=1))
         self.assertNotIn("warning", output)
-        self.assertEqual(self.contents("count*"), {"count.txt": b"11\n"})
+        self.assertEqual((self.names("count*"), self.read("count.txt")), (["count.txt"], b"11\n"))
 
     def test_fortified_inputs_are_logged(self) -> None:
         self.build_fortified()
