@@ -31,10 +31,11 @@ struct Kept {
     std::string whyNoCheckpoint;   ///< empty if the rank's RewindState tells
     bool handlesTermination = false;
     std::vector<std::uint64_t> registers; ///< of the shown thread of a stopped rank, in DWARF's order
+    std::int64_t mostPauseNs = INT64_MAX; ///< that its timers allow, from the KeepRequest on
 
     auto fields() {
         return std::tie(hasFinalState, whyNoFinalState, checkpoints, whyNoCheckpoint, handlesTermination,
-                        registers);
+                        registers, mostPauseNs);
     }
 };
 
@@ -49,8 +50,9 @@ struct SaveRequest {
     std::uint64_t age = 0;
     std::string keyName = {};
     std::string key = {};
+    std::int64_t mostPauseNs = INT64_MAX; ///< the least Kept::mostPauseNs of all ranks
 
-    auto fields() { return std::tie(finalState, checkpoint, save, order, age, keyName, key); }
+    auto fields() { return std::tie(finalState, checkpoint, save, order, age, keyName, key, mostPauseNs); }
 };
 
 /// It follows Kind::ImageSize. The agent answers with ImageProgress, or with

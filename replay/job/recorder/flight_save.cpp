@@ -102,6 +102,7 @@ std::uint64_t FlightSave::bytes() const {
 void FlightSave::onKept(RankId rank, const QByteArray& bytes) {
     const flight::Kept& kept = m_kept[rank] =
         wire::decode<flight::Kept>(bytes.toStdString()).value_or(flight::Kept());
+    m_mostPauseNs = std::min(m_mostPauseNs, kept.mostPauseNs);
     if (kept.handlesTermination && !std::exchange(m_handlesTermination, true)) {
         emit terminationIsHandled();
     }
@@ -327,6 +328,7 @@ void FlightSave::startTransfer(ImageQueue::Item item) {
         return;
     }
     item.request.save = m_order.serial;
+    item.request.mostPauseNs = m_mostPauseNs;
     auto* transfer = new ImageTransfer(item.rank, *link, m_file, item.request,
                                        !m_hostsWithoutFile.contains(link->hello().host));
     transfer->setParent(this);

@@ -90,6 +90,7 @@ class FlightSave : public QObject {
     bool m_samplesStacks = false;
     bool m_ranksAreStopped = true;
     bool m_timerWasNear = false;
+    std::int64_t m_mostPauseNs = INT64_MAX; ///< that the timers of the ranks allow
     bool m_handlesTermination = false;
     bool m_isFull = false;
     bool m_finished = false;

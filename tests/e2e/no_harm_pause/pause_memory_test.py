@@ -11,8 +11,11 @@ from pause_case import EXACT, HISTORY, PROGRAMS, STOPLINE, PauseCase, job
 
 MEMORY = PROGRAMS / "memory"
 ONE_PAGE_EACH = "pages: 1 1 1 1 1\n"
-MARKS = "; ".join(f"expect print (int)sparse[{kind}][5 << 20] rank 0 = 7; "
-                  f"expect print (int)sparse[{kind}][6 << 20] rank 0 = 0" for kind in range(5))
+
+
+def marks(kinds: int) -> str:
+    return "; ".join(f"expect print (int)sparse[{kind}][5 << 20] rank 0 = 7; "
+                     f"expect print (int)sparse[{kind}][6 << 20] rank 0 = 0" for kind in range(kinds))
 
 
 class Tests(PauseCase):
@@ -69,9 +72,9 @@ class Tests(PauseCase):
             listener.settimeout(60)
             with self.running(*HISTORY, *job(MEMORY, "reads=200", ranks=1), prefix=tuple(group.launcher())):
                 with listener.accept()[0] as peer:
-                    self.stall_a_set()
+                    self.await_text("the kernel write to its memory, which its fork would have to copy")
                     peer.sendall(bytes(200 << 20))
-                self.await_text("the kernel write to its memory, which its fork would have to copy")
+                self.await_text("given up(.*\n)+.*is complete")
 
     def test_forks_are_gone_after_an_early_end(self):
         """The agent is stopped, so the rank must end them itself."""
@@ -89,7 +92,7 @@ class Tests(PauseCase):
         output = self.stopline("record", *options, "--save-on", "nan", "--save", "0",
                                *job(MEMORY, f"sparse={sparse}", "steps=60", "nan=40"))
         self.assertIn(ONE_PAGE_EACH, output)
-        self.script(MARKS, "open", "run.stopline")
+        self.script(marks(5), "open", "run.stopline")
 
     def test_final_state_keeps_holes(self):
         self.expect_holes_stay("--history", "1G", sparse=2)
@@ -97,7 +100,7 @@ class Tests(PauseCase):
     def test_sets_keep_holes(self):
         self.expect_holes_stay("--history", "1G", "--checkpoint-interval", "200ms", sparse=1)
         self.extract("--at", "set:2", "--last", "0", "--save", "0")
-        self.script(MARKS, "open", "part.stopline")
+        self.script(marks(4), "open", "part.stopline")  # a checkpoint does not keep the memfd
 
     def test_checkpoints_keep_holes(self):
         self.expect_holes_stay("--last", "1s", sparse=1)
@@ -153,7 +156,7 @@ class Tests(PauseCase):
         command = [*self.strict_overcommit(1), STOPLINE, "--batch", "script", *job(MEMORY, ranks=1)]
         output = subprocess.check_output(list(map(str, command)), cwd=self.folder, env=self.environment, text=True,
                                          stdin=subprocess.DEVNULL, stderr=subprocess.STDOUT, timeout=120)
-        self.assertRegex(output, r"\[0\] (no|0) checkpoints")
+        self.assertIn("[0] no checkpoints: rank 0 could not fork a checkpoint", output)
 
 
 if __name__ == "__main__":

@@ -131,9 +131,9 @@ class Tests(PauseCase):
 
     def test_signal_62_in_the_past(self):
         for words in "all=0", "all=1":
-            self.script(f"break {line('HANDLED', 'signal62.c')}; run; wait; watch values; reverse-continue; "
-                        "expect print values rank 0 = 10; delete all; present; expect print handled rank 0 = 20",
-                        "--rewind", "checkpoint", *job(SIGNAL62, words, "threads=0", ranks=1))
+            self.script(f"break {line('HANDLED', 'signal62.c')}; run; wait; watch handled; reverse-continue; "
+                        "expect print step rank 0 = 23; delete all; present; expect print handled rank 0 = 20",
+                        "--rewind", "checkpoint", *job(SIGNAL62, words, "threads=0", "values=0", ranks=1))
 
 
 if __name__ == "__main__":

@@ -20,6 +20,8 @@ namespace stopline::agent {
 
 namespace {
 
+constexpr const char* kTimerWouldExpire = "a timer of the program would have expired during the pause";
+
 std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& since) {
     const std::uint64_t begin = since.position.bytes[trace::kCallStream];
     const std::uint64_t end = std::max(files.flush().bytes[trace::kCallStream], begin);
@@ -66,26 +68,32 @@ void FlightService::obey(const Command& command) {
 }
 
 void FlightService::letRankGoOn(bool isForTimer) {
+    if (isForTimer) {
+        m_pauseBegin = 0;
+        m_mustGoOn = true;
+    }
     if (m_live.isAtEnd()) {
         return;
     }
-    releaseRank(isForTimer ? "a timer of the program would have expired during the pause"
-                           : "the job had to go on");
-    m_mustGoOn = m_mustGoOn || isForTimer;
+    releaseRank(isForTimer ? kTimerWouldExpire : "the job had to go on");
+}
+
+std::int64_t FlightService::pauseLimit() const {
+    if (m_pauseBegin == 0) {
+        return TimerLimit::kNever;
+    }
+    const pid_t rank = m_mapping.guard().header().pid.load();
+    return std::min(TimerLimit::of(m_control.timers, rank, m_pauseBegin).endNs, m_jobLimit);
 }
 
 /// This rank may be waiting for a stopped one, so the recorder must release them all.
 void FlightService::watchTimers() {
-    if (m_mustGoOn) {
-        m_pauseBegin = 0;
+    if (monotonicNs() >= pauseLimit()) {
+        m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::TimerIsNear, 0}, {}));
+        letRankGoOn(true);
     }
     if (m_mustGoOn && m_live.holdsAtNan()) {
         storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
-    }
-    const pid_t rank = m_mapping.guard().header().pid.load();
-    if (m_pauseBegin != 0 && monotonicNs() >= TimerLimit::of(m_control.timers, rank, m_pauseBegin).endNs) {
-        m_pauseBegin = 0;
-        m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::TimerIsNear, 0}, {}));
     }
 }
 
@@ -203,6 +211,7 @@ void FlightService::keep(const flight::KeepRequest& request) {
     m_kept.clear();
     m_pauseBegin = m_records && request.jobGoesOn ? monotonicNs() : 0;
     m_mustGoOn = false;
+    m_jobLimit = TimerLimit::kNever;
     flight::Kept answer;
     answer.handlesTermination = m_records && m_live.handlesTermination();
     const bool hasHistory = !m_checkpoints.all().empty() && m_control.limit.load() == trace::DataLimit::None;
@@ -217,6 +226,9 @@ void FlightService::keep(const flight::KeepRequest& request) {
         keepCheckpoints(request.nearEvent, answer);
     }
     answer.checkpoints = m_kept.size();
+    if (const std::int64_t limit = pauseLimit(); limit != TimerLimit::kNever) {
+        answer.mostPauseNs = limit - m_pauseBegin;
+    }
     if (m_kept.empty() && m_control.assignments.count.load() != 0) {
         answer.whyNoCheckpoint = "it has taken no checkpoint since your assignment";
     }
@@ -263,11 +275,17 @@ void FlightService::keepCheckpoints(std::uint64_t nearEvent, flight::Kept& answe
 std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveRequest& request) {
     CheckpointImage image;
     ProcessMemory::Source source;
+    m_jobLimit = m_pauseBegin + std::min(request.mostPauseNs, TimerLimit::kNever - m_pauseBegin);
     if (request.finalState) {
         if (m_live.stopped() == nullptr) {
             throw ImageError(m_whyReleased);
         }
         source = {.process = m_live.stopped()->pid(), .stopped = m_live.stopped()};
+        source.checkTime = [this] {
+            if (monotonicNs() >= pauseLimit()) {
+                throw ImageError(kTimerWouldExpire);
+            }
+        };
         image.finalState = m_finalState;
         image.checkpoint = {
             .kind = trace::CheckpointKind::AtStop, .event = m_lastEvent, .position = m_logEnd};
@@ -281,6 +299,7 @@ std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveReque
         image = describeCheckpoint(*kept.process, kept.checkpoint);
         image.logEnd = kept.logEnd;
         source.process = kept.process->pid();
+        source.checkTime = [this] { watchTimers(); };
     } else {
         throw ImageError("its checkpoints are no longer kept");
     }

@@ -49,6 +49,7 @@ class FlightService {
     /// Lets the stopped rank go on. `why` follows "because".
     void releaseRank(const std::string& why);
     void letRankGoOn(bool isForTimer);
+    [[nodiscard]] std::int64_t pauseLimit() const;
     void watchTimers();
     void resume(const flight::ResumeRequest& request);
 
@@ -67,6 +68,7 @@ class FlightService {
     std::unique_ptr<ImageWriter> m_writer;
     std::int64_t m_progressTime = 0;
     std::int64_t m_pauseBegin = 0; ///< 0 unless the program's timers limit the present save
+    std::int64_t m_jobLimit = 0;   ///< the end of that pause by the timers of all ranks
     trace::LogPosition m_logEnd;
     std::uint64_t m_lastEvent = 0;
     bool m_mustGoOn = false;    ///< a timer has ended the pause of the present save

@@ -66,7 +66,8 @@ void ImageWriter::start(const flight::WriteRequest& request, Connection& recorde
             return;
         }
     }
-    produce([&recorder](std::string_view bytes, std::uint64_t position) {
+    produce([&](std::string_view bytes, std::uint64_t position) {
+        m_memory.checkTime();
         sendImagePiece(recorder, bytes, position);
     });
     m_isOver = true;

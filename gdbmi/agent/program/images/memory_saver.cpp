@@ -268,9 +268,10 @@ class MemorySurvey {
         });
     }
 
-    static void forEachBlock(ImageRange range, const std::function<void(ImageRange)>& visit) {
+    void forEachBlock(ImageRange range, const std::function<void(ImageRange)>& visit) const {
         for (ImageRange block{range.begin, 0}; block.begin < range.end; block.begin = block.end) {
             block.end = std::min(block.begin + kBlockPages * machine::pageBytes(), range.end);
+            m_memory.checkTime();
             visit(block);
         }
     }

@@ -21,6 +21,8 @@ class ProcessMemory {
         /// it has excluded from forks then count too.
         pid_t parent = 0;
         LentMemory* lent = nullptr; ///< of that parent
+        /// Is called often during long work that blocks the agent, and may throw to end it.
+        std::function<void()> checkTime = [] {};
     };
 
     explicit ProcessMemory(const Source& source);
@@ -32,6 +34,7 @@ class ProcessMemory {
 
     /// Returns how many bytes it has read before the memory ends.
     [[nodiscard]] std::size_t read(std::uint64_t address, std::span<char> bytes) const;
+    void checkTime() const { m_source.checkTime(); }
     [[nodiscard]] pid_t pid() const { return m_source.process; }
     [[nodiscard]] const LentMemory::Part* lentPartAt(std::uint64_t address) const {
         return m_source.lent != nullptr ? m_source.lent->partAt(address) : nullptr;

@@ -1,6 +1,6 @@
 /* Uses the signal of Stopline's checkpoints in the ordinary ways, and prints what it has seen.
      all      1: its threads block all signals, and not only this one
-     threads  0: it starts no threads */
+     threads  0: it starts no threads       values  0: it does without sigqueue and signalfd, which a replay lacks */
 #define _GNU_SOURCE
 #include "common.h"
 #include <errno.h>
@@ -51,7 +51,11 @@ static void steps(int count) {
 }
 
 static void queue(int value) {
-    sigqueue(getpid(), SIGNAL, (union sigval){.sival_int = value});
+    if (option("values", 1)) {
+        sigqueue(getpid(), SIGNAL, (union sigval){.sival_int = value});
+    } else {
+        kill(getpid(), SIGNAL);
+    }
 }
 
 static void takeWhileBlocked(void) {
@@ -67,6 +71,9 @@ static void takeWhileBlocked(void) {
     for (int i = 0; i < 2; ++i) {
         const int number = sigtimedwait(&only, &info, &patience);
         printf("took %d with %d\n", number, number > 0 ? info.si_value.sival_int : 0);
+    }
+    if (!option("values", 1)) {
+        return;
     }
     const int source = signalfd(-1, &only, SFD_NONBLOCK);
     raise(SIGNAL);

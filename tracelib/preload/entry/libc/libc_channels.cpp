@@ -3,6 +3,7 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/features/inputs/long_receive.h"
 #include "tracelib/preload/features/inputs/shared_semaphores.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 #include "tracelib/preload/rank/process/segments.h"
@@ -180,6 +181,7 @@ STOPLINE_EXPORT ssize_t send(int fd, const void* buffer, size_t size, int flags)
 }
 
 STOPLINE_EXPORT ssize_t recv(int fd, void* buffer, size_t size, int flags) {
+    const LongReceive receive(size, flags);
     return loggedDescriptors.read(fd, buffer, size, -1,
                                   [&] { return STOPLINE_NEXT(recv)(fd, buffer, size, flags); });
 }
@@ -187,6 +189,7 @@ STOPLINE_EXPORT ssize_t recv(int fd, void* buffer, size_t size, int flags) {
 STOPLINE_EXPORT ssize_t recvfrom(int fd, void* buffer, size_t size, int flags, sockaddr* from,
                                  socklen_t* length) {
     const socklen_t capacity = length != nullptr ? *length : 0;
+    const LongReceive receive(size, flags);
     InputCall input("recvfrom");
     const long result =
         loggedDescriptors.concern(input, fd, true)

@@ -3,6 +3,7 @@
 #include "tracelib/format/control/timeout_report.h"
 #include "tracelib/format/process_stat.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/features/inputs/long_receive.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/rank/process/program_timers.h"
@@ -71,6 +72,8 @@ HistoryPause::HistoryPause(trace::DataControl& control, const trace::LogPosition
 bool HistoryPause::mayFork() {
     if (m_begin >= m_control.pause.limitNs.load()) {
         m_control.pause.end = PauseEnd::Timer;
+    } else if (LongReceive::isAnyUnderWay()) {
+        m_control.pause.end = PauseEnd::Growth;
     }
     return m_control.pause.end.load() == PauseEnd::None;
 }

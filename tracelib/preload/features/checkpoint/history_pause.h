@@ -19,7 +19,7 @@ class HistoryPause {
 
     /// From here on, the rank keeps the messages that may cross the cut.
     HistoryPause(trace::DataControl& control, const trace::LogPosition& position);
-    /// False if the set is given up already, or a timer leaves no time for a fork.
+    /// False if the set is given up already, if a timer leaves no time, or if a fork would need memory.
     [[nodiscard]] bool mayFork();
     /// After the fork, while the other threads are held and all signals are blocked. `programsMask` is the
     /// mask that the thread had before. The pages stay shared while the rank waits, so the image needs no

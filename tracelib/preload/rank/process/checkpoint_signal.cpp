@@ -105,9 +105,16 @@ void CheckpointSignal::deliver(siginfo_t* info, void* context) {
     if (rank.signals.isReserved(SIGSYS)) { // the filter of a past process needs it
         mask &= ~maskOf(SIGSYS);
     }
+    const Wish wishBefore = checkpointSignalWish;
+    if (rank.replays() && (mask & kCheckpointBit) != 0) { // a search can end in the handler
+        checkpointSignalWish = Wish::Blocked;
+        mask &= ~kCheckpointBit;
+    }
     changeRealMask(SIG_SETMASK, mask);
     rank.handlers.noteRun(kCheckpointSignal);
     reinterpret_cast<ProgramSignals::Handler>(action.handler)(kCheckpointSignal, info, context);
+    changeRealMask(SIG_BLOCK, kCheckpointBit); // until the kernel restores the mask
+    checkpointSignalWish = wishBefore;
 }
 
 /// The kernel decides by the library's action whether the program's signal interrupts a system call.
