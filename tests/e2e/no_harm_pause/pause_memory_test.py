@@ -74,7 +74,7 @@ class Tests(PauseCase):
                 with listener.accept()[0] as peer:
                     self.await_text("the kernel write to its memory, which its fork would have to copy")
                     peer.sendall(bytes(200 << 20))
-                self.await_text("given up(.*\n)+.*is complete")
+                self.await_text("it has read 200 MiB at once, and the host has no spare memory to store them")
 
     def test_forks_are_gone_after_an_early_end(self):
         """The agent is stopped, so the rank must end them itself."""

@@ -2,6 +2,8 @@
 
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/host/agent_program.h"
+#include "gdbmi/agent/host/host_limits.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 
@@ -23,6 +25,17 @@ constexpr std::int64_t kCountsPatienceNs = 600'000'000'000;
 
 HistoryError unreadableLocalLog() {
     return HistoryError("its log was discarded before it could be stored (raise --log-size)");
+}
+
+/// One read of the program makes one record, which the writer holds several times while it packs it.
+void requireMemoryForRecord(std::uint64_t bytes) {
+    constexpr std::uint64_t kCopies = 4;
+    constexpr std::uint64_t kNegligibleBytes = std::uint64_t{4} << 20;
+    const std::uint64_t onHost = kCopies * bytes * std::uint64_t(launcherPlace().localSize);
+    if (bytes > kNegligibleBytes && onHost > HostMemory::read().available / 2) {
+        throw HistoryError("it has read " + std::to_string(bytes >> 20) +
+                           " MiB at once, and the host has no spare memory to store them");
+    }
 }
 
 } // namespace
@@ -122,6 +135,7 @@ void LogWriter::readCalls(std::uint64_t end) {
                 throw unreadableLocalLog();
             }
             wanted = next->bytes;
+            requireMemoryForRecord(wanted);
         }
     }
 }
