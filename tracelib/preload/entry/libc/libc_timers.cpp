@@ -1,5 +1,6 @@
 // The program's timers, except setitimer. See ProgramTimers.
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 
@@ -22,6 +23,11 @@ int signalOfTimer(const sigevent* event) {
 
 std::uint64_t idOfTimer(timer_t timer) {
     return static_cast<std::uint64_t>(toWord(timer));
+}
+
+/// Before glibc 2.3.3 a timer was an index into a table of libc, and so can equal a newer timer's id.
+std::uint64_t idOfOldTimer(int timer) {
+    return std::uint64_t{1} << 32 | static_cast<std::uint32_t>(timer);
 }
 
 } // namespace
@@ -60,6 +66,29 @@ STOPLINE_EXPORT int timer_settime(timer_t timer, int flags, const itimerspec* va
     const int result = STOPLINE_NEXT(timer_settime)(timer, flags, value, old);
     if (itimerspec left{}; result == 0 && ProgramTimers::areWatched() && timer_gettime(timer, &left) == 0) {
         programTimers.noteSetting(TimerKind::Posix, idOfTimer(timer), left);
+    }
+    return result;
+}
+
+STOPLINE_SECOND_WRAPPER(oldTimerCreate, int, (clockid_t clock, sigevent* event, int* timer), "timer_create") {
+    const int result = oldTimerCreate.next<decltype(oldTimerCreateEntry)>()(clock, event, timer);
+    if (result == 0) {
+        programTimers.noteCreated(idOfOldTimer(*timer), clock, signalOfTimer(event));
+    }
+    return result;
+}
+
+STOPLINE_SECOND_WRAPPER(oldTimerDelete, int, (int timer), "timer_delete") {
+    programTimers.noteDeleted(idOfOldTimer(timer));
+    return oldTimerDelete.next<decltype(oldTimerDeleteEntry)>()(timer);
+}
+
+STOPLINE_SECOND_WRAPPER(oldTimerSet, int, (int timer, int flags, const itimerspec* value, itimerspec* old),
+                        "timer_settime", "timer_gettime") {
+    const int result = oldTimerSet.next<decltype(oldTimerSetEntry)>()(timer, flags, value, old);
+    if (itimerspec left{}; result == 0 && ProgramTimers::areWatched() &&
+                           oldTimerSet.next<int(int, itimerspec*)>(1)(timer, &left) == 0) {
+        programTimers.noteSetting(TimerKind::Posix, idOfOldTimer(timer), left);
     }
     return result;
 }

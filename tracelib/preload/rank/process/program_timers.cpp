@@ -216,7 +216,8 @@ TimeNs TimedWait::until(clockid_t clock, const timespec* deadline) {
 }
 
 void TimedWait::begin(TimeNs lengthNs) {
-    if (!waitsOfThreadCount()) {
+    constexpr TimeNs kShortestWatch = 1'000'000; // a shorter sleep only gives way to other threads
+    if (lengthNs < kShortestWatch || !waitsOfThreadCount()) {
         return;
     }
     if (waitingThreadId == 0) {
