@@ -103,7 +103,8 @@ class Tests(PauseCase):
         self.assertRegex(self.extract("--last", "100ms", "--save", "0"), EXACT)
 
     def test_semaphore_under_last(self):
-        self.assertIn("done after 80 steps", self.stopline("record", "--last", "1s", *job(TIMERS, "guard=1", "steps=80")))
+        output = self.stopline("record", "--last", "1s", *job(TIMERS, "guard=1", "steps=80"))
+        self.assertIn("done after 80 steps", output)
 
     def test_semaphore_in_the_debugger(self):
         output = self.script("break goesOn if step == 30; run; wait; delete all; continue; wait exited; "

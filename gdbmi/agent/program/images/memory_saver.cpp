@@ -231,8 +231,11 @@ class MemorySurvey {
         std::optional<std::vector<ImageRange>> existing;
         if (contents == Contents::Whole && m_existing.isInMemory(mapping)) {
             existing = m_existing.of(mapping);
-            if (!existing) {
-                contents = mapping.shared || !mapping.hasFlag("ht") ? Contents::None : Contents::OwnPages;
+            // A private mapping can hold a library, which the restored process cannot do without.
+            if (!existing && mapping.shared) {
+                contents = Contents::None;
+            } else if (!existing && mapping.hasFlag("ht")) {
+                contents = Contents::OwnPages;
             }
         }
         ImageRegion& region = m_image.regions.emplace_back();
