@@ -237,7 +237,7 @@ void HistoryKeeper::beginSet(std::int64_t mostPauseNs) {
     const std::uint64_t spare = (m_store.roomForImages() - estimate) / m_ranks.size();
     m_openSet = m_store.beginSet();
     m_store.save();
-    m_setBeginNs = now();
+    m_allowedPauseNs = mostPauseNs;
     m_setDeadline.setRemainingTime(m_patience);
     emit said(tr("Writing set %1 of images (about %2). The job pauses meanwhile.")
                   .arg(m_openSet)
@@ -285,9 +285,8 @@ void HistoryKeeper::abandonSet(const QString& why) {
     m_store.abandonSet(m_openSet);
     if (!why.isEmpty()) {
         emit said(tr("Set %1 is given up, because %2. The job goes on.").arg(m_openSet).arg(why));
-        if (m_openSet > 1) {
-            m_forecast.noteUnfinished(averageEstimate(), std::chrono::nanoseconds(now() - m_setBeginNs));
-        }
+        const std::int64_t pausedNs = std::min(now() - m_lastCutNs, m_allowedPauseNs);
+        m_forecast.noteUnfinished(averageEstimate(), std::chrono::nanoseconds(pausedNs));
         // A cause that lasts must not pause the job again and again.
         m_period = m_options.period.count() != 0 ? m_period : 2 * m_period;
     }

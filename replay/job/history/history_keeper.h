@@ -84,8 +84,8 @@ class HistoryKeeper : public QObject {
     std::size_t m_answers = 0;
     PauseForecast m_forecast;
     QDeadlineTimer m_forecastFades{0};
-    std::int64_t m_setBeginNs = 0;
-    bool m_hasSaidSkip = false; ///< since the last complete set
+    std::int64_t m_allowedPauseNs = 0; ///< of the open set; 0 for the first one
+    bool m_hasSaidSkip = false;        ///< since the last complete set
 
     QDeadlineTimer m_roomGiven{0}; ///< runs while further requests for room are answered by the last step
     QDeadlineTimer m_roomShort{0}; ///< runs while a further request means that the step has not sufficed

@@ -18,7 +18,8 @@ debuginfo::FileDescriptor lockOnHost(std::string_view name, const std::function<
     debuginfo::FileDescriptor lock(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
     name.copy(address.sun_path + 1, sizeof address.sun_path - 1);
-    while (::bind(lock.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    while (lock.valid() &&
+           ::bind(lock.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
         if (errno != EADDRINUSE) {
             return {};
         }

@@ -8,7 +8,7 @@
      ms       sleep in each step (20)
      nan      step in which rank 0 passes a NaN to a reduction */
 #define _GNU_SOURCE
-#include "common.h"
+#include "common.inc"
 #include <fcntl.h>
 #include <math.h>
 #include <pthread.h>

@@ -2,7 +2,7 @@
      all      1: its threads block all signals, and not only this one
      threads  0: it starts no threads       values  0: it does without sigqueue and signalfd, which a replay lacks */
 #define _GNU_SOURCE
-#include "common.h"
+#include "common.inc"
 #include <errno.h>
 #include <pthread.h>
 #include <signal.h>
@@ -111,7 +111,7 @@ static void handle(void) {
 }
 
 int main(int argc, char** argv) {
-    pthread_t threads[2];
+    pthread_t threads[2] = {0};
     words = argv;
     sigaddset(&only, SIGNAL);
     blocked = only;

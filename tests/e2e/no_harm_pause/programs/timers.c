@@ -7,7 +7,7 @@
      guard    1: a thread waits in sem_timedwait, while the main one handles a signal
      nan      step in which rank 0 passes a NaN to a reduction */
 #define _GNU_SOURCE
-#include "common.h"
+#include "common.inc"
 #include <math.h>
 #include <poll.h>
 #include <pthread.h>
@@ -128,7 +128,7 @@ static void* guard(void* unused) {
 }
 
 int main(int argc, char** argv) {
-    pthread_t thread;
+    pthread_t thread = 0;
     words = argv;
     sigaddset(&wanted, SIGUSR1);
     sigprocmask(option("takes", 0) ? SIG_BLOCK : SIG_UNBLOCK, &wanted, NULL);

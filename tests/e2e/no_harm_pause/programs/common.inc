@@ -1,5 +1,4 @@
 /* What the programs share. Their arguments are NAME=NUMBER. */
-#pragma once
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
