@@ -103,7 +103,8 @@ class Tests(PauseCase):
         self.assertRegex(self.extract("--last", "100ms", "--save", "0"), EXACT)
 
     def test_semaphore_under_last(self):
-        self.assertIn("done after 80 steps", self.stopline("record", "--last", "1s", *job(TIMERS, "guard=1", "steps=80")))
+        output = self.stopline("record", "--last", "1s", *job(TIMERS, "guard=1", "steps=80"))
+        self.assertIn("done after 80 steps", output)
 
     def test_semaphore_in_the_debugger(self):
         output = self.script("break goesOn if step == 30; run; wait; delete all; continue; wait exited; "
@@ -131,9 +132,9 @@ class Tests(PauseCase):
 
     def test_signal_62_in_the_past(self):
         for words in "all=0", "all=1":
-            self.script(f"break {line('HANDLED', 'signal62.c')}; run; wait; watch values; reverse-continue; "
-                        "expect print values rank 0 = 10; delete all; present; expect print handled rank 0 = 20",
-                        "--rewind", "checkpoint", *job(SIGNAL62, words, "threads=0", ranks=1))
+            self.script(f"break {line('HANDLED', 'signal62.c')}; run; wait; watch handled; reverse-continue; "
+                        "expect print step rank 0 = 23; delete all; present; expect print handled rank 0 = 20",
+                        "--rewind", "checkpoint", *job(SIGNAL62, words, "threads=0", "values=0", ranks=1))
 
 
 if __name__ == "__main__":
