@@ -38,7 +38,8 @@ class Tests(PauseCase):
 
     def test_window_changes_while_it_is_read(self):
         """Rank 0's image can have rank 1's passing values, which the log does not know."""
-        with self.running(*HISTORY, *job(MEMORY, "window=4", "scribble=1", "mb=200", "ms=1")):
+        with self.running("--history", "8G", "--checkpoint-interval", "150ms",
+                          *job(MEMORY, "window=4", "scribble=1", "mb=300", "ms=1")):
             self.await_text("Set 7 is complete")
         for end in range(3, 8):
             self.expect_exact_interval(end)

@@ -101,9 +101,12 @@ static void showSparse(void) {
 
 static void useWindow(long bytes) {
     if (rank == 1 && option("scribble", 0)) {
+        usleep(30000);
         memset(table, 2, bytes);
-        usleep(200000);
+        usleep(650000);
         memset(table, 1, bytes);
+    } else if (option("scribble", 0)) { /* so its cut comes shortly before the window is restored */
+        usleep(400000);
     }
     MPI_Barrier(MPI_COMM_WORLD);
     for (long i = 0; i < bytes; i += 4096) {
