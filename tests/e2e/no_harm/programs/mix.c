@@ -68,8 +68,10 @@ static void* sweep(void* field) {
     while (!over) {
         for (long i = 0; i < bytes; i += PAGE) {
             ((volatile char*)field)[i] = 1;
+            if (i % MIB == 0) { /* A longer sleep could be that of a watchdog, and would prevent the sets. */
+                usleep(500);
+            }
         }
-        usleep(50000);
     }
     return NULL;
 }
