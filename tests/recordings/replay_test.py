@@ -19,6 +19,7 @@ EXPECTED = {"ring": ("rank 1 sum 5790\n", 79, "step = 4"), "reader": ("total 104
             "neighbours": ("rank 1 total 27\n", 18, "total = 16"),
             "neighbours-present": ("rank 1 total 27\n", 18, "total = 16"),
             "removed": ("rank 1 total 48\n", 20, "total = 48"),
+            "fortified": ("rank 1 total 16\n", 20, "total = 16"),
             "early": ("rank 1 total 10\n", 17, "total = 10"),
             "posting": ("rank 1 total 14\n", 23, "total = 14"),
             "atomics": ("rank 1 hash 3876183320\n", 24, "total = 3876183320"),

@@ -1,5 +1,5 @@
-// A history that a release has stored: the second set of two ranks. Its images are left out, because they
-// contain compiled third-party code.
+// A history of each stored version: one interval of two ranks. The images are left out, because they contain
+// compiled third-party code.
 #include "gdbmi/agent/history/history_index.h"
 #include "gdbmi/agent/history/log_packer.h"
 #include "gdbmi/agent/history/message_ledger.h"
@@ -13,20 +13,21 @@
 namespace stopline::history {
 namespace {
 
-HistoryFolder sampleFolder() {
-    const std::string path = SAMPLES "/history1";
+HistoryFolder sampleFolder(int version) {
+    const std::string path = SAMPLES "/history" + std::to_string(version);
     std::ifstream key(path + "/key", std::ios::binary);
     return {.path = path, .key = {std::istreambuf_iterator<char>(key), {}}};
 }
 
 template <typename Payload>
-std::vector<Payload> samplePayloads(std::uint64_t set, FileKind kind, std::int32_t rank) {
+std::vector<Payload> samplePayloads(int version, const SetFile& file, RecordKind wanted, std::int32_t rank) {
     std::vector<Payload> found;
-    sampleFolder().read({.set = set, .kind = kind}, rank,
-                        [&](RecordKind, std::int32_t, std::string_view payload) {
-                            found.push_back(wire::decode<Payload>(payload).value_or(Payload()));
-                            return true;
-                        });
+    sampleFolder(version).read(file, rank, [&](RecordKind kind, std::int32_t, std::string_view payload) {
+        if (kind == wanted) {
+            found.push_back(wire::decode<Payload>(payload).value_or(Payload()));
+        }
+        return true;
+    });
     return found;
 }
 
@@ -46,23 +47,57 @@ void countLabels(const std::string& calls, MessageLedger& ledger) {
     }
 }
 
+MessageLedger ledgerAtCut(int version, std::uint64_t set, std::int32_t rank) {
+    return {
+        samplePayloads<SentCounts>(version, {.set = set, .kind = FileKind::Counts}, RecordKind::Counts, rank)
+            .at(0),
+        samplePayloads<ReceiveState>(version, {.set = set, .kind = FileKind::States}, RecordKind::Ledger,
+                                     rank)
+            .at(0),
+        {}};
+}
+
+MessageLedger ledgerAfterLog(int version, std::uint64_t set, std::int32_t rank) {
+    MessageLedger ledger = ledgerAtCut(version, set, rank);
+    for (const LogBlock& block :
+         samplePayloads<LogBlock>(version, {.set = set}, RecordKind::LogBlock, rank)) {
+        countLabels(unpackCalls(block), ledger);
+        EXPECT_EQ(unpackContents(block).size(), block.contentBytes);
+        EXPECT_FALSE(unpackMarks(block).empty());
+    }
+    return ledger;
+}
+
+/// The receiver's counts without those of the sender. They are negative for the messages in flight.
+std::string balanceBetween(const MessageLedger& sender, MessageLedger receiver) {
+    receiver.subtract(sender.sentCounts());
+    return wire::encode(receiver.receiveState());
+}
+
 TEST(ReleasedHistory, LogLeadsFromTheCountsOfOneSetToThoseOfTheNext) {
-    const HistoryIndex index = readIndex(sampleFolder());
+    const HistoryIndex index = readIndex(sampleFolder(1));
     EXPECT_EQ(index.hostOfRank, (std::vector<std::uint32_t>{0, 0}));
     ASSERT_TRUE(index.sets.at(1).isComplete && index.sets.at(2).isComplete);
     for (const std::int32_t rank : {0, 1}) {
-        const SentCounts before = samplePayloads<SentCounts>(2, FileKind::Counts, rank).at(0);
-        MessageLedger ledger(before, samplePayloads<ReceiveState>(2, FileKind::States, rank).at(0), {});
-        for (const LogBlock& block : samplePayloads<LogBlock>(2, FileKind::Log, rank)) {
-            countLabels(unpackCalls(block), ledger);
-            EXPECT_EQ(unpackContents(block).size(), block.contentBytes);
-            EXPECT_FALSE(unpackMarks(block).empty());
-        }
-        const std::string after = wire::encode(samplePayloads<SentCounts>(3, FileKind::Counts, rank).at(0));
-        EXPECT_NE(wire::encode(before), after);
-        EXPECT_EQ(wire::encode(ledger.sentCounts()), after);
-        EXPECT_EQ(wire::encode(ledger.receiveState()),
-                  wire::encode(samplePayloads<ReceiveState>(3, FileKind::States, rank).at(0)));
+        const MessageLedger logged = ledgerAfterLog(1, 2, rank);
+        const MessageLedger after = ledgerAtCut(1, 3, rank);
+        EXPECT_NE(wire::encode(ledgerAtCut(1, 2, rank).sentCounts()), wire::encode(after.sentCounts()));
+        EXPECT_EQ(wire::encode(logged.sentCounts()), wire::encode(after.sentCounts()));
+        EXPECT_EQ(wire::encode(logged.receiveState()), wire::encode(after.receiveState()));
+    }
+}
+
+/// The program takes a new tag for each message, so the ranks have handed counts over between the sets.
+TEST(ReleasedHistory, LogOfVersion2LeadsToTheMessagesThatCrossTheNextCut) {
+    constexpr std::uint64_t kSet = 6;
+    ASSERT_TRUE(readIndex(sampleFolder(2)).sets.at(kSet - 1).isComplete);
+    for (const std::int32_t sender : {0, 1}) {
+        const std::int32_t receiver = 1 - sender;
+        const MessageLedger logged = ledgerAfterLog(2, kSet, sender);
+        const MessageLedger after = ledgerAtCut(2, kSet + 1, sender);
+        EXPECT_GT(logged.sentChannels(), after.sentChannels());
+        EXPECT_EQ(balanceBetween(logged, ledgerAfterLog(2, kSet, receiver)),
+                  balanceBetween(after, ledgerAtCut(2, kSet + 1, receiver)));
     }
 }
 
