@@ -136,12 +136,17 @@ void RecordingWriter::releaseReserve() {
     release(m_reserve);
 }
 
+bool RecordingWriter::continueIn(int copy) {
+    return ::lseek(copy, 0, SEEK_END) == static_cast<off_t>(m_size) && ::dup3(copy, m_fd, O_CLOEXEC) >= 0;
+}
+
 void RecordingWriter::discard() {
     releaseReserve();
     release(m_endReserve);
     if (m_fd >= 0) {
         ::close(m_fd);
         m_fd = -1;
+        m_fault = ENOSPC; // A job that goes on has lost its recording to a full disk.
         ::unlink(m_part.c_str());
     }
 }

@@ -63,6 +63,8 @@ class RecordingWriter {
     [[nodiscard]] std::string finish();
     /// To be called before the last chunks: room that was kept back for them is given free.
     void releaseReserve();
+    /// Goes on at the end of this open file, which must be a copy of the present one. False if it cannot.
+    [[nodiscard]] bool continueIn(int copy);
     /// Removes the file; for a job that could not be started.
     void discard();
 

@@ -227,7 +227,9 @@ void HistoryKeeper::onAnswers() {
     if (!std::exchange(m_hasSaidSkip, true)) {
         emit said(
             tr("A set of images is skipped, because its pause would take about %1 ms, and %2 of rank %3 "
-               "allows only %4 ms. The job goes on, and the set is written when it fits.")
+               "allows only %4 ms. The job goes on, and the set is written when it fits. If no timer of the "
+               "program can do "
+               "harm, record with STOPLINE_HISTORY_IGNORE_TIMERS=1.")
                 .arg(expectedNs / 1'000'000)
                 .arg(fromNative(room.timer), rankText(number))
                 .arg(room.pauseNs / 1'000'000));
@@ -278,6 +280,7 @@ void HistoryKeeper::completeSet() {
     m_hasSaidSkip = false;
     m_store.setImageBytes(m_openSet, bytes);
     m_store.completeSet(m_openSet, m_lastCutNs);
+    m_hasCompletedSet = true;
     if (const QString why = m_store.save(); !why.isEmpty()) {
         sayOnce(tr("The history's index is not up to date, because %1.").arg(why));
     }
@@ -396,7 +399,9 @@ void HistoryKeeper::onRecordingFinished() {
     const QString range = m_store.stored().rangeText();
     if (range.isEmpty()) {
         discard();
-        emit said(tr("There is no history, because no set of images is complete."));
+        emit said(m_hasCompletedSet
+                      ? tr("There is no history, because its sets were deleted for lack of room.")
+                      : tr("There is no history, because no set of images is complete."));
     } else if (const QString why = m_store.save(); !why.isEmpty()) {
         emit said(tr("The history's index is not up to date, because %1.").arg(why));
     } else {

@@ -101,6 +101,7 @@ class HistoryKeeper : public QObject {
     QStringList m_said;
     bool m_cuts = true;
     bool m_hasEnded = false;
+    bool m_hasCompletedSet = false;
 };
 
 } // namespace stopline::replay

@@ -33,6 +33,7 @@ FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
 void FlightRecorder::relayOutputOf(QProcess& launcher) {
     m_output = std::make_unique<OutputRelay>(launcher, m_options.savePattern);
     connect(m_output.get(), &OutputRelay::said, this, &FlightRecorder::said);
+    connect(m_output.get(), &OutputRelay::needsRoom, this, &FlightRecorder::needsRoom);
     if (m_history) {
         connect(m_output.get(), &OutputRelay::needsRoom, m_history.get(), &HistoryKeeper::giveRoomOn,
                 Qt::DirectConnection);

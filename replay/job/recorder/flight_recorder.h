@@ -56,7 +56,8 @@ class FlightRecorder : public QObject {
 
   signals:
     void said(const QString& text);
-    void idle(); ///< a save is over, or the held ranks have been let go
+    void needsRoom(dev_t device); ///< See OutputRelay::needsRoom().
+    void idle();                  ///< a save is over, or the held ranks have been let go
 
   private:
     struct Request {

@@ -15,6 +15,7 @@
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job_rank.h"
+#include "replay/job/recorder/recording_room.h"
 #include "replay/recording/recording_sites.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
 
@@ -131,7 +132,7 @@ bool RecordingJob::crowdsDisk(std::uint64_t furtherBytes) const {
 }
 
 files::DiskSpace RecordingJob::diskSpace() const {
-    return files::DiskSpace::of(toNative(QFileInfo(m_file).path()).c_str());
+    return files::DiskSpace::of(m_writer.partName().c_str());
 }
 
 void RecordingJob::captureOutput() {
@@ -199,6 +200,11 @@ QString RecordingJob::start() {
     if (const QString wrong = m_flight && m_flight->history() ? m_flight->history()->start(m_file, m_started) : QString(); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
+    }
+    m_room = std::make_unique<RecordingRoom>(m_writer, [this] { return m_flight && m_flight->saving(); });
+    connect(m_room.get(), &RecordingRoom::said, this, &RecordingJob::said);
+    if (m_flight) {
+        connect(m_flight.get(), &FlightRecorder::needsRoom, m_room.get(), &RecordingRoom::giveWayOn, Qt::DirectConnection);
     }
     m_clock.start();
     writeJob();
@@ -493,7 +499,7 @@ void RecordingJob::add(ChunkType type, std::int32_t rank, std::string bytes) {
 }
 
 void RecordingJob::sayNoRoom() {
-    if (!m_faultSaid) {
+    if (!m_faultSaid && !(m_room && m_room->isDeleted())) {
         m_faultSaid = true;
         emit said(QStringLiteral(
                       "%1: %2. The job goes on; unless there is room again at its end, its recording is cut "

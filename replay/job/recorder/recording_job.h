@@ -25,6 +25,7 @@ class StoreLease;
 
 namespace stopline::replay {
 
+class RecordingRoom;
 class FlightRecorder;
 class ProgramKeeper;
 
@@ -157,6 +158,7 @@ class RecordingJob : public QObject {
     bool m_findRaces = false;
     bool m_storeData = false;
     std::unique_ptr<FlightRecorder> m_flight;
+    std::unique_ptr<RecordingRoom> m_room; ///< from the start on
     std::shared_ptr<ProgramKeeper> m_programs; ///< with data logs
     Job::Configure m_configureReplay;
     bool m_fixedAddresses = false;

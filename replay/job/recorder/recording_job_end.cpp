@@ -12,6 +12,7 @@
 #include "replay/job/recorder/recording_files.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/job/recorder/recording_seal.h"
+#include "replay/job/recorder/recording_room.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/recording/recording_sites.h"
 
@@ -145,6 +146,15 @@ void RecordingJob::writeFile() {
         emit finished(m_exitCode);
         return;
     }
+    const bool hasLostOutput = m_flight && m_flight->hasLostOutput();
+    if (m_room->isDeleted()) {
+        if (history != nullptr) {
+            history->discard();
+        }
+        emit said(QStringLiteral("There is no recording, because the job needed its disk."));
+        emit finished(m_exitCode == 0 && hasLostOutput ? 1 : m_exitCode);
+        return;
+    }
     takeOverPartName();
     m_writer.releaseReserve();
     if (m_flight) {
@@ -212,6 +222,7 @@ void RecordingJob::writeFile() {
                      {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost},
                       {"seal", sealOf(written)},
                       {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
+    m_room->bringBack();
     const std::string wrong = setAside ? m_writer.finish() : toNative(setAside.error().text);
     if (history != nullptr && wrong.empty()) {
         history->onRecordingFinished();
@@ -224,7 +235,6 @@ void RecordingJob::writeFile() {
         emit said(QStringLiteral("%1 is not whole: %2. What is in it can be opened.")
                       .arg(m_file, QString::fromStdString(lost)));
     }
-    const bool hasLostOutput = m_flight && m_flight->hasLostOutput();
     emit finished(m_exitCode == 0 && (!wrong.empty() || hasLostOutput) ? 1 : m_exitCode);
 }
 

@@ -53,6 +53,11 @@ void ProgramIo::addOutput(RankId rank, int stream, const QByteArray& bytes) {
     QByteArray& text = m_transcript.outputs[rank.value()];
     text += bytes;
     if (text.size() > kKeptOutput) {
+        if (!std::exchange(m_hasDroppedOutput, true)) {
+            m_notices.say(Severity::Warning,
+                          QStringLiteral("The debugger keeps only the last 8 to 16 MiB of a rank's output."),
+                          QStringLiteral("To keep all of it, let the program write it to a file."));
+        }
         text.remove(0, text.size() - kKeptOutput / 2);
     }
     const auto key = std::make_pair(int(rank.value()), stream);

@@ -61,6 +61,7 @@ class ProgramIo {
         std::set<std::pair<int, int>> streamsDiffer; ///< already reported
     };
     PerJob<JobState> m_job;
+    bool m_hasDroppedOutput = false;
 };
 
 } // namespace stopline::replay

@@ -1,6 +1,7 @@
 """A history gives way to each kind of output, on a disk that the plain job nearly fills."""
 import re
 import unittest
+from pathlib import Path
 
 from tight_case import MIB, TightCase, mix, record
 
@@ -57,6 +58,32 @@ class Tests(TightCase):
             outcome = self.run_on(disk, *record(*HISTORY), *mix("gate=1"), after="Set 16 is complete", meanwhile=fill)
         self.assertEqual(outcome.code, 0, outcome.log)
         self.assertNotIn("The disk is full", outcome.log)
+
+    def record_many_events(self, *prefix: str) -> tuple[str, Path]:
+        """Returns the log, and the file that the recording's name leads to."""
+        options = ("tags=5000", "steps=50", "mmap=8")
+        with self.disk(9 * MIB) as disk:
+            plain = self.run_on(disk, *mix(*options))
+        with self.disk(9 * MIB) as disk:
+            def await_events() -> None:
+                self.wait_until(lambda: disk.used()[0] > 1.5 * MIB)
+
+            recorded = self.run_on(disk, *prefix, *record(), *mix("gate=1", *options), meanwhile=await_events)
+            link = disk.view() / "run.stopline"
+            target = link.readlink() if link.is_symlink() else link
+        self.assertEqual(plain.code, 0, plain.log)
+        self.expect_same(recorded, plain)
+        return recorded.log, target
+
+    def test_recording_moves(self):
+        log, target = self.record_many_events()
+        self.assertIn(f"The disk has no room for the recording, which stays in {target}.", log)
+        self.assertRegex(self.stopline("info", target), r"whole +yes")
+
+    def test_recording_is_deleted_without_another_disk(self):
+        in_memory = 'mount -t tmpfs none /var/tmp && TMPDIR=/var/tmp exec "$@"'
+        log, _ = self.record_many_events("sh", "-c", in_memory, "sh")
+        self.assertIn("There is no recording, because the job needed its disk.", log)
 
     def test_lost_output_is_reported(self):
         with self.disk(20 * MIB) as disk:

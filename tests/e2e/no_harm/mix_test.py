@@ -37,7 +37,9 @@ def program(seed: int, computes: str, writes: str) -> list[str]:
 class Tests(TightCase):
     def modes(self) -> dict[str, tuple[object, ...]]:
         script = self.gates / "script"
-        script.write_text("run\nwait exited within 300\nexpect state 0 exited\noutput\n")
+        # The debugger's own lines must not mix with the job's in job.out.
+        silent = ("sh", "-c", 'exec "$@" >&2', "sh")
+        script.write_text("run\nwait exited within 300\nexpect state 0 exited\n")
         logs = ("--log-directory", self.folder / "disk")
         elsewhere = ("-o", self.gates / "run.stopline")
         return {
@@ -47,16 +49,16 @@ class Tests(TightCase):
             # The job's own disk has room for no set of the full ranks.
             "--history on a large disk": record("--history", "8G", *OFTEN, *elsewhere),
             "check": (STOPLINE, "check"),
-            "debugger": (STOPLINE, "--batch", script, *logs),
+            "debugger": (*silent, STOPLINE, "--batch", script, *logs),
         }
 
-    def run_within(self, memory: int, space: int, inodes: int, *command: object,
-                   output: Path | None = None) -> tuple[Outcome, int, tuple[int, int]]:
+    def run_within(self, memory: int, space: int, inodes: int,
+                   *command: object) -> tuple[Outcome, int, tuple[int, int]]:
         """Also returns the peak of the memory, and the use of the disk at the end."""
         with memory_cgroup(self.folder.name, memory // MIB) as group, self.disk(space, inodes) as disk:
             if group is None:
                 self.skipTest("no memory cgroup can be made")
-            outcome = self.run_on(disk, *group.launcher(), *command, output=output)
+            outcome = self.run_on(disk, *group.launcher(), *command)
             self.assertEqual(group.oom_kills(), 0, outcome.log)
             return outcome, group.peak_bytes(), disk.used()
 
@@ -68,9 +70,9 @@ class Tests(TightCase):
         print(f"{job[4:]}: {memory // MIB} MiB of memory, {space // MIB} MiB of disk, {inodes} inodes")
         for name, command in self.modes().items():
             with self.subTest(name):
-                # The debugger prints its own lines, and the rank before each of the program's.
-                output = self.gates / "transcript" if name == "debugger" else None
-                self.expect_same(self.run_within(*limits, *command, *job, output=output)[0], plain)
+                # The debugger would keep the output in its memory, and only the end of it.
+                redirection = ("redirect=1",) if name == "debugger" else ()
+                self.expect_same(self.run_within(*limits, *command, *job, *redirection)[0], plain)
 
     def test_threads_and_mapped_files(self):
         self.compare(1, "threads", "mmap")

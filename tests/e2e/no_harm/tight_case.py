@@ -14,8 +14,8 @@ from history_case import BUILD, EXACT, MPI, STOPLINE, HistoryCase, job  # noqa: 
 
 MIX = BUILD / "tests/e2e/no_harm" / MPI / "mix"
 MIB = 1 << 20
-# The lines that the program prints. The debugger puts the rank before them.
-PROGRAM_LINE = re.compile(rb"^(?:\[\d+\] )?([a-z]{127}|finished with \d+)$", re.M)
+# The lines that the program prints. `check` adds its findings.
+PROGRAM_LINE = re.compile(rb"^([a-z]{127}|finished with \d+)$", re.M)
 
 
 @dataclasses.dataclass
@@ -63,18 +63,19 @@ class TightCase(HistoryCase):
             self.skipTest("no mount namespace can be made")
         folder = self.folder / "disk"
         folder.mkdir(exist_ok=True)
+        self.environment["TMPDIR"] = str(self.gates)  # A recording can move there.
         mount = f'mount -t tmpfs -o size={size},nr_inodes={inodes} none "$0" && echo mounted && exec cat'
         with subprocess.Popen(["unshare", "-m", "sh", "-c", mount, folder], stdin=subprocess.PIPE,
                               stdout=subprocess.PIPE, text=True) as holder:
             self.assertEqual(holder.stdout.readline(), "mounted\n")
             yield Disk(holder.pid, folder)
 
-    def run_on(self, disk: Disk, *command: object, after: str = "", output: Path | None = None,
+    def run_on(self, disk: Disk, *command: object, after: str = "",
                meanwhile: Callable[[], None] = lambda: None) -> Outcome:
-        """The output goes to the disk too, unless `output` is given. With `after`, the job must have gate=1, and
+        """The output goes to the disk too. With `after`, the job must have gate=1, and
         it writes its results once its log matches this pattern and `meanwhile` has returned."""
         (self.folder / "gate").unlink(missing_ok=True)
-        output = output or disk.view() / "job.out"
+        output = disk.view() / "job.out"
         with open(output, "wb") as out, open(self.gates / "printed", "w") as log, subprocess.Popen(
                 [*disk.prefix(), *map(str, command)], env=self.environment, stdin=subprocess.DEVNULL, stdout=out,
                 stderr=log, start_new_session=True) as process:

@@ -22,7 +22,7 @@ class Tests(LookingCase):
 
     def test_spins_with_further_exits(self) -> None:
         program = self.compile("waits.c")
-        for cause in ("stream", "thread", "signal"):
+        for cause in ("stream", "thread", "signal", "times", "shared", "timer"):
             self.expect_survival("check", *job(program, cause, 8), warnings=0)
 
     def test_file(self) -> None:

@@ -9,6 +9,7 @@
    tags=COUNT     exchanges in each step, a multiple of 50, each with a new tag. One more takes a whole step.
    steps=COUNT    each takes at least 20 ms
    stdout=MIB, mmap=MIB, iwrite=MIB, aio=MIB, create=FILES   the results, of all ranks together
+   redirect=1     rank 0 writes its output to `job.out` by itself
    early=1        the file of mmap is mapped before the first step
    gate=1         rank 0 makes the file `../running`, and the steps go on until there is a file `../gate` */
 #define _GNU_SOURCE
@@ -216,6 +217,9 @@ int main(int argc, char** argv) {
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &size);
     state = (word)rank;
+    if (rank == 0 && option("redirect") != 0) {
+        require(freopen("job.out", "a", stdout) != NULL, "job.out");
+    }
     const long mappedBytes = option("mmap") * MIB / size;
     char* mapping = option("early") != 0 ? mapResult(mappedBytes) : NULL;
     const long ballastBytes = option("ballast") * MIB + 1;

@@ -6,7 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/times.h>
+#include <time.h>
 #include <unistd.h>
 
 static volatile sig_atomic_t flag;
@@ -27,6 +30,11 @@ static void *set_flag(void *unused) {
     sleep(seconds);
     flag = 1;
     return unused;
+}
+
+static void on_timer(union sigval unused) {
+    (void)unused;
+    flag = 1;
 }
 
 static void *rest(void *unused) {
@@ -57,6 +65,17 @@ static void await(const char *exit) {
         for (send_later(ends[1]); recv(ends[0], &byte, 1, MSG_DONTWAIT) != 1;) poll_once();
     } else if (strcmp(exit, "clock") == 0) {
         for (const double end = MPI_Wtime() + seconds; MPI_Wtime() < end;) poll_once();
+    } else if (strcmp(exit, "times") == 0) {
+        struct tms used;
+        for (const clock_t end = times(&used) + seconds * sysconf(_SC_CLK_TCK); times(&used) < end;) poll_once();
+    } else if (strcmp(exit, "shared") == 0) {
+        volatile int *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        if (fork() == 0) {
+            sleep(seconds);
+            *shared = 1;
+            _exit(0);
+        }
+        while (!*shared) poll_once();
     } else if (strcmp(exit, "counter") == 0) {
         for (unsigned nap = 0; nap < 2 * seconds; nap++, usleep(500000)) poll_once();
     } else if (strcmp(exit, "static") == 0) {
@@ -67,6 +86,11 @@ static void await(const char *exit) {
         } else if (strcmp(exit, "signal") == 0) {
             signal(SIGALRM, on_alarm);
             alarm(seconds);
+        } else if (strcmp(exit, "timer") == 0) {
+            timer_t timer;
+            struct sigevent event = {.sigev_notify = SIGEV_THREAD, .sigev_notify_function = on_timer};
+            timer_create(CLOCK_MONOTONIC, &event, &timer);
+            timer_settime(timer, 0, &(struct itimerspec){.it_value = {seconds, 0}}, NULL);
         } else if (strcmp(exit, "idle_thread") == 0) {
             pthread_mutex_lock(&held);
             pthread_create(&thread, NULL, rest, NULL);

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/entry/libc/library_load.h"
 #include "tracelib/preload/entry/libc/memory_hooks.h"
+#include "tracelib/preload/features/checks/loop_exits.h"
 #include "tracelib/preload/features/files/descriptors.h"
 #include "tracelib/preload/features/files/disk_room.h"
 #include "tracelib/preload/features/files/own_writes.h"
@@ -89,6 +90,7 @@ void* mapFile(void* address, size_t length, int protection, int flags, int fd, o
     beforeRead(fd);
     if ((flags & MAP_SHARED) != 0) {
         beforeWrite(fd, offset);
+        LoopExits::noteUnseenWriter();
     }
     if (nextMmap == nullptr) {
         // NOLINTNEXTLINE(performance-no-int-to-ptr): the system call returns an address

@@ -1,6 +1,7 @@
 // The program's timers, except setitimer. See ProgramTimers.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/second_wrapper.h"
+#include "tracelib/preload/features/checks/loop_exits.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 
@@ -50,6 +51,9 @@ STOPLINE_EXPORT int timer_create(clockid_t clock, sigevent* event, timer_t* time
     const int result = STOPLINE_NEXT(timer_create)(clock, event, timer);
     if (result == 0) {
         programTimers.noteCreated(idOfTimer(*timer), clock, signalOfTimer(event));
+        if (event != nullptr && event->sigev_notify == SIGEV_THREAD) {
+            LoopExits::noteUnseenWriter();
+        }
     }
     return result;
 }

@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/logs/data/varied_replay.h"
 
 #include <sys/resource.h>
@@ -38,6 +39,7 @@ template <typename Times, typename Ask>
 auto loggedTimes(const void* caller, Times* times, Ask ask) {
     constexpr auto kKind = static_cast<std::uint32_t>(trace::ValueKind::Processor);
     using Result = decltype(ask());
+    InputCall::countCall();
     if (!readingsConcern(caller) || (isMainThread() && !replayLayer.concerns(Events::None))) {
         return ask();
     }

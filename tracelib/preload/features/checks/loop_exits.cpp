@@ -22,6 +22,7 @@ namespace {
 /// Those that do not fit count as the program's.
 constinit std::array<int, 256> threadsOfLibraries{};
 constinit std::atomic<bool> programHasThreads{false};
+constinit std::atomic<bool> hasUnseenWriter{false};
 
 /// Takes the next number from a text of /proc. It is 0 if there is none.
 std::uint64_t takeNumber(std::string_view& text) {
@@ -132,6 +133,12 @@ void LoopExits::noteFirstThread() {
     programHasThreads.store(true, std::memory_order_release);
 }
 
+void LoopExits::noteUnseenWriter() {
+    if (isMainThread() && thread.depth == 0 && !thread.inLibrary) { // MPI's threads map its own segments.
+        hasUnseenWriter = true;
+    }
+}
+
 void LoopExits::begin(bool isPython) {
     m_hasBegun = true;
     m_isPython = isPython;
@@ -140,7 +147,7 @@ void LoopExits::begin(bool isPython) {
 }
 
 bool LoopExits::exist() const {
-    return countReads() != m_reads || (!m_isPython && hashOfStatics() != m_statics) ||
+    return hasUnseenWriter || countReads() != m_reads || (!m_isPython && hashOfStatics() != m_statics) ||
            anotherThreadCanAct() || awaitsSignal(m_isPython);
 }
 

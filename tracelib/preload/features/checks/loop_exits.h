@@ -10,6 +10,9 @@ class LoopExits {
   public:
     /// Before the program starts its first thread. The threads so far belong to MPI or to a library's pool.
     static void noteFirstThread();
+    /// The program's memory can change without a call and without one of its threads: it has mapped shared
+    /// memory, or has a timer whose function libc runs in a thread.
+    static void noteUnseenWriter();
 
     /// When the loop has begun to idle. It makes system calls and reads memory, as does exist().
     void begin(bool isPython);

@@ -57,6 +57,10 @@ bool InputCall::logHas(LogRevision revision) {
     return revisionOfInputs >= revision;
 }
 
+void InputCall::countCall() {
+    inputCount += thread.depth == 0 && !thread.inLibrary ? 1 : 0;
+}
+
 std::uint64_t InputCall::countOfThread() {
     return inputCount;
 }
@@ -92,7 +96,7 @@ InputCall::InputCall(const char* function)
     : m_function(function), m_outermost(!thread.inInput),
       m_active(inputsEnabled && m_outermost && !thread.inLibrary && dataLog.isUsable() && !isDisplaced()) {
     setInInput(true);
-    inputCount += thread.depth == 0 && !thread.inLibrary ? 1 : 0;
+    countCall();
     if (m_active) {
         m_query.key = trace::contentHash(function, std::strlen(function));
         m_query.function = static_cast<std::uint32_t>(m_query.key);

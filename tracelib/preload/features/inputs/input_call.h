@@ -57,6 +57,8 @@ class InputCall {
 
     /// How many such calls this thread has made outside MPI, also without a log.
     [[nodiscard]] static std::uint64_t countOfThread();
+    /// Counts a call that has a log of its own.
+    static void countCall();
 
     /// False if run() just makes the call: there is no log, or the caller is not the program.
     [[nodiscard]] bool active() const { return m_active; }
