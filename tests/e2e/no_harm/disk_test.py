@@ -85,6 +85,14 @@ class Tests(TightCase):
         log, _ = self.record_many_events("sh", "-c", in_memory, "sh")
         self.assertIn("There is no recording, because the job needed its disk.", log)
 
+    def test_checkpoints_release_a_deleted_file(self):
+        options = ("scratch=160", "steps=100", "iwrite=160")
+        with self.disk(200 * MIB) as disk:
+            plain = self.run_on(disk, *mix(*options))
+        self.assertEqual(plain.code, 0, plain.log)
+        with self.disk(200 * MIB) as disk:
+            self.expect_same(self.run_on(disk, *record("--last", "60s"), *mix(*options)), plain)
+
     def test_lost_output_is_reported(self):
         with self.disk(20 * MIB) as disk:
             outcome = self.run_on(disk, *record("--last", "1s", "-o", self.folder / "run.stopline"), *mix("stdout=30"))

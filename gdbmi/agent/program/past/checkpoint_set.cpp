@@ -116,6 +116,16 @@ void CheckpointSet::clear() {
     }
 }
 
+bool CheckpointSet::removeIf(const std::function<bool(pid_t)>& condition) {
+    const std::size_t before = m_processes.size();
+    for (std::size_t index = before; index-- > 0;) {
+        if (condition(m_processes[index].pid)) {
+            remove(index);
+        }
+    }
+    return m_processes.size() != before;
+}
+
 void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t call, bool inWorker) {
     if (stop == 0 || m_control.interval == 0 || m_control.limit.load() != trace::DataLimit::None ||
         std::ranges::count(m_infos, stop, &CheckpointInfo::stop) != 0) {

@@ -5,6 +5,7 @@
 #include "gdbmi/agent/program/past/replay_process.h"
 #include "gdbmi/agent/protocol/rewind_protocol.h"
 
+#include <functional>
 #include <map>
 
 namespace stopline::agent {
@@ -19,6 +20,8 @@ class CheckpointSet {
     void retainAll();
     void reaped(pid_t pid);
     void clear();
+    /// Ends the checkpoints whose processes meet the condition. Returns true if there were any.
+    bool removeIf(const std::function<bool(pid_t)>& condition);
     /// Reaps the checkpoints that were ended, so that none outlives the agent.
     void awaitEnds();
     /// In the order in which they were taken.

@@ -259,6 +259,7 @@ void RewindService::shareDisk() {
         if (m_space.shortage() != 0 && m_control.limit.load() == trace::DataLimit::None) {
             m_files.fail(m_space.shortage());
         }
+        releaseHeldFiles();
     }
     if (m_use != DataUse::Store && !m_files.wraps()) { // a recorder empties the files as it fetches them
         m_keptLogBytes = m_space.share();
@@ -269,6 +270,17 @@ void RewindService::shareDisk() {
         measure();
         endReplays("there is no room for its data log in " + m_space.directory());
         m_files.discardAll();
+    }
+}
+
+void RewindService::releaseHeldFiles() {
+    if (m_checkpoints.all().empty() || !m_heldFiles.jobNeedsRoom()) {
+        return;
+    }
+    const pid_t live = m_mapping.guard().header().pid.load();
+    if (m_checkpoints.removeIf([&](pid_t checkpoint) { return m_heldFiles.areHeldBy(checkpoint, live); })) {
+        measure();
+        endReplays("the job needs the disk space of a file that it has deleted");
     }
 }
 

@@ -10,6 +10,7 @@
 #include "gdbmi/agent/program/logs/regenerated_contents.h"
 #include "gdbmi/agent/program/logs/regenerator.h"
 #include "gdbmi/agent/program/past/debug_build.h"
+#include "gdbmi/agent/program/past/held_files.h"
 #include "gdbmi/agent/program/past/history_watch.h"
 #include "gdbmi/agent/program/past/idle_shadow.h"
 #include "gdbmi/agent/program/past/memory_guard.h"
@@ -77,6 +78,7 @@ class RewindService {
     [[nodiscard]] std::uint64_t usableMemory() const;
     void watchRecent();
     void shareDisk();
+    void releaseHeldFiles();
     void enforceBudgets();
     void feedLongHistory();
     void measure(bool routine = false);
@@ -142,6 +144,7 @@ class RewindService {
     std::uint64_t m_localRanks;
     RewindBudget m_budget;
     LogSpace m_space;
+    HeldFiles m_heldFiles;
     // These three belong to DataUse::Recent.
     std::optional<HistoryWatch> m_history;
     std::optional<MemoryGuard> m_guard;

@@ -9,6 +9,7 @@
    tags=COUNT     exchanges in each step, a multiple of 50, each with a new tag. One more takes a whole step.
    steps=COUNT    each takes at least 20 ms
    stdout=MIB, mmap=MIB, iwrite=MIB, aio=MIB, create=FILES   the results, of all ranks together
+   scratch=MIB    a file that stays mapped during the steps, and is deleted before the results are written
    redirect=1     rank 0 writes its output to `job.out` by itself
    early=1        the file of mmap is mapped before the first step
    gate=1         rank 0 makes the file `../running`, and the steps go on until there is a file `../gate` */
@@ -109,9 +110,9 @@ static void exchangeWithNewTags(long count) {
     tag++;
 }
 
-static char* mapResult(long bytes) {
+static char* mapFile(const char* stem, long bytes) {
     char name[32];
-    snprintf(name, sizeof name, "mapped.%d", rank);
+    snprintf(name, sizeof name, "%s.%d", stem, rank);
     const int file = open(name, O_RDWR | O_CREAT, 0644);
     require(file >= 0 && ftruncate(file, bytes) == 0, name);
     char* mapping = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
@@ -183,7 +184,7 @@ static void writeResults(char* mapping, long mappedBytes) {
         piece[i] = (char)(i % 128 == 127 ? '\n' : 'a' + mix(state, (word)i / 128) % 26);
     }
     if (mappedBytes != 0) {
-        mapping = mapping != NULL ? mapping : mapResult(mappedBytes);
+        mapping = mapping != NULL ? mapping : mapFile("mapped", mappedBytes);
         memset(mapping, piece[0], mappedBytes);
         munmap(mapping, mappedBytes);
     }
@@ -221,7 +222,9 @@ int main(int argc, char** argv) {
         require(freopen("job.out", "a", stdout) != NULL, "job.out");
     }
     const long mappedBytes = option("mmap") * MIB / size;
-    char* mapping = option("early") != 0 ? mapResult(mappedBytes) : NULL;
+    char* mapping = option("early") != 0 ? mapFile("mapped", mappedBytes) : NULL;
+    const long scratchBytes = option("scratch") * MIB / size;
+    char* scratch = scratchBytes != 0 ? memset(mapFile("scratch", scratchBytes), 4, scratchBytes) : NULL;
     const long ballastBytes = option("ballast") * MIB + 1;
     ballast = memset(malloc(ballastBytes), 1, ballastBytes);
     if (option("threads") != 0) {
@@ -257,6 +260,12 @@ int main(int argc, char** argv) {
     }
     alarm(0);
     exchangeWithNewTags(0);
+    if (scratch != NULL) {
+        char name[32];
+        snprintf(name, sizeof name, "scratch.%d", rank);
+        require(munmap(scratch, scratchBytes) == 0 && unlink(name) == 0, name);
+        MPI_Barrier(MPI_COMM_WORLD);
+    }
     writeResults(mapping, mappedBytes);
     over = 1;
     if (option("threads") != 0) {
