@@ -95,7 +95,9 @@ QString RecordingRoom::continueIn(const QString& folder) {
     std::filesystem::copy_file(toNative(m_refuge.isEmpty() ? fromNative(m_writer.partName()) : m_refuge),
                                toNative(copy.fileName()), std::filesystem::copy_options::overwrite_existing,
                                error);
-    if (error || !m_writer.continueIn(copy.handle())) {
+    // A QTemporaryFile would move its descriptor back to the start when it closes.
+    QFile opened(copy.fileName());
+    if (error || !opened.open(QIODevice::ReadWrite) || !m_writer.continueIn(opened.handle())) {
         return {};
     }
     copy.setAutoRemove(false);

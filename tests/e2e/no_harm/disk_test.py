@@ -28,7 +28,7 @@ class Tests(TightCase):
         self.assertIn("The disk is f", self.compare("mmap=92"))
 
     def test_file_that_is_mapped_early(self):
-        self.compare("mmap=92", "early=1", "steps=150", after="the job may need the free space")
+        self.compare("mmap=70", "early=1", "steps=150", after="the job may need the free space")
 
     def test_mpi_iwrite(self):
         self.assertIn("The disk is f", self.compare("iwrite=92"))

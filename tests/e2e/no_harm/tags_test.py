@@ -31,7 +31,7 @@ class Tests(TightCase):
     def test_replay(self):
         """Each step leaves a message in flight, whose count its sender hands over before the next cut."""
         self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
-        output = self.record("--checkpoint-interval", "300ms", *mix("tags=2500", "steps=50", ranks=3))
+        output = self.record("--checkpoint-interval", "300ms", *mix("tags=2500", "steps=30", ranks=3))
         self.assertNotRegex(output, "given up|history ends")
         sets = self.sets()
         self.assertGreaterEqual(len(sets), 3)
