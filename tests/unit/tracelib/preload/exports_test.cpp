@@ -140,6 +140,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
     allowed.insert({"aio_error", "aio_error64", "fchmod", "fdatasync", "fsync", "futimens", "munmap"});
     // An asynchronous write that has found the disk full.
     allowed.insert({"aio_return", "aio_return64"});
+    // The timers that a pause must not fire.
+    allowed.insert({"timer_create", "timer_delete", "timer_settime", "timerfd_settime", "ualarm"});
     // The separate heap of MPI.
     allowed.insert({
         "aligned_alloc", "calloc", "free", "malloc", "malloc_usable_size", "memalign", "posix_memalign",

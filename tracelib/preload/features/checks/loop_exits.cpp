@@ -3,14 +3,15 @@
 #include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/guarded_access.h"
+#include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/base/own_reads.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <linux/futex.h>
 #include <sys/auxv.h>
@@ -24,13 +25,12 @@ constinit std::array<int, 256> threadsOfLibraries{};
 constinit std::atomic<bool> programHasThreads{false};
 constinit std::atomic<bool> hasUnseenWriter{false};
 
-/// Takes the next number from a text of /proc. It is 0 if there is none.
+/// Takes the next number from a text of /proc, which ends in a zero byte. It is 0 if there is none.
 std::uint64_t takeNumber(std::string_view& text) {
-    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-    const bool isHexadecimal = text.starts_with("0x");
-    text.remove_prefix(isHexadecimal ? 2 : 0);
-    std::uint64_t number = 0;
-    const char* end = std::from_chars(text.begin(), text.end(), number, isHexadecimal ? 16 : 10).ptr;
+    const KeepErrno keep;
+    char* end = nullptr;
+    const std::uint64_t number =
+        std::strtoull(text.data(), &end, 0); // NOLINT(bugprone-suspicious-stringview-data-usage)
     text = {end, text.end()};
     return number;
 }
