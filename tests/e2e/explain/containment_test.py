@@ -143,7 +143,7 @@ os._exit(7)""", "", 7, pass_fds=[inherited.fileno()])
         for call in ("ptrace", "seccomp"):
             self.expect("open('real', 'w')",
                         f"was not started, because it cannot be contained here ({call}: Operation not permitted)",
-                        125, BUILD / f"bin/without_{call}")
+                        124, BUILD / f"bin/without_{call}")
 
 
 if __name__ == "__main__":
