@@ -27,12 +27,12 @@
 #include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
 #include "app/window/window_script.h"
-#include "gdbmi/agent/host/host_limits.h"
-#include "replay/job/launch/run_consent.h"
-#include "replay/timeline/background.h"
+#include "gdbmi/base/process/host_limits.h"
+#include "replay/debugger/job/launch/run_consent.h"
+#include "replay/model/timeline/background.h"
 #include "app/prompt/prompt.h"
-#include "replay/session/session.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/session.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QCoreApplication>
 

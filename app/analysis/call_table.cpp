@@ -2,8 +2,8 @@
 
 #include "app/script/analysis_text.h"
 #include "app/script/text.h"
-#include "replay/history/describe/argument_words.h"
-#include "replay/history/describe/time_words.h"
+#include "replay/model/describe/argument_words.h"
+#include "replay/model/describe/time_words.h"
 
 namespace stopline::app {
 

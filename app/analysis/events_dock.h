@@ -3,8 +3,8 @@
 #include "app/analysis/call_table.h"
 #include "app/analysis/range_dock.h"
 #include "app/widgets/note_view.h"
-#include "replay/history/analysis/call_cursor.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/summaries/call_cursor.h"
 
 #include <QCheckBox>
 

@@ -2,7 +2,7 @@
 
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/text.h"
-#include "replay/history/describe/argument_words.h"
+#include "replay/model/describe/argument_words.h"
 
 #include <QAbstractItemView>
 #include <QHBoxLayout>

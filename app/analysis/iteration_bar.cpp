@@ -2,7 +2,7 @@
 
 #include "app/script/analysis_text.h"
 #include "app/script/text.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 #include <QHBoxLayout>
 #include <QLabel>

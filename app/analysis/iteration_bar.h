@@ -3,8 +3,8 @@
 #include "app/widgets/look.h"
 #include "viewer/widget/diagram_widget.h"
 #ifndef Q_MOC_RUN
-#include "replay/history/analysis/iteration_search.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/summaries/iteration_search.h"
 #include "viewer/widget/idle_task.h"
 #endif
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/history/analysis/range_profile.h"
+#include "replay/model/summaries/range_profile.h"
 
 #include <QWidget>
 

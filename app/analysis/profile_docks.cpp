@@ -2,7 +2,7 @@
 
 #include "app/script/analysis_text.h"
 #include "app/script/text.h"
-#include "replay/history/describe/time_words.h"
+#include "replay/model/describe/time_words.h"
 
 #include <QComboBox>
 #include <QHeaderView>

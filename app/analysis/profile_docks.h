@@ -4,7 +4,7 @@
 #include "app/analysis/matrix_view.h"
 #include "app/analysis/range_dock.h"
 #include "app/widgets/note_view.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QStandardItemModel>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/idle_task.h"
 

@@ -1,9 +1,9 @@
 #include "app/analysis/step_bar.h"
 
 #include "app/widgets/steady_width.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/saved_rank_api.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <QAction>
 #include <QHBoxLayout>

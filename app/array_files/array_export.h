@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/inspect/whole_array.h"
+#include "replay/debugger/session/inspect/whole_array.h"
 
 namespace stopline::app {
 

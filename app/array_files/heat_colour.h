@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/inspect/array_data.h"
+#include "replay/debugger/session/inspect/array_data.h"
 
 #include <QColor>
 

@@ -1,7 +1,7 @@
 #include "app/array_files/npy_file.h"
 
-#include "replay/job/task.h"
-#include "replay/session/inspect/export_file.h"
+#include "gdbmi/base/tasks/task.h"
+#include "replay/debugger/session/inspect/export_file.h"
 
 #include <QBitArray>
 

@@ -1,7 +1,7 @@
 #include "app/array_files/png_file.h"
 
-#include "replay/job/task.h"
-#include "replay/session/inspect/export_file.h"
+#include "gdbmi/base/tasks/task.h"
+#include "replay/debugger/session/inspect/export_file.h"
 
 #ifdef QT_GUI_LIB
 #include "app/array_files/heat_colour.h"

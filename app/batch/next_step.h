@@ -1,7 +1,7 @@
 // Advice for a verb that does not work in the job's present state.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -1,6 +1,6 @@
 #include "app/batch/output_lines.h"
 
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 namespace stopline::app {
 

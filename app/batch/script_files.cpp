@@ -2,7 +2,7 @@
 
 #include "app/batch/transcript_kind.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/history/output/output_file.h"
+#include "replay/model/output/output_file.h"
 
 namespace stopline::app {
 

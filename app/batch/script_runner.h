@@ -5,8 +5,8 @@
 #include "app/batch/script.h"
 #include "app/batch/stop_actor.h"
 #include "app/dispatch/invocation.h"
-#include "replay/job/launch/external_ranks.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/job/launch/external_ranks.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

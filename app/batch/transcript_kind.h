@@ -1,7 +1,7 @@
 // How the file of --transcript is told from the user's other files.
 #pragma once
 
-#include "replay/history/output/output_kind.h"
+#include "replay/model/output/output_kind.h"
 
 namespace stopline::app {
 

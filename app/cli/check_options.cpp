@@ -1,6 +1,6 @@
 #include "app/cli/check_options.h"
 
-#include "replay/job/launch/seeker_presence.h"
+#include "replay/debugger/job/launch/seeker_presence.h"
 #include "tracelib/machine/machine.h"
 
 namespace stopline::app {

@@ -12,7 +12,7 @@
 #include "app/cli/serve_command_line.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/usage_errors.h"
-#include "replay/job/launch/slurm_step.h"
+#include "replay/debugger/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
 #include "tracelib/format/each_job.h"
 

@@ -2,15 +2,15 @@
 // args`.
 #pragma once
 
-#include "replay/explain/explain_request.h"
-#include "replay/session/api/uses.h"
+#include "replay/analyses/explain/explain_request.h"
+#include "replay/debugger/session/api/uses.h"
 #include "app/cli/check_options.h"
 #include "app/cli/serve_options.h"
-#include "replay/causes/compare/options.h"
-#include "replay/rewind/rewind_settings.h"
-#include "replay/job/launch/external_ranks.h"
-#include "replay/job/recorder/flight_options.h"
-#include "replay/job/launch/replay_launch.h"
+#include "replay/analyses/comparison/options.h"
+#include "replay/debugger/rewind/rewind_settings.h"
+#include "replay/debugger/job/launch/external_ranks.h"
+#include "replay/debugger/job/recorder/flight_options.h"
+#include "replay/debugger/job/launch/replay_launch.h"
 
 #include <QString>
 #include <QStringList>

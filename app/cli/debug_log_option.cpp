@@ -1,7 +1,7 @@
 #include "app/cli/debug_log_option.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/history/output/output_file.h"
+#include "replay/model/output/output_file.h"
 
 #include <QLoggingCategory>
 #include <QSysInfo>

@@ -1,7 +1,7 @@
 // The options of a comparison, for `stopline diff` and for a debugging run with --reference.
 #pragma once
 
-#include "replay/causes/compare/options.h"
+#include "replay/analyses/comparison/options.h"
 
 #include <QCommandLineParser>
 

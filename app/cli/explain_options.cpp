@@ -3,7 +3,7 @@
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
 #include "app/cli/rewind_options.h"
-#include "replay/recording/recording_file.h"
+#include "replay/model/recording/recording_file.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -3,7 +3,7 @@
 #include "app/cli/history_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
-#include "replay/recording/recording_file.h"
+#include "replay/model/recording/recording_file.h"
 
 #include <QRegularExpression>
 

@@ -1,7 +1,7 @@
 // The options of `stopline record` for the flight recorder.
 #pragma once
 
-#include "replay/job/recorder/flight_options.h"
+#include "replay/debugger/job/recorder/flight_options.h"
 
 #include <QCommandLineParser>
 

@@ -2,7 +2,7 @@
 // it.
 #pragma once
 
-#include "replay/job/history/history_options.h"
+#include "replay/debugger/job/history/history_options.h"
 
 #include <QCommandLineParser>
 

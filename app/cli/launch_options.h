@@ -1,7 +1,7 @@
 // Options that say what is to be launched, of the window's command line and of `stopline record`.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QCommandLineOption>
 #include <QCommandLineParser>

@@ -1,7 +1,7 @@
 #include "app/cli/output_options.h"
 
 #include "app/batch/transcript_kind.h"
-#include "replay/history/output/output_file.h"
+#include "replay/model/output/output_file.h"
 
 #include <QDir>
 #include <QFileInfo>

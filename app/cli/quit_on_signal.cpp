@@ -2,9 +2,9 @@
 
 #include "app/cli/run_rescue.h"
 #include "app/dispatch/verb_freeze.h"
-#include "replay/job/launch/launch_plan.h"
-#include "replay/job/launch/signal_relay.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/job/launch/launch_plan.h"
+#include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QPointer>
 #include <QSocketNotifier>

@@ -1,7 +1,7 @@
 // Ends the program decently when it is told to by a signal.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -1,8 +1,8 @@
 #include "app/cli/rescued_runs.h"
 
-#include "replay/history/describe/words.h"
-#include "replay/job/recorder/recording_evidence.h"
-#include "replay/job/recorder/recording_files.h"
+#include "replay/debugger/job/recorder/recording_evidence.h"
+#include "replay/debugger/job/recorder/recording_files.h"
+#include "replay/model/describe/words.h"
 
 #include <QCoreApplication>
 #include <QDateTime>

@@ -1,8 +1,8 @@
 // Options for checkpoints and the data log of a debugging run.
 #pragma once
 
-#include "replay/job/launch_spec.h"
-#include "replay/rewind/rewind_settings.h"
+#include "replay/debugger/job/launch_spec.h"
+#include "replay/debugger/rewind/rewind_settings.h"
 
 #include <QCommandLineParser>
 

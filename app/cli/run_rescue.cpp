@@ -4,9 +4,9 @@
 #include "app/cli/rescued_runs.h"
 #include "app/script/good_run.h"
 #include "app/script/program_path.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/recorder/recording_files.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/debugger/job/recorder/recording_files.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QDateTime>
 #include <QDirIterator>

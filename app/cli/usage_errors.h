@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/cli/command_table.h"
-#include "replay/job/launch_spec.h"
+#include "replay/debugger/job/launch_spec.h"
 
 #include <QCommandLineParser>
 

@@ -4,14 +4,14 @@
 #include "app/commands/deep_check.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
-#include "replay/checks/findings/evidence/unchecked.h"
-#include "replay/checks/report/report.h"
-#include "replay/history/output/output_file.h"
-#include "replay/job/launch/seeker_presence.h"
-#include "replay/job/recorder/private_contents.h"
-#include "replay/job/recorder/recording_files.h"
-#include "replay/session/api/debug_build_api.h"
-#include "replay/session/api/memory_api.h"
+#include "replay/analyses/checks/findings/evidence/unchecked.h"
+#include "replay/analyses/checks/report/report.h"
+#include "replay/debugger/job/launch/seeker_presence.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/debugger/job/recorder/recording_files.h"
+#include "replay/debugger/session/api/debug_build_api.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/model/output/output_file.h"
 
 #include <QCoreApplication>
 #include <QDir>

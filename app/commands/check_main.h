@@ -2,9 +2,9 @@
 #pragma once
 
 #include "app/commands/record_main.h"
-#include "replay/checks/report/report.h"
-#include "replay/history/output/output_kind.h"
-#include "replay/job/recorder/private_contents.h"
+#include "replay/analyses/checks/report/report.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/model/output/output_kind.h"
 
 namespace stopline::app {
 

@@ -3,11 +3,11 @@
 #include "app/commands/plain_ranks.h"
 #include "app/commands/working_threads.h"
 #include "gdbmi/debuginfo/process_image.h"
-#include "replay/checks/findings/analysis.h"
-#include "replay/checks/findings/evidence/check_results.h"
-#include "replay/checks/findings/hangs/deadlocks.h"
-#include "replay/job/recorder/recording_files.h"
-#include "replay/job/recorder/recording_job.h"
+#include "replay/analyses/checks/findings/analysis.h"
+#include "replay/analyses/checks/findings/evidence/check_results.h"
+#include "replay/analyses/checks/findings/hangs/deadlocks.h"
+#include "replay/debugger/job/recorder/recording_files.h"
+#include "replay/debugger/job/recorder/recording_job.h"
 
 namespace stopline::app {
 

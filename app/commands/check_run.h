@@ -2,8 +2,8 @@
 
 #include "app/commands/output_tail.h"
 #include "app/commands/record_main.h"
-#include "replay/checks/findings/hangs/stall_tracker.h"
-#include "replay/recording/loaded_recording.h"
+#include "replay/analyses/checks/findings/hangs/stall_tracker.h"
+#include "replay/model/recording/loaded_recording.h"
 
 #include <QDeadlineTimer>
 

@@ -2,10 +2,10 @@
 
 #include "app/commands/process_session.h"
 #include "app/commands/record_main.h"
-#include "gdbmi/agent/launcher/launcher.h"
-#include "replay/job/launch/input_tee.h"
-#include "replay/job/launch/signal_relay.h"
-#include "replay/job/recorder/private_contents.h"
+#include "replay/debugger/job/launch/input_tee.h"
+#include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/debugger/launcher/launcher.h"
 
 #include <QJsonArray>
 #include <QStandardPaths>

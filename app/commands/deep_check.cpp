@@ -3,10 +3,10 @@
 #include "app/commands/record_main.h"
 #include "app/commands/watched_replay.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/checks/findings/one_sided/one_sided_check.h"
-#include "replay/checks/findings/one_sided/watched_accesses.h"
-#include "replay/recording/loaded_recording.h"
-#include "replay/recording/recording_writer.h"
+#include "replay/analyses/checks/findings/one_sided/one_sided_check.h"
+#include "replay/analyses/checks/findings/one_sided/watched_accesses.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/recording/recording_writer.h"
 
 #include <QDir>
 

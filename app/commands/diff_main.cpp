@@ -1,8 +1,8 @@
 #include "app/commands/diff_main.h"
 
 #include "app/commands/record_main.h"
-#include "replay/causes/compare/comparison.h"
-#include "replay/causes/compare/recorded_run.h"
+#include "replay/analyses/comparison/comparison.h"
+#include "replay/analyses/comparison/recorded_run.h"
 
 #include <QElapsedTimer>
 #include <QFile>

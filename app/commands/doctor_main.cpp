@@ -1,7 +1,7 @@
 #include "app/commands/doctor_main.h"
 
 #include "app/commands/self_test.h"
-#include "replay/job/launch/doctor.h"
+#include "replay/debugger/job/launch/doctor.h"
 
 #include <QCoreApplication>
 #include <QProcess>

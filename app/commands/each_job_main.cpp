@@ -4,10 +4,10 @@
 #include "app/commands/check_main.h"
 #include "app/commands/job_exchange.h"
 #include "app/commands/job_outcome.h"
-#include "gdbmi/agent/launcher/launcher.h"
-#include "replay/checks/report/merged_report.h"
-#include "replay/job/launch/signal_relay.h"
-#include "replay/job/recorder/private_contents.h"
+#include "replay/analyses/checks/report/merged_report.h"
+#include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/debugger/launcher/launcher.h"
 
 #include <QEventLoop>
 #include <QProcess>

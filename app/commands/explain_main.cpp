@@ -6,9 +6,9 @@
 #include "app/commands/memory_check_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
-#include "replay/explain/answer/presentation.h"
-#include "replay/explain/explain_budget.h"
-#include "replay/explain/explainer.h"
+#include "replay/analyses/explain/answer/presentation.h"
+#include "replay/analyses/explain/explain_budget.h"
+#include "replay/analyses/explain/explainer.h"
 
 #include <QJsonDocument>
 

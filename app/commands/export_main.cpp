@@ -3,10 +3,10 @@
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/recording/export/export_chrome.h"
-#include "replay/recording/export/export_otf2.h"
-#include "replay/job/recorder/private_contents.h"
-#include "replay/history/output/output_file.h"
+#include "replay/model/recording/export/export_chrome.h"
+#include "replay/model/recording/export/export_otf2.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/model/output/output_file.h"
 
 #include <cstdio>
 

@@ -2,7 +2,7 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
-#include "replay/job/history/extraction.h"
+#include "replay/debugger/job/history/extraction.h"
 
 #include <QEventLoop>
 

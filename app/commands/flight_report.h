@@ -1,7 +1,7 @@
 // What `record` and `info` say about the ranks that a flight recorder has saved.
 #pragma once
 
-#include "replay/recording/recording_reader.h"
+#include "replay/model/recording/recording_reader.h"
 
 #include <QStringList>
 

@@ -4,13 +4,13 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "app/commands/saved_stacks.h"
-#include "replay/checks/findings/analysis.h"
-#include "replay/checks/findings/suppressions.h"
-#include "replay/job/history/stored_history.h"
-#include "replay/job/recorder/private_contents.h"
-#include "replay/job/stored/save_list.h"
-#include "replay/job/stored/saved_places.h"
-#include "replay/recording/recording_summary.h"
+#include "replay/analyses/checks/findings/analysis.h"
+#include "replay/analyses/checks/findings/suppressions.h"
+#include "replay/debugger/job/history/stored_history.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/debugger/job/stored/save_list.h"
+#include "replay/debugger/job/stored/saved_places.h"
+#include "replay/model/recording/recording_summary.h"
 
 #include <cstdio>
 

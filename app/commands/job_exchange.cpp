@@ -1,8 +1,8 @@
 #include "app/commands/job_exchange.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/history/output/output_file.h"
-#include "replay/job/job.h"
+#include "replay/debugger/job/job.h"
+#include "replay/model/output/output_file.h"
 #include "tracelib/format/each_job.h"
 
 #include <QCoreApplication>

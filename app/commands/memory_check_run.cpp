@@ -1,9 +1,9 @@
 #include "app/commands/memory_check_run.h"
 
 #include "app/commands/record_main.h"
-#include "replay/history/describe/signals.h"
-#include "replay/job/launch/signal_relay.h"
-#include "replay/session/api/memory_api.h"
+#include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/model/describe/signals.h"
 
 #include <QEventLoop>
 #include <QScopedValueRollback>

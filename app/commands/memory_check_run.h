@@ -3,7 +3,7 @@
 #include "app/cli/command_line.h"
 #include "app/commands/output_tail.h"
 #include "app/commands/recorded_end.h"
-#include "replay/job/recorder/time_limit.h"
+#include "replay/debugger/job/recorder/time_limit.h"
 
 #include <QDeadlineTimer>
 

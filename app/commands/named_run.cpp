@@ -1,7 +1,7 @@
 #include "app/commands/named_run.h"
 
 #include "app/commands/record_main.h"
-#include "replay/recording/recording_name.h"
+#include "replay/model/recording/recording_name.h"
 
 #include <QFileInfo>
 

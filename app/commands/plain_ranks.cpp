@@ -1,6 +1,6 @@
 #include "app/commands/plain_ranks.h"
 
-#include "replay/job/recorder/recording_job.h"
+#include "replay/debugger/job/recorder/recording_job.h"
 
 namespace stopline::app {
 

@@ -1,8 +1,8 @@
 #include "app/commands/race_trials.h"
 
 #include "app/commands/trial_runner.h"
-#include "replay/history/describe/words.h"
-#include "replay/history/order/replay_logs.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/order/replay_logs.h"
 
 namespace stopline::app {
 

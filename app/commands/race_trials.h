@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/commands/check_run.h"
-#include "replay/checks/findings/suppressions.h"
+#include "replay/analyses/checks/findings/suppressions.h"
 
 namespace stopline::app {
 

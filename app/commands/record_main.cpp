@@ -2,17 +2,17 @@
 
 #include "app/commands/plain_ranks.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/files/journal_archive.h"
-#include "replay/history/describe/words.h"
+#include "replay/debugger/files/journal_archive.h"
+#include "replay/model/describe/words.h"
 #include "app/batch/exit_codes.h"
 #include "app/commands/flight_report.h"
 
-#include "replay/job/recorder/fault_rescue.h"
-#include "replay/job/recorder/flight_recorder.h"
-#include "replay/job/recorder/hang_clock.h"
-#include "replay/job/recorder/recording_files.h"
-#include "replay/job/recorder/recording_job.h"
-#include "replay/job/launch/signal_relay.h"
+#include "replay/debugger/job/recorder/fault_rescue.h"
+#include "replay/debugger/job/recorder/flight_recorder.h"
+#include "replay/debugger/job/recorder/hang_clock.h"
+#include "replay/debugger/job/recorder/recording_files.h"
+#include "replay/debugger/job/recorder/recording_job.h"
+#include "replay/debugger/job/launch/signal_relay.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -1,7 +1,7 @@
 #include "app/commands/recorded_end.h"
 
-#include "replay/timeline/timeline.h"
-#include "replay/timeline/waits/rank_end.h"
+#include "replay/model/timeline/timeline.h"
+#include "replay/model/timeline/waits/rank_end.h"
 
 #include <chrono>
 #include <cstddef>

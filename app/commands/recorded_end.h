@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/api/rank_api.h"
+#include "replay/debugger/session/api/rank_api.h"
 
 #include <QDeadlineTimer>
 

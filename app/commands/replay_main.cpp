@@ -5,14 +5,14 @@
 #include "app/commands/record_main.h"
 #include "app/commands/sent_hashes.h"
 #include "app/commands/terminal_consent.h"
-#include "replay/files/store_setup.h"
-#include "replay/history/order/order_log.h"
-#include "replay/job/launch/outside_effects.h"
-#include "replay/job/launch/run_consent.h"
-#include "replay/job/recorder/recording_job.h"
-#include "replay/job/stored/alone_run.h"
-#include "replay/recording/loaded_recording.h"
-#include "replay/recording/readings_end.h"
+#include "replay/debugger/files/store_setup.h"
+#include "replay/debugger/job/launch/outside_effects.h"
+#include "replay/debugger/job/launch/run_consent.h"
+#include "replay/debugger/job/recorder/recording_job.h"
+#include "replay/debugger/job/stored/alone_run.h"
+#include "replay/model/order/order_log.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/recording/readings_end.h"
 
 #include <QCoreApplication>
 

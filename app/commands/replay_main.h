@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/record_main.h"
-#include "replay/recording/loaded_recording.h"
+#include "replay/model/recording/loaded_recording.h"
 #include "tracelib/files/store_lease.h"
 
 namespace stopline::app {

@@ -1,9 +1,9 @@
 #include "app/commands/saved_stacks.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/checks/findings/evidence/call_stack.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/stored/saved_stack.h"
+#include "replay/analyses/checks/findings/evidence/call_stack.h"
+#include "replay/debugger/job/stored/saved_stack.h"
+#include "replay/model/describe/words.h"
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/recording/recording_reader.h"
+#include "replay/model/recording/recording_reader.h"
 
 #include <QStringList>
 

@@ -2,8 +2,8 @@
 
 #include "app/demos/demo_build.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/job/launch/launch_plan.h"
-#include "replay/recording/recording_reader.h"
+#include "replay/debugger/job/launch/launch_plan.h"
+#include "replay/model/recording/recording_reader.h"
 
 #include <QCoreApplication>
 #include <QDir>

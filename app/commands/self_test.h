@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/job/history/stored_history.h"
-#include "replay/job/launch/doctor.h"
+#include "replay/debugger/job/history/stored_history.h"
+#include "replay/debugger/job/launch/doctor.h"
 
 #include <QElapsedTimer>
 

@@ -1,8 +1,8 @@
 #include "app/commands/sent_hashes.h"
 
-#include "replay/job/rank_view.h"
-#include "replay/recording/recording_reader.h"
-#include "replay/recording/value_filter.h"
+#include "replay/debugger/job/rank_view.h"
+#include "replay/model/recording/recording_reader.h"
+#include "replay/model/recording/value_filter.h"
 #include "tracelib/format/logs/values.h"
 
 #include <map>

@@ -1,8 +1,8 @@
 #include "app/commands/terminal_consent.h"
 
 #include "app/commands/record_main.h"
-#include "replay/job/launch/run_consent.h"
-#include "replay/job/stored/stored_rank.h"
+#include "replay/debugger/job/launch/run_consent.h"
+#include "replay/debugger/job/stored/stored_rank.h"
 
 #include <QFile>
 

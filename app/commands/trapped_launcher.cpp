@@ -4,14 +4,14 @@
 #include "app/commands/chosen_job.h"
 #include "app/commands/job_exchange.h"
 #include "app/commands/job_outcome.h"
-#include "gdbmi/agent/host/preload_plan.h"
-#include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/checks/findings/suppressions.h"
-#include "replay/checks/report/merged_report.h"
-#include "replay/job/launch/launch_plan.h"
-#include "replay/job/launch/signal_relay.h"
-#include "replay/recording/recording_name.h"
+#include "replay/analyses/checks/findings/suppressions.h"
+#include "replay/analyses/checks/report/merged_report.h"
+#include "replay/debugger/job/launch/launch_plan.h"
+#include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/launcher/launcher.h"
+#include "replay/model/recording/recording_name.h"
+#include "replay/protocol/host/preload_plan.h"
 
 #include <QRegularExpression>
 #include <QStandardPaths>

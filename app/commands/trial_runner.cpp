@@ -1,10 +1,10 @@
 #include "app/commands/trial_runner.h"
 
-#include "gdbmi/agent/containment/supervisor.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/job/launch/local_jobs.h"
-#include "replay/job/launch/replay_launch.h"
-#include "replay/job/recorder/recording_job.h"
+#include "replay/debugger/job/launch/local_jobs.h"
+#include "replay/debugger/job/launch/replay_launch.h"
+#include "replay/debugger/job/recorder/recording_job.h"
+#include "replay/protocol/containment_protocol.h"
 
 #include <QTemporaryFile>
 

@@ -4,14 +4,14 @@
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
 #include "app/commands/terminal_consent.h"
-#include "gdbmi/agent/link/rewind_state.h"
-#include "gdbmi/agent/protocol/digest_protocol.h"
-#include "gdbmi/agent/protocol/untyped_names.h"
-#include "gdbmi/agent/protocol/wire.h"
-#include "replay/files/store_setup.h"
-#include "replay/job/launch/replay_launch.h"
-#include "replay/job/stored/alone_run.h"
-#include "replay/job/verdicts.h"
+#include "replay/debugger/files/store_setup.h"
+#include "replay/debugger/job/launch/replay_launch.h"
+#include "replay/debugger/job/stored/alone_run.h"
+#include "replay/debugger/job/verdicts.h"
+#include "replay/debugger/link/rewind_state.h"
+#include "replay/protocol/digest_protocol.h"
+#include "replay/protocol/untyped_names.h"
+#include "replay/protocol/wire.h"
 
 #include <QEventLoop>
 #include <QVersionNumber>

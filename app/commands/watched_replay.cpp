@@ -2,8 +2,8 @@
 
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
-#include "replay/files/store_setup.h"
-#include "replay/job/stored/alone_run.h"
+#include "replay/debugger/files/store_setup.h"
+#include "replay/debugger/job/stored/alone_run.h"
 
 #include <QDir>
 #include <QElapsedTimer>

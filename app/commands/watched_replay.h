@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/checks/findings/one_sided/watch_plan.h"
-#include "replay/recording/recording_reader.h"
+#include "replay/analyses/checks/findings/one_sided/watch_plan.h"
+#include "replay/model/recording/recording_reader.h"
 
 #include <QTemporaryFile>
 

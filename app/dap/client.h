@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/dap/framing.h"
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 
 #include <QSocketNotifier>
 

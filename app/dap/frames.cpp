@@ -2,8 +2,8 @@
 
 #include "app/dap/rank_threads.h"
 #include "app/script/text.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/job/frames/user_frames.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/model/symbols/function_label.h"
 
 namespace stopline::app::dap {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/cli/command_line.h"
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 
 #include <QJsonObject>
 

@@ -2,7 +2,7 @@
 
 #include "app/script/text.h"
 #include "app/verbs/control/rank_waits.h"
-#include "replay/job/verdicts.h"
+#include "replay/debugger/job/verdicts.h"
 
 namespace stopline::app::dap {
 

@@ -1,7 +1,7 @@
 // Ranks as the protocol's threads.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QJsonArray>
 

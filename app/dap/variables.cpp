@@ -1,9 +1,9 @@
 #include "app/dap/variables.h"
 
 #include "app/verbs/state/last_value_report.h"
-#include "replay/job/verdicts.h"
-#include "replay/session/language/language.h"
-#include "replay/session/language/value_doubt.h"
+#include "replay/debugger/job/verdicts.h"
+#include "replay/debugger/session/language/language.h"
+#include "replay/debugger/session/language/value_doubt.h"
 
 #include <QRegularExpression>
 

@@ -1,7 +1,7 @@
 // The declaration of a command.
 #pragma once
 
-#include "replay/job/task.h"
+#include "gdbmi/base/tasks/task.h"
 
 #include <QStringList>
 

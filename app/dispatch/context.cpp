@@ -1,7 +1,7 @@
 #include "app/dispatch/context.h"
 
 #include "app/dispatch/window_link.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
 

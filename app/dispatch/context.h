@@ -4,7 +4,7 @@
 #include "app/dispatch/pending.h"
 #include "app/dispatch/rank_lists.h"
 #include "app/dispatch/reply.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -2,7 +2,7 @@
 
 #include "app/dispatch/run_tracker.h"
 #include "app/dispatch/script_line.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <typeindex>
 

@@ -4,7 +4,7 @@
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QScopedValueRollback>
 

@@ -2,7 +2,7 @@
 
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/text.h"
-#include "replay/job/task.h"
+#include "gdbmi/base/tasks/task.h"
 
 namespace stopline::app {
 

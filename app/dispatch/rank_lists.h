@@ -1,7 +1,7 @@
 // The ranks and calls that a command's arguments name.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

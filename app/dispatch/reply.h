@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 
 #include <QJsonArray>
 #include <QJsonObject>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/api/trust.h"
+#include "replay/debugger/session/api/trust.h"
 
 #include <QJsonObject>
 #include <QStringList>

@@ -1,6 +1,6 @@
 #include "app/dispatch/saved_rank_wait.h"
 
-#include "replay/session/api/saved_rank_api.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
 
 #include <algorithm>
 #include <optional>

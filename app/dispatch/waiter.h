@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/task.h"
+#include "gdbmi/base/tasks/task.h"
 
 #include <QDeadlineTimer>
 #include <QTimer>

@@ -1,7 +1,7 @@
 // How commands that also work without a window keep the window in step.
 #pragma once
 
-#include "replay/history/analysis/iterations.h"
+#include "replay/model/summaries/iterations.h"
 
 #include <QString>
 #include <QVector>

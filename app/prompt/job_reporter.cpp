@@ -1,9 +1,9 @@
 #include "app/prompt/job_reporter.h"
 
 #include "app/script/text.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/session/api/memory_api.h"
-#include "replay/session/inspect/rank_values.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/debugger/session/inspect/rank_values.h"
+#include "replay/model/symbols/function_label.h"
 
 namespace stopline::app {
 

@@ -2,7 +2,7 @@
 
 #include "app/dispatch/gdb_words.h"
 #include "app/dispatch/line_spelling.h"
-#include "replay/session/language/language.h"
+#include "replay/debugger/session/language/language.h"
 
 #include <QFileInfo>
 

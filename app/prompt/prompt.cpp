@@ -16,7 +16,7 @@
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/session/inspect/source_index.h"
+#include "replay/debugger/session/inspect/source_index.h"
 
 #include <QCoreApplication>
 #include <QDir>

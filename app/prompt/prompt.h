@@ -3,7 +3,7 @@
 #include "app/batch/script_files.h"
 #include "app/cli/command_line.h"
 #include "app/dispatch/registry.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 // The user's private folder of served runs. Each has a socket, a lock and a log there.
 #pragma once
 
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 
 #include <QStringList>
 

@@ -1,7 +1,7 @@
 // The messages on the socket of a served run: one JSON object per line. A connection has one request.
 #pragma once
 
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 
 #include <QJsonObject>
 #include <QStringList>

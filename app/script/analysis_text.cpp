@@ -1,8 +1,8 @@
 #include "app/script/analysis_text.h"
 
 #include "app/script/text.h"
-#include "replay/history/describe/argument_words.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/describe/argument_words.h"
+#include "replay/model/symbols/function_label.h"
 
 namespace stopline::app {
 

@@ -1,9 +1,9 @@
 // Loops, iterations and call sites as text, for scripts and panels.
 #pragma once
 
-#include "replay/history/analysis/iterations.h"
-#include "replay/history/analysis/range_profile.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/summaries/iterations.h"
+#include "replay/model/summaries/range_profile.h"
 
 namespace stopline::app {
 

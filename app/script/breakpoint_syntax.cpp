@@ -1,7 +1,7 @@
 #include "app/script/breakpoint_syntax.h"
 
 #include "app/script/text.h"
-#include "replay/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
 
 #include <QRegularExpression>
 

@@ -1,8 +1,8 @@
 // Breakpoint commands, as typed in scripts, at the prompt and in the Breakpoints panel.
 #pragma once
 
-#include "replay/session/api/rank_groups.h"
-#include "replay/session/api/session_types.h"
+#include "replay/debugger/session/api/rank_groups.h"
+#include "replay/debugger/session/api/session_types.h"
 
 namespace stopline::app {
 

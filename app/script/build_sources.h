@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/timeline/background_tasks.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/timeline/background_tasks.h"
 
 #include <QDateTime>
 #include <QHash>

@@ -39,7 +39,7 @@ viewer::StopMark markOf(StopWhy why) {
 } // namespace
 
 std::vector<viewer::RowState>
-diagramRows(Uses<RankApi, RecordingApi, HistoryApi, CheckpointApi, FindingApi> session) {
+diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> session) {
     const auto& stops = session.history().stops();
     std::vector<viewer::RowState> rows;
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
@@ -69,7 +69,7 @@ diagramRows(Uses<RankApi, RecordingApi, HistoryApi, CheckpointApi, FindingApi> s
     return rows;
 }
 
-std::vector<viewer::StopPost> diagramStops(Uses<HistoryApi> session) {
+std::vector<viewer::StopPost> diagramStops(Uses<UndoApi> session) {
     std::vector<viewer::StopPost> posts;
     for (const StopSummary& stop : session.history().stops()) {
         viewer::StopPost post;

@@ -2,9 +2,9 @@
 
 #include "app/script/program_path.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/task.h"
-#include "replay/timeline/waits/rank_end.h"
+#include "gdbmi/base/tasks/task.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/timeline/waits/rank_end.h"
 
 #include <QCryptographicHash>
 #include <QDir>

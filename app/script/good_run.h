@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/job/launch_spec.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/job/launch_spec.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/launch_spec.h"
+#include "replay/debugger/job/launch_spec.h"
 
 namespace stopline::app {
 

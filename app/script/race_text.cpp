@@ -1,7 +1,7 @@
 #include "app/script/race_text.h"
 
-#include "replay/history/describe/call_words.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/describe/words.h"
 #include "tracelib/format/functions.h"
 
 namespace stopline::app {

@@ -1,7 +1,7 @@
 // How races, and executions that differ by them, are written, in the window and in batch output alike.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/checks/findings/finding.h"
-#include "replay/job/rank_view.h"
+#include "replay/analyses/checks/findings/finding.h"
+#include "replay/debugger/job/rank_view.h"
 #include "viewer/model/diagram_types.h"
 
 namespace stopline::app {

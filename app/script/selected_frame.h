@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/session/language/language.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/language/language.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 #include "app/script/text.h"
 
-#include "replay/history/describe/words.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QLocale>

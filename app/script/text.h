@@ -1,10 +1,10 @@
 // How ranks, places, locations and messages are written, in the window and in batch output alike.
 #pragma once
 
-#include "replay/history/describe/call_words.h"
-#include "replay/history/describe/message_words.h"
-#include "replay/session/api/uses.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/describe/message_words.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/describe/words.h"
 
 #include <QString>
 #include <QVector>
@@ -13,7 +13,7 @@
 
 namespace stopline::app {
 
-// Defined in replay/history/describe.
+// Defined in replay/model/describe.
 using replay::hasCall;
 using replay::messageStateText;
 using replay::placeText;

@@ -2,9 +2,9 @@
 
 #include "app/script/text.h"
 #include "app/verbs/state/rank_report.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/job/verdicts.h"
-#include "replay/session/inspect/rank_values.h"
+#include "replay/debugger/job/verdicts.h"
+#include "replay/debugger/session/inspect/rank_values.h"
+#include "replay/model/symbols/function_label.h"
 
 namespace stopline::app {
 

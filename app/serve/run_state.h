@@ -4,7 +4,7 @@
 #include "app/dispatch/dispatcher.h"
 #include "app/dispatch/reply.h"
 #include "app/remote/run_protocol.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -1,6 +1,6 @@
 #include "app/source/files_dock.h"
 
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QDir>
 

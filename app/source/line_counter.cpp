@@ -1,11 +1,11 @@
 #include "app/source/line_counter.h"
 
-#include "replay/history/describe/words.h"
-#include "replay/job/task_group.h"
-#include "replay/session/api/saved_rank_api.h"
-#include "replay/session/steps/source_loops.h"
-#include "replay/session/steps/step_range.h"
-#include "replay/session/steps/time_steps.h"
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
+#include "replay/debugger/session/steps/source_loops.h"
+#include "replay/debugger/session/steps/step_range.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <algorithm>
 

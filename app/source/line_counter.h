@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/run_reader.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/run_reader.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

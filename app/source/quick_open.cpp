@@ -1,6 +1,6 @@
 #include "app/source/quick_open.h"
 
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QBoxLayout>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/note_view.h"
-#include "replay/session/inspect/source_index.h"
+#include "replay/debugger/session/inspect/source_index.h"
 
 #include <QDialog>
 #include <QLineEdit>

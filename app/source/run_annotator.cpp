@@ -3,9 +3,9 @@
 #include "app/source/stop_values.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/api/scan_api.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/api/scan_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QLabel>
 #include <QSettings>

@@ -3,7 +3,7 @@
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "app/source/run_overlay.h"
 #include "app/source/source_view.h"
-#include "replay/job/task_group.h"
+#include "gdbmi/base/tasks/task_group.h"
 #endif
 
 #include <QTimer>

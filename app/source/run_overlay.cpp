@@ -3,7 +3,7 @@
 #include "app/source/source_editor.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QBoxLayout>
 #include <QContextMenuEvent>

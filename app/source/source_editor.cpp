@@ -5,7 +5,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
-#include "replay/session/language/language.h"
+#include "replay/debugger/session/language/language.h"
 
 #include <QFrame>
 #include <QPainter>

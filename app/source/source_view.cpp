@@ -11,7 +11,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/value_actions.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QFileDialog>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // The source files in tabs, following the shown rank.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 #include "app/source/source_editor.h"
 #include "app/script/source_finder.h"
 

@@ -8,7 +8,7 @@
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/widgets/look.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QFileInfo>
 #include <QTabWidget>

@@ -1,6 +1,6 @@
 #include "app/source/source_watch.h"
 
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // Whether the source files on show have changed on disk, and whether a rank's program knows of it.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QDateTime>
 #include <QFileSystemWatcher>

@@ -1,8 +1,8 @@
 #include "app/source/stop_values.h"
 
 #include "app/widgets/short_numbers.h"
+#include "gdbmi/base/tasks/task_group.h"
 #include "gdbmi/source/source_file.h"
-#include "replay/job/task_group.h"
 
 #include <QRegularExpression>
 

@@ -3,7 +3,7 @@
 #include "app/source/source_editor.h"
 #include "app/source/value_popup.h"
 #include "app/widgets/look.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QPointer>
 

@@ -1,8 +1,8 @@
 #include "app/verbs/json_values.h"
 
 #include "app/script/text.h"
-#include "replay/job/frames/user_frames.h"
-#include "replay/job/verdicts.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/debugger/job/verdicts.h"
 
 namespace stopline::app {
 

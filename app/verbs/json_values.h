@@ -1,8 +1,8 @@
 // The values that occur in the data of many replies. resources/docs/json.md describes their shapes.
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/session/inspect/rank_values.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/inspect/rank_values.h"
 
 #include <QJsonArray>
 #include <QJsonObject>

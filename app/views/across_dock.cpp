@@ -3,7 +3,7 @@
 #include "app/script/selected_frame.h"
 #include "app/views/moment_notice.h"
 #include "app/widgets/icons.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QHeaderView>
 #include <QSplitter>

@@ -3,7 +3,7 @@
 #include "app/views/following_dock.h"
 #include "app/views/rank_plot.h"
 #include "app/widgets/note_view.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QLabel>
 #include <QLineEdit>

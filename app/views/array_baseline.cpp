@@ -1,10 +1,10 @@
 #include "app/views/array_baseline.h"
 
-#include "replay/job/task_group.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/api/run_reader.h"
-#include "replay/session/api/scan_api.h"
-#include "replay/session/inspect/array_reader.h"
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/api/run_reader.h"
+#include "replay/debugger/session/api/scan_api.h"
+#include "replay/debugger/session/inspect/array_reader.h"
 
 namespace stopline::app {
 

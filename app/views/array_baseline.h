@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/session/inspect/array_differences.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/inspect/array_differences.h"
 
 namespace stopline::app {
 

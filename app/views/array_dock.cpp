@@ -7,8 +7,8 @@
 #include "app/views/csv_export.h"
 #include "app/views/moment_notice.h"
 #include "app/widgets/short_numbers.h"
-#include "replay/session/inspect/message_data.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/message_data.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QBoxLayout>
 #include <QFormLayout>

@@ -5,9 +5,9 @@
 #include "app/views/array_table.h"
 #include "app/views/following_dock.h"
 #include "app/views/whole_array_view.h"
-#include "replay/job/task_group.h"
-#include "replay/session/api/uses.h"
-#include "replay/session/inspect/array_reader.h"
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/inspect/array_reader.h"
 
 #include <QComboBox>
 #include <QLabel>

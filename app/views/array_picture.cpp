@@ -1,7 +1,7 @@
 #include "app/views/array_picture.h"
 
 #include "app/views/value_axis.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QHelpEvent>
 #include <QSet>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/views/selected_cell.h"
-#include "replay/session/inspect/whole_array.h"
+#include "replay/debugger/session/inspect/whole_array.h"
 
 #include <QImage>
 #include <QWidget>

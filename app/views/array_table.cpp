@@ -1,7 +1,7 @@
 #include "app/views/array_table.h"
 
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QGuiApplication>
 #include <QSet>

@@ -1,8 +1,8 @@
 #include "app/views/block_dialog.h"
 
 #include "app/widgets/look.h"
-#include "replay/causes/chains/pointer_target.h"
-#include "replay/history/describe/words.h"
+#include "replay/debugger/chains/pointer_target.h"
+#include "replay/model/describe/words.h"
 
 #include <QDialogButtonBox>
 #include <QLabel>

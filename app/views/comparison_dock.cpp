@@ -3,8 +3,8 @@
 #include "app/views/section_view.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
-#include "replay/explain/explainer.h"
-#include "replay/session/api/section_api.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/section_api.h"
 
 #include <QBoxLayout>
 #include <QFileDialog>

@@ -4,8 +4,8 @@
 #include "app/script/text.h"
 #include "app/views/moment_notice.h"
 #include "app/widgets/theme.h"
-#include "replay/session/inspect/rank_queries.h"
-#include "replay/session/language/language.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
+#include "replay/debugger/session/language/language.h"
 
 #include <QBoxLayout>
 #include <QPointer>

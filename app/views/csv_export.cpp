@@ -1,6 +1,6 @@
 #include "app/views/csv_export.h"
 
-#include "replay/timeline/background.h"
+#include "replay/model/timeline/background.h"
 
 #include <QFileDialog>
 #include <QTimer>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/inspect/visit_values.h"
+#include "replay/debugger/session/inspect/visit_values.h"
 
 #include <QLabel>
 #include <QProgressDialog>

@@ -2,7 +2,7 @@
 
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
-#include "replay/explain/explainer.h"
+#include "replay/analyses/explain/explainer.h"
 
 #include <QHBoxLayout>
 #include <QLabel>

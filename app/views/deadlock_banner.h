@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/banner.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -4,12 +4,12 @@
 #include "app/widgets/look.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
-#include "replay/explain/answer/presentation.h"
-#include "replay/explain/explainer.h"
-#include "replay/explain/results/printed_numbers.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/comparison_api.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/analyses/explain/answer/presentation.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/explain/results/printed_numbers.h"
+#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QBoxLayout>
 #include <QColor>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/explain/answer/growth_plot.h"
+#include "replay/analyses/explain/answer/growth_plot.h"
 
 #include <QDockWidget>
 #include <QEvent>

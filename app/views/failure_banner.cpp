@@ -3,10 +3,10 @@
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
 #include "app/widgets/search_control.h"
-#include "replay/checks/findings/memory/memory_findings.h"
-#include "replay/explain/results/printed_numbers.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/memory_api.h"
+#include "replay/analyses/checks/findings/memory/memory_findings.h"
+#include "replay/analyses/explain/results/printed_numbers.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QByteArrayList>
 #include <QHBoxLayout>

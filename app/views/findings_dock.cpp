@@ -5,10 +5,10 @@
 #include "app/widgets/note_view.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/wrapping_delegate.h"
-#include "replay/checks/findings/suppressions.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/session/api/debug_build_api.h"
-#include "replay/session/api/memory_api.h"
+#include "replay/analyses/checks/findings/suppressions.h"
+#include "replay/debugger/session/api/debug_build_api.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QHeaderView>
 #include <QSplitter>

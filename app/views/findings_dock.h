@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/checks/findings/finding.h"
-#include "replay/session/api/uses.h"
+#include "replay/analyses/checks/findings/finding.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QCheckBox>
 #include <QDockWidget>

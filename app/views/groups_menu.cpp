@@ -3,7 +3,7 @@
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/text.h"
 #include "app/views/following_dock.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QDialog>
 #include <QDialogButtonBox>

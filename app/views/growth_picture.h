@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/explain/answer/growth_plot.h"
+#include "replay/analyses/explain/answer/growth_plot.h"
 
 #include <QImage>
 #include <QWidget>

@@ -1,7 +1,7 @@
 #include "app/views/moment_notice.h"
 
 #include "app/widgets/look.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QBoxLayout>
 #include <QPushButton>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/banner.h"
-#include "replay/session/inspect/rank_alignment.h"
+#include "replay/debugger/session/inspect/rank_alignment.h"
 
 #include <QDockWidget>
 #include <QLabel>

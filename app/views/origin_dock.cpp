@@ -5,9 +5,9 @@
 #include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/short_places.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/saving_api.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>

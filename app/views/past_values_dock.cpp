@@ -4,10 +4,10 @@
 #include "app/verbs/questions/question_line.h"
 #include "app/views/csv_export.h"
 #include "app/widgets/search_control.h"
-#include "replay/session/api/scan_api.h"
-#include "replay/session/inspect/stack_tree.h"
-#include "replay/session/inspect/visit_values.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/api/scan_api.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>

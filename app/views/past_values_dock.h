@@ -2,7 +2,7 @@
 
 #include "app/views/visit_plot.h"
 #include "app/views/visit_table.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QCheckBox>
 #include <QComboBox>

@@ -1,7 +1,7 @@
 #include "app/views/piece_offer_bar.h"
 
 #include "app/verbs/past/piece_offer.h"
-#include "gdbmi/agent/launcher/launcher.h"
+#include "replay/debugger/launcher/launcher.h"
 
 #include <QBoxLayout>
 #include <QLabel>

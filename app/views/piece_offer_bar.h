@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/session/api/session_events.h"
+#include "replay/debugger/session/api/session_events.h"
 
 #include <QWidget>
 

@@ -2,7 +2,7 @@
 
 #include "app/views/value_axis.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QMouseEvent>
 

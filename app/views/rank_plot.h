@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/inspect/array_data.h"
-#include "replay/session/inspect/rank_values.h"
+#include "replay/debugger/session/inspect/array_data.h"
+#include "replay/debugger/session/inspect/rank_values.h"
 
 #include <QWidget>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/causes/compare/sections/section_report.h"
+#include "replay/analyses/comparison/sections/section_report.h"
 
 #include <QComboBox>
 #include <QLabel>

@@ -2,8 +2,8 @@
 
 #include "app/views/moment_notice.h"
 #include "app/widgets/short_places.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>

@@ -2,8 +2,8 @@
 
 #include "app/views/following_dock.h"
 #include "app/widgets/note_view.h"
-#include "replay/session/api/uses.h"
-#include "replay/session/inspect/stack_tree.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
 
 #include <QAction>
 #include <QStandardItemModel>

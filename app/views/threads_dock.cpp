@@ -1,6 +1,6 @@
 #include "app/views/threads_dock.h"
 
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QHeaderView>
 #include <QTreeView>

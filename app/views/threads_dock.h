@@ -2,7 +2,7 @@
 
 #include "app/views/following_dock.h"
 #include "app/widgets/note_view.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QStandardItemModel>
 

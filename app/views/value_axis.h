@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/array_files/heat_colour.h"
-#include "replay/session/inspect/array_data.h"
+#include "replay/debugger/session/inspect/array_data.h"
 
 #include <QPainter>
 #include <QPalette>

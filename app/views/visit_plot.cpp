@@ -2,8 +2,8 @@
 
 #include "app/views/value_axis.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/inspect/visit_values.h"
+#include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/model/describe/words.h"
 
 #include <QMouseEvent>
 #include <QToolTip>

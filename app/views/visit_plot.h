@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/inspect/array_data.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/inspect/array_data.h"
 
 #include <QWidget>
 

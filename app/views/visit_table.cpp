@@ -1,9 +1,9 @@
 #include "app/views/visit_table.h"
 
 #include "app/widgets/short_numbers.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/inspect/visit_values.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <QTextDocument>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/api/past_values_api.h"
+#include "replay/debugger/session/api/past_values_api.h"
 
 #include <QAbstractTableModel>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/checks/findings/finding.h"
+#include "replay/analyses/checks/findings/finding.h"
 
 #include <QWidget>
 

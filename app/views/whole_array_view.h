@@ -2,7 +2,7 @@
 
 #include "app/views/array_picture.h"
 #include "app/views/selected_cell.h"
-#include "replay/session/inspect/array_placement.h"
+#include "replay/debugger/session/inspect/array_placement.h"
 
 #include <QComboBox>
 #include <QLabel>

@@ -7,7 +7,7 @@
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
 #include "app/widgets/move_queue.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "app/widgets/history_name.h"
 
 #include <QActionGroup>

@@ -2,7 +2,7 @@
 // cannot.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAction>
 #include <QObject>

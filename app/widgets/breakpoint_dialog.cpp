@@ -1,7 +1,7 @@
 #include "app/widgets/breakpoint_dialog.h"
 
 #include "app/script/breakpoint_syntax.h"
-#include "replay/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
 
 #include <QDialogButtonBox>
 #include <QFormLayout>

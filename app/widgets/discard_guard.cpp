@@ -2,7 +2,7 @@
 
 #include "app/script/good_run.h"
 #include "app/widgets/question_box.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/debugger/session/api/saving_api.h"
 
 #include <QAction>
 #include <QCheckBox>

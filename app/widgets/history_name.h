@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/rank_view.h"
+#include "replay/debugger/job/rank_view.h"
 
 #include <QObject>
 #include <QString>

@@ -1,6 +1,6 @@
 #include "app/widgets/look.h"
 
-#include "replay/job/frames/user_frames.h"
+#include "replay/debugger/job/frames/user_frames.h"
 
 #include <QPointer>
 

@@ -2,7 +2,7 @@
 // these.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QHash>
 #include <QObject>

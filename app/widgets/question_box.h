@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/api/notice_api.h"
+#include "replay/debugger/session/api/notice_api.h"
 
 class QMessageBox;
 class QWidget;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/launch/seeker_presence.h"
+#include "replay/debugger/job/launch/seeker_presence.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 // Colours of the window: light and dark, and what the state of a rank looks like.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 #include "app/cli/command_line.h"
 
 #include <QColor>

@@ -5,7 +5,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/window/main_window.h"
-#include "replay/explain/explainer.h"
+#include "replay/analyses/explain/explainer.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QApplication>

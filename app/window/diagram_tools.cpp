@@ -11,8 +11,8 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
 #include "app/window/panel_layout.h"
-#include "replay/files/own_output.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/files/own_output.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 #include <QAction>
 #include <QFileDialog>

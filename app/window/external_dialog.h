@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/launch/external_ranks.h"
+#include "replay/debugger/job/launch/external_ranks.h"
 
 #include <QDialog>
 #include <QDialogButtonBox>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/timeline/place.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/model/timeline/place.h"
 
 #include <QDockWidget>
 #include <QMainWindow>

@@ -1,7 +1,7 @@
 // What going back and forth has done, in a sentence for the status bar and the log.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QObject>
 
@@ -13,7 +13,7 @@ namespace stopline::app {
 class JourneyWords : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::HistoryApi, replay::RecordingApi, replay::ExecutionApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::UndoApi, replay::RecordingApi, replay::ExecutionApi>;
 
     /// Does not own the session, which must outlive it.
     explicit JourneyWords(Access session, QObject* parent = nullptr);

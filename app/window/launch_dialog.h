@@ -1,7 +1,7 @@
 // What to start and how.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QDialog>
 

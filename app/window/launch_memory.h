@@ -1,7 +1,7 @@
 // The launches of the past, remembered in the settings.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QJsonObject>
 #include <QVector>

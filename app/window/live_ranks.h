@@ -1,7 +1,7 @@
 // Watches ranks that run: their event numbers, and the calls they sit in.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QObject>
 #include <QTimer>

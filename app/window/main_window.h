@@ -1,9 +1,9 @@
 // The window: builds docks and actions and connects them. What they do is in their own files.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 #include "app/cli/command_line.h"
-#include "replay/session/inspect/source_index.h"
+#include "replay/debugger/session/inspect/source_index.h"
 
 #include <QEvent>
 #include <QHash>

@@ -4,7 +4,7 @@
 
 #include "app/analysis/step_bar.h"
 #include "app/panels/diagram/diagram_pane.h"
-#include "app/panels/history/go_back_group.h"
+#include "app/panels/travel/go_back_group.h"
 #include "app/panels/status/focus_selector.h"
 #include "app/panels/status/message_bar.h"
 #include "app/panels/status/rank_strip.h"

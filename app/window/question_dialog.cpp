@@ -2,7 +2,7 @@
 
 #include "app/cli/session_setup.h"
 #include "app/widgets/question_box.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QMessageBox>
 #include <QPointer>

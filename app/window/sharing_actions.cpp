@@ -5,9 +5,9 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
-#include "replay/explain/explainer.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QAction>
 #include <QClipboard>

@@ -1,7 +1,7 @@
 // Saving the run, bookmarks, and copying or exporting findings and chains.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QMainWindow>
 

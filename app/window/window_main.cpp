@@ -12,9 +12,9 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/history/output/output_file.h"
-#include "replay/session/session.h"
-#include "replay/session/api/uses.h"
+#include "replay/model/output/output_file.h"
+#include "replay/debugger/session/session.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QApplication>
 #include <QFileInfo>

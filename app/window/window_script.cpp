@@ -11,7 +11,7 @@
 #include "app/window/diagram_tools.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
-#include "replay/history/output/output_file.h"
+#include "replay/model/output/output_file.h"
 
 #include <QDir>
 #include <QDockWidget>

@@ -95,12 +95,6 @@ std::string buildIdIn(Elf_Data* notes) {
 
 } // namespace
 
-FileDescriptor::~FileDescriptor() {
-    if (m_fd >= 0) {
-        ::close(m_fd);
-    }
-}
-
 ElfFile::ElfFile(const std::string& path)
     : ElfFile(FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC))) {}
 

@@ -1,35 +1,18 @@
 // The headers and symbols of an ELF file, by libelf. It needs no libdw, so the agent starts quickly.
 #pragma once
 
+#include "gdbmi/base/process/file_descriptor.h"
+
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 struct Elf;
 
 namespace stopline::debuginfo {
-
-/// Closed on destruction.
-class FileDescriptor {
-  public:
-    FileDescriptor() = default;
-    explicit FileDescriptor(int fd) : m_fd(fd) {}
-    FileDescriptor(FileDescriptor&& other) noexcept : m_fd(std::exchange(other.m_fd, -1)) {}
-    FileDescriptor& operator=(FileDescriptor&& other) noexcept {
-        std::swap(m_fd, other.m_fd);
-        return *this;
-    }
-    ~FileDescriptor();
-    [[nodiscard]] int get() const { return m_fd; }
-    [[nodiscard]] bool valid() const { return m_fd >= 0; }
-
-  private:
-    int m_fd = -1;
-};
 
 struct FunctionSymbol {
     std::uint64_t begin = 0;

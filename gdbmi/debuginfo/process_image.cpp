@@ -1,9 +1,9 @@
 #include "gdbmi/debuginfo/process_image.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/dwarf_variables.h"
-#include "gdbmi/debuginfo/process_maps.h"
 #include "gdbmi/debuginfo/unit_tables.h"
 #include "tracelib/machine/machine.h"
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "gdbmi/mi/mi_record.h"
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 #include "gdbmi/gdb/deferred.h"
 
 #include <QByteArray>

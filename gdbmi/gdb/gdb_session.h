@@ -1,7 +1,7 @@
 // One gdb, spoken to over GDB/MI: typed requests with tokens and deadlines in, typed events out.
 #pragma once
 
-#include "gdbmi/mi/result.h"
+#include "gdbmi/base/tasks/result.h"
 #include "gdbmi/gdb/deferred.h"
 
 #include <QByteArray>

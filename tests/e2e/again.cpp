@@ -3,7 +3,7 @@
 // usage: again PROGRAM_DIRECTORY seeds|pids|data|differs|killed|shot|recorded|input
 #include "tests/e2e/session_support.h"
 
-#include "replay/job/recorder/recording_job.h"
+#include "replay/debugger/job/recorder/recording_job.h"
 #include "tracelib/format/mapping.h"
 
 #include <QCoreApplication>

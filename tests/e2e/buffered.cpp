@@ -4,7 +4,7 @@
 // usage: buffered PROGRAM   (tests/programs/paced)
 #include "tests/e2e/session_support.h"
 
-#include "replay/history/order/order_marks.h"
+#include "replay/model/order/order_marks.h"
 #include "tests/programs/paced.h"
 
 #include <QCoreApplication>

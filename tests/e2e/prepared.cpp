@@ -4,7 +4,7 @@
 // usage: prepared PROGRAM [ARGUMENT...]
 #include "tests/e2e/session_support.h"
 
-#include "replay/history/order/order_marks.h"
+#include "replay/model/order/order_marks.h"
 
 #include <QCoreApplication>
 

@@ -9,9 +9,9 @@
 // "given up: <reason>". Fails where a receive or probe is in one of the two alone, where the messages that
 // Netzer and Miller's algorithm traces are not as many, or where orders that the ranks cannot know would make
 // races and not unmake them.
-#include "replay/history/message_races/found_races.h"
-#include "replay/recording/loaded_recording.h"
-#include "replay/history/message_races/races.h"
+#include "replay/model/message_races/found_races.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/message_races/races.h"
 
 #include <QCoreApplication>
 #include <QTextStream>

@@ -8,9 +8,9 @@
 // race counts for nothing; when no race at all was found the test fails.
 #include "tests/e2e/session_support.h"
 
-#include "replay/history/describe/call_words.h"
-#include "replay/history/order/order_log.h"
-#include "replay/history/message_races/race_choice.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/order/order_log.h"
+#include "replay/model/message_races/race_choice.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

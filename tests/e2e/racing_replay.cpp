@@ -11,7 +11,7 @@
 // receives to their sources; so does then a job in which no message is marked, or nothing is left to MPI.
 #include "tests/e2e/session_support.h"
 
-#include "replay/history/order/order_marks.h"
+#include "replay/model/order/order_marks.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

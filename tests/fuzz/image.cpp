@@ -1,5 +1,5 @@
-#include "gdbmi/agent/protocol/checkpoint_image.h"
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/checkpoint_image.h"
+#include "replay/protocol/wire.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "replay/explain/results/number_scanner.h"
+#include "replay/analyses/explain/results/number_scanner.h"
 
 #include <cstdint>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "gdbmi/agent/protocol/relay_protocol.h"
+#include "replay/protocol/relay_protocol.h"
 
 #include <cstdlib>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/agent/host/check_messages.h"
+#include "replay/protocol/host/check_messages.h"
 
 #include <cstdlib>
 

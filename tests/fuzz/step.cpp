@@ -1,5 +1,5 @@
-#include "gdbmi/agent/host/foreign_ranks.h"
-#include "gdbmi/agent/protocol/launcher_variables.h"
+#include "replay/protocol/host/foreign_ranks.h"
+#include "replay/protocol/launcher_variables.h"
 
 #include <cstdint>
 #include <cstdlib>

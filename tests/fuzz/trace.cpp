@@ -3,7 +3,7 @@
 // Input: a byte of flags, five lengths (4 bytes each: staging, dictionary, communicators, stops, blocks),
 // words for the header (64 bytes), then the parts. With the first flag the blocks are raw streams, which get
 // a header with a right checksum here: otherwise hardly any would come as far as the decoder.
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 #include "tracelib/format/packer.h"
 #include "tests/unit/tracelib/format/image.h"
 

@@ -1,6 +1,7 @@
 """Rejects includes that go against the dependencies declared in CMake, or that do not start at the repository root.
 
-It rejects cycles between the subfolders of a top-level folder, even if each consists of several components.
+In `replay`, includes point down REPLAY_ORDER, and its three programs include none of each other. The test also rejects
+cycles between folders, even if each consists of several components.
 
 In the preload library it also rejects references at link level that go upwards. PRELOAD_FILE lists the library's
 folders from the bottom up, and then in each line a folder and its object files.
@@ -19,16 +20,40 @@ ROWS = [line.split() for line in Path(sys.argv[2]).read_text().splitlines() if l
 FOLDER = {row[0]: row[1] for row in ROWS}
 USES = {row[1]: [FOLDER[name] for name in row[2:] if name in FOLDER] for row in ROWS}
 TOP_LEVEL = ["tracelib", "gdbmi", "replay", "viewer", "app"]
+REPLAY_ORDER = ["protocol", "agent", "seeker", "model", "debugger", "analyses"]
+# Only their own files may include the headers of these programs.
+SEPARATE_PROGRAMS = ["agent", "seeker"]
+SESSION = Path("replay/debugger/session")
+# These files of the session still use the analyses. The list may only shrink.
+ANALYSING_FILES = [SESSION / name for name in """
+    analysis/execution_evidence.cpp analysis/execution_evidence.h analysis/finding_monitor.cpp
+    analysis/finding_monitor.h api/comparison_api.h api/debug_build_api.h api/finding_api.h api/good_replays.h
+    api/memory_api.h api/memory_coverage.h api/section_api.h inspect/array_placement.cpp
+    search/good_run/chain_comparison.cpp search/good_run/good_iteration.cpp search/good_run/good_iteration.h
+    search/good_run/good_places.cpp search/good_run/live_run.h search/good_run/reference_comparison.cpp
+    search/good_run/section_search.cpp search/good_run/section_search.h search/values/background_reader.cpp
+    stops/line_anchor.cpp""".split()]
 PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
 SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 # The API's headers include these for their types. A client that used them would go around the session.
-PROCESS_HEADERS = ["replay/job/rank_table.h", "replay/job/rank_process.h", "replay/queries/seek_client.h"]
+PROCESS_HEADERS = ["replay/debugger/job/rank_table.h", "replay/debugger/job/rank_process.h",
+                   "replay/debugger/queries/seek_client.h"]
 
 
 def is_private_to_session(header):
-    return header.parts[:2] == ("replay", "session") and header.parts[2] not in SESSION_PUBLIC
+    return header.is_relative_to(SESSION) and header.relative_to(SESSION).parts[0] not in SESSION_PUBLIC
+
+
+def keeps_replay_order(source, header):
+    if header.parts[0] != "replay" or source.parts[:2] == header.parts[:2]:
+        return True
+    if header.parts[1] in SEPARATE_PROGRAMS:
+        return False
+    if source.parts[0] != "replay" or (source in ANALYSING_FILES and header.parts[1] == "analyses"):
+        return True
+    return REPLAY_ORDER.index(header.parts[1]) < REPLAY_ORDER.index(source.parts[1])
 
 
 def reachable(folder):
@@ -68,12 +93,15 @@ def allowed(source, header):
         return False
     if TOP_LEVEL.index(header.parts[0]) > TOP_LEVEL.index(source.parts[0]):
         return False
+    if not keeps_replay_order(source, header):
+        return False
     if header.is_relative_to(PRELOAD):
         return allowed_in_preload(source, header)
     if header.is_relative_to("tracelib/machine"):
         # The headers of the interface lie beside the ports, and only machine.h may include a port's.
         return header.parent == Path("tracelib/machine") or source == Path("tracelib/machine/machine.h")
-    if source.is_relative_to("replay/explain") and (str(header) in PROCESS_HEADERS or is_private_to_session(header)):
+    in_explain = source.is_relative_to("replay/analyses/explain")
+    if in_explain and (str(header) in PROCESS_HEADERS or is_private_to_session(header)):
         return False
     if source.parts[0] == "app" and is_private_to_session(header):
         return str(source) in SESSION_OWNERS and header.name == "session.h"
@@ -89,11 +117,17 @@ def includes():
             for header in re.findall(r'^#include "([^"]+\.(?:h|def))"', path.read_text(), re.MULTILINE)]
 
 
+def folder_for_cycles(path):
+    parts = Path(path).parent.parts
+    is_divided = parts[0] == "replay" and parts[1] in ("model", "debugger", "analyses")
+    return "/".join(parts[:3 if is_divided else 2])
+
+
 def folders_in_cycle(pairs):
-    """The folders, such as replay/job, of one cycle of includes."""
+    """The folders, such as app/cli or replay/debugger/job, of one cycle of includes."""
     graph = graphlib.TopologicalSorter()
     for pair in pairs:
-        user, used = ("/".join(Path(path).parts[:2]) for path in pair)
+        user, used = map(folder_for_cycles, pair)
         if user != used:
             graph.add(user, used)
     try:
@@ -105,30 +139,45 @@ def folders_in_cycle(pairs):
 
 class Layering(unittest.TestCase):
     def test_rule(self):
-        self.assertTrue(allowed("replay/session/a.cpp", "replay/timeline/b.h"))
-        for header in ("replay/session/b.h", "gdbmi/gdb/b.h", "app/cli/b.h", "b.h", "../races/b.h"):
-            self.assertFalse(allowed("replay/timeline/a.cpp", header), header)
+        self.assertTrue(allowed("replay/debugger/session/a.cpp", "replay/model/timeline/b.h"))
+        for header in ("replay/debugger/session/b.h", "gdbmi/gdb/b.h", "app/cli/b.h", "b.h", "../races/b.h"):
+            self.assertFalse(allowed("replay/model/timeline/a.cpp", header), header)
 
     def test_front_ends_see_only_the_interfaces(self):
-        self.assertTrue(allowed("app/panels/a.cpp", "replay/session/api/b.h"))
-        self.assertTrue(allowed("app/main.cpp", "replay/session/session.h"))
-        for header in ("replay/session/session.h", "replay/session/stops/b.h"):
+        self.assertTrue(allowed("app/panels/a.cpp", "replay/debugger/session/api/b.h"))
+        self.assertTrue(allowed("app/main.cpp", "replay/debugger/session/session.h"))
+        for header in ("replay/debugger/session/session.h", "replay/debugger/session/stops/b.h"):
             self.assertFalse(allowed("app/panels/a.cpp", header), header)
 
     def test_explain_sees_only_the_interfaces(self):
-        self.assertTrue(allowed("replay/explain/plans/a.cpp", "replay/session/api/b.h"))
-        for header in ("replay/session/session.h", "replay/session/search/b.h", *PROCESS_HEADERS):
-            self.assertFalse(allowed("replay/explain/plans/a.cpp", header), header)
-        used = {Path(folder).name for folder in reachable("replay/explain") if folder.startswith("replay/session")}
+        self.assertTrue(allowed("replay/analyses/explain/plans/a.cpp", "replay/debugger/session/api/b.h"))
+        for header in ("replay/debugger/session/session.h", "replay/debugger/session/search/b.h", *PROCESS_HEADERS):
+            self.assertFalse(allowed("replay/analyses/explain/plans/a.cpp", header), header)
+        used = {folder.name for folder in map(Path, reachable("replay/analyses/explain"))
+                if folder.is_relative_to(SESSION)}
         self.assertLessEqual(used, set(SESSION_PUBLIC))
 
-    def test_analyses_lie_above_the_core(self):
-        for user, above in ("replay/session", "replay/explain"), ("replay/rewind", "replay/causes"):
-            self.assertEqual([folder for folder in reachable(user) if folder.startswith(above)], [], user)
+    def test_order_in_replay(self):
+        def keeps(user, used):
+            return keeps_replay_order(Path(user, "a.cpp"), Path(used, "b.h"))
+        self.assertEqual({path.name for path in ROOT.glob("replay/*") if path.is_dir()}, set(REPLAY_ORDER))
+        for program in ("replay/debugger", "replay/agent", "replay/seeker"):
+            self.assertTrue(keeps(program, "replay/protocol"))
+            for other in {"replay/debugger", "replay/agent", "replay/seeker", "replay/analyses"} - {program}:
+                self.assertFalse(keeps(program, other), (program, other))
+        self.assertTrue(keeps("replay/analyses", "replay/debugger"))
+        self.assertFalse(keeps("replay/model", "replay/debugger"))
+        self.assertFalse(keeps("app/cli", "replay/agent"))
+
+    def test_each_exception_is_needed(self):
+        users = {source for source, header in includes()
+                 if source.is_relative_to(SESSION) and header.startswith("replay/analyses/")}
+        self.assertEqual(users, set(ANALYSING_FILES))
 
     def test_every_replay_folder_is_a_component(self):
         sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]
-        self.assertEqual([path for path in sources if not component(path) and path.parent.name != "main"], [])
+        in_libraries = [path for path in sources if path.parent.name != "main" and path.parts[1] != "agent"]
+        self.assertEqual([path for path in in_libraries if not component(path)], [])
 
     def test_rule_in_preload(self):
         source = "tracelib/preload/features/files/a.cpp"
@@ -136,7 +185,7 @@ class Layering(unittest.TestCase):
             self.assertTrue(allowed(source, f"tracelib/{header}/b.h"), header)
         for header in ("preload/features/inputs", "preload/entry/libc", "preload", "machine/x86_64"):
             self.assertFalse(allowed(source, f"tracelib/{header}/b.h"), header)
-        self.assertFalse(allowed("gdbmi/agent/a.cpp", "tracelib/preload/base/b.h"))
+        self.assertFalse(allowed("replay/agent/a.cpp", "tracelib/preload/base/b.h"))
 
     def test_every_preload_source_is_in_a_layer(self):
         folders = {str(path.parent.relative_to(ROOT / PRELOAD)) for path in (ROOT / PRELOAD).rglob("*")
@@ -164,7 +213,8 @@ class Layering(unittest.TestCase):
         self.assertEqual(folders_in_cycle(pairs), {"replay/a", "replay/b", "replay/c"})
 
     def test_folders_form_no_cycle(self):
-        self.assertEqual(folders_in_cycle(includes()), set())
+        pairs = [(source, header) for source, header in includes() if source not in ANALYSING_FILES]
+        self.assertEqual(folders_in_cycle(pairs), set())
 
     def test_includes(self):
         pairs = includes()

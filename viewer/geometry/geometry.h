@@ -2,7 +2,7 @@
 // view, painted as often as needed, looked at by tests. No painting types but points.
 #pragma once
 
-#include "replay/timeline/place.h"
+#include "replay/model/timeline/place.h"
 #include "viewer/model/axis_view.h"
 #include "viewer/model/call_style.h"
 #include "viewer/model/diagram_types.h"

@@ -1,6 +1,6 @@
 #include "viewer/model/call_text.h"
 
-#include "replay/history/describe/time_words.h"
+#include "replay/model/describe/time_words.h"
 
 namespace stopline::viewer {
 

@@ -1,11 +1,11 @@
 // Calls and messages in words: box labels, tooltips, the text that assistive technology reads.
 #pragma once
 
-#include "replay/history/describe/argument_words.h"
-#include "replay/history/describe/call_description.h"
-#include "replay/history/describe/call_words.h"
-#include "replay/history/describe/message_words.h"
-#include "replay/timeline/timeline.h"
+#include "replay/model/describe/argument_words.h"
+#include "replay/model/describe/call_description.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/describe/message_words.h"
+#include "replay/model/timeline/timeline.h"
 #include "viewer/model/state_shares.h"
 
 #include <QFontMetrics>
@@ -13,7 +13,7 @@
 
 namespace stopline::viewer {
 
-// Defined in replay/history/describe.
+// Defined in replay/model/describe.
 using replay::accessibleCallText;
 using replay::callLines;
 using replay::commText;

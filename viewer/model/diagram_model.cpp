@@ -1,6 +1,6 @@
 #include "viewer/model/diagram_model.h"
 
-#include "replay/history/analysis/call_reader.h"
+#include "replay/model/summaries/call_reader.h"
 
 #include <algorithm>
 

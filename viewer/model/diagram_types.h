@@ -1,7 +1,7 @@
 // What the diagram shows besides the timeline.
 #pragma once
 
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 
 #include <QString>
 

@@ -1,6 +1,6 @@
 #include "viewer/model/event_reader.h"
 
-#include "replay/history/analysis/call_reader.h"
+#include "replay/model/summaries/call_reader.h"
 #include "tracelib/format/poll_time.h"
 #include "viewer/model/axis_view.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/history/analysis/call_filter.h"
-#include "replay/history/analysis/logical_clock.h"
+#include "replay/model/summaries/call_filter.h"
+#include "replay/model/summaries/logical_clock.h"
 #include "viewer/model/aggregate.h"
 #include "viewer/model/diagram_types.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/history/analysis/iterations.h"
+#include "replay/model/summaries/iterations.h"
 #include "viewer/model/diagram_model.h"
 #include "viewer/model/ruler.h"
 

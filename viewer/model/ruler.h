@@ -1,7 +1,7 @@
 // Ticks and numbers of the ruler, and times and sizes in words. Pure.
 #pragma once
 
-#include "replay/history/describe/time_words.h"
+#include "replay/model/describe/time_words.h"
 #include "viewer/model/axis_view.h"
 
 #include <QString>
@@ -10,7 +10,7 @@
 
 namespace stopline::viewer {
 
-// Defined in replay/history/describe.
+// Defined in replay/model/describe.
 using replay::durationText;
 using replay::timeLabel;
 

@@ -1,7 +1,7 @@
 // The search bar's queries: words that a call must satisfy, all of them.
 #pragma once
 
-#include "replay/history/analysis/call_cursor.h"
+#include "replay/model/summaries/call_cursor.h"
 
 #include <QString>
 

@@ -1,6 +1,6 @@
 #include "viewer/model/state_index.h"
 
-#include "replay/history/analysis/call_reader.h"
+#include "replay/model/summaries/call_reader.h"
 
 #include <numeric>
 

@@ -3,7 +3,7 @@
 #include "viewer/model/call_text.h"
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/paint/state_icon.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QFontMetrics>
 #include <QPainter>

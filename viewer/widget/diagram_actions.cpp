@@ -1,7 +1,7 @@
 // The keyboard verbs as actions, the search bar, export.
 #include "viewer/widget/diagram_impl.h"
 
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "viewer/geometry/share_rows.h"
 #include "viewer/model/call_text.h"
 #include "viewer/model/navigation.h"

@@ -3,7 +3,7 @@
 
 #include "viewer/model/call_text.h"
 #include "viewer/model/ruler.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QToolTip>
 

@@ -2,7 +2,7 @@
 #include "viewer/widget/diagram_impl.h"
 
 #include "viewer/model/call_text.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QContextMenuEvent>
 #include <QMenu>

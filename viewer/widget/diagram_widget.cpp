@@ -1,6 +1,6 @@
 #include "viewer/widget/diagram_widget.h"
 
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "viewer/model/call_text.h"
 #include "viewer/model/recent_view.h"
 #include "viewer/widget/diagram_impl.h"

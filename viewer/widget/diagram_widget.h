@@ -2,9 +2,9 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "replay/history/analysis/call_filter.h"
-#include "replay/timeline/place.h"
-#include "replay/timeline/timeline.h"
+#include "replay/model/summaries/call_filter.h"
+#include "replay/model/timeline/place.h"
+#include "replay/model/timeline/timeline.h"
 #include "viewer/model/diagram_types.h"
 #endif
 

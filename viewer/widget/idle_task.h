@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/history/analysis/deadline.h"
+#include "replay/model/summaries/deadline.h"
 
 #include <QTimer>
 

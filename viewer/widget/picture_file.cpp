@@ -1,6 +1,6 @@
 #include "viewer/widget/picture_file.h"
 
-#include "replay/history/output/output_file.h"
+#include "replay/model/output/output_file.h"
 
 #include <QFileInfo>
 #include <QImageWriter>

@@ -1,7 +1,7 @@
 // List of breakpoints, and a field to add one by function or line.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QDockWidget>
 

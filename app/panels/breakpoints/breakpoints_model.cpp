@@ -2,9 +2,9 @@
 
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "app/script/breakpoint_syntax.h"
-#include "replay/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
 
 #include <QFileInfo>
 #include <QGuiApplication>

@@ -1,7 +1,7 @@
 // The breakpoints of a session as a table.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAbstractTableModel>
 

@@ -1,7 +1,7 @@
 // The diagram with its own tool bar, fed from the session.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QWidget>
 
@@ -21,7 +21,7 @@ class DiagramPane : public QWidget {
     Q_OBJECT
   public:
     using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi,
-                                replay::HistoryApi, replay::RecordingApi, replay::StoplineApi,
+                                replay::UndoApi, replay::RecordingApi, replay::StoplineApi,
                                 replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi,
                                 replay::RaceApi, replay::FindingApi, replay::SavingApi>;
 

@@ -3,8 +3,8 @@
 #include "app/script/diagram_marks.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/short_places.h"
-#include "replay/explain/explainer.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/saving_api.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <vector>

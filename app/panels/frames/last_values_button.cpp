@@ -1,8 +1,8 @@
 #include "app/panels/frames/last_values_button.h"
 
 #include "app/panels/frames/variables_model.h"
-#include "replay/session/api/last_value_api.h"
-#include "replay/session/api/past_values_api.h"
+#include "replay/debugger/session/api/last_value_api.h"
+#include "replay/debugger/session/api/past_values_api.h"
 
 #include <QPointer>
 

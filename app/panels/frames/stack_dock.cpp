@@ -6,7 +6,7 @@
 #include "app/panels/frames/stack_model.h"
 #include "app/script/text.h"
 #include "app/widgets/short_places.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QAction>
 #include <QHeaderView>

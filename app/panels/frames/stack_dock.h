@@ -2,7 +2,7 @@
 #pragma once
 
 #include <QDockWidget>
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 class QAction;
 

@@ -1,8 +1,8 @@
 #include "app/panels/frames/stack_model.h"
 
-#include "replay/session/api/uses.h"
-#include "replay/job/frames/user_frames.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QFont>

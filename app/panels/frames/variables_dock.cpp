@@ -1,17 +1,17 @@
 #include "app/panels/frames/variables_dock.h"
 
 #include "app/widgets/debug_build_choice.h"
-#include "replay/job/verdicts.h"
+#include "replay/debugger/job/verdicts.h"
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/frames/last_values_button.h"
 #include "app/panels/frames/variables_model.h"
 #include "app/panels/frames/watch_memory.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "app/widgets/value_actions.h"
-#include "replay/session/language/language.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/debugger/session/language/language.h"
+#include "replay/model/symbols/function_label.h"
 #include "app/script/text.h"
 
 #include <QAction>

@@ -3,7 +3,7 @@
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
 #include "tracelib/format/types.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 #include "app/panels/frames/line_names.h"
 #endif
 

@@ -2,8 +2,8 @@
 
 #include "app/widgets/short_values.h"
 #include "app/widgets/theme.h"
-#include "replay/session/language/value_doubt.h"
-#include "replay/session/api/last_value_api.h"
+#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/debugger/session/api/last_value_api.h"
 
 #include <QRegularExpression>
 #include <QFont>

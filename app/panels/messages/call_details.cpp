@@ -1,14 +1,14 @@
 #include "app/panels/messages/call_details.h"
 
-#include "replay/history/describe/argument_words.h"
-#include "replay/history/describe/call_words.h"
-#include "replay/history/describe/time_words.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/describe/argument_words.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/describe/time_words.h"
+#include "replay/model/symbols/function_label.h"
 #include "tracelib/format/functions.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/completion_words.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/completion_words.h"
+#include "replay/model/describe/words.h"
 #include "tracelib/format/poll_time.h"
 
 #include <QStringList>

@@ -1,7 +1,7 @@
 // All that the recording knows of one call, as rich text with links.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QPalette>
 #include <QString>

@@ -3,8 +3,8 @@
 #include "app/panels/messages/call_details.h"
 #include "app/panels/messages/payload_preview.h"
 #include "app/widgets/look.h"
-#include "replay/history/describe/call_words.h"
-#include "replay/session/inspect/call_stack_reader.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/debugger/session/inspect/call_stack_reader.h"
 
 #include <QEvent>
 #include <QPointer>

@@ -3,7 +3,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/messages/open_messages_model.h"
-#include "replay/history/coverage/trace_coverage.h"
+#include "replay/model/coverage/trace_coverage.h"
 
 #include <QHeaderView>
 #include <QLabel>

@@ -1,7 +1,7 @@
 #include "app/panels/messages/open_messages_model.h"
 
 #include "app/script/text.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QGuiApplication>
 #include <QPalette>

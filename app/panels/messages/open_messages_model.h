@@ -1,7 +1,7 @@
 // Messages that have been sent and not received, or waited for and not sent.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAbstractTableModel>
 #include <QTimer>

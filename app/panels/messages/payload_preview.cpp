@@ -1,8 +1,8 @@
 #include "app/panels/messages/payload_preview.h"
 
 #include "app/widgets/short_numbers.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/inspect/message_data.h"
+#include "replay/debugger/session/inspect/message_data.h"
+#include "replay/model/describe/words.h"
 
 #include <QTextDocument>
 

@@ -5,7 +5,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/messages/races_model.h"
-#include "replay/history/describe/chance_words.h"
+#include "replay/model/describe/chance_words.h"
 
 #include <QHeaderView>
 #include <QToolBar>

@@ -3,7 +3,7 @@
 
 #include <QDockWidget>
 #include <QSet>
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 class QAction;
 

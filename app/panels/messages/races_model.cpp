@@ -2,7 +2,7 @@
 
 #include "app/script/race_text.h"
 #include "app/script/text.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QHash>
 

@@ -1,7 +1,7 @@
 // Receives and probes that raced, by the line of the source that makes them.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAbstractItemModel>
 

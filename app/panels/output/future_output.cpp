@@ -1,8 +1,8 @@
 #include "app/panels/output/future_output.h"
 
-#include "gdbmi/agent/protocol/search_requests.h"
-#include "replay/session/steps/patient_query.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/patient_query.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/protocol/search_requests.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "app/panels/output/output_log.h"
-#include "replay/job/task_group.h"
-#include "replay/session/api/uses.h"
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <deque>
 #include <functional>

@@ -3,7 +3,7 @@
 #include "app/panels/output/log_model.h"
 #include "app/widgets/note_view.h"
 #include "app/script/text.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QHeaderView>
 

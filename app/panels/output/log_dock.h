@@ -1,7 +1,7 @@
 // Panel of the debugger's own messages.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QDockWidget>
 

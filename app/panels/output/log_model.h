@@ -1,7 +1,7 @@
 // Messages of the debugger itself, newest last.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAbstractTableModel>
 #include <QTime>

@@ -4,7 +4,7 @@
 #include "app/script/text.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QEvent>
 #include <QHBoxLayout>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/panels/output/output_log.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QAction>
 #include <QDockWidget>

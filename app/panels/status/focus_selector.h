@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/widgets/actions.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QToolButton>
 

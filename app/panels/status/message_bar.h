@@ -1,7 +1,7 @@
 // A bar above the source that names a problem and the remedy, instead of a modal box.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QFrame>
 

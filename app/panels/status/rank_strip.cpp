@@ -3,7 +3,7 @@
 #include "app/script/rank_icon.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 #include "viewer/paint/state_icon.h"
 
 #include <QHelpEvent>

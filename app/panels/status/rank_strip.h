@@ -1,7 +1,7 @@
 // The strip above everything: every rank's state, and the shown rank large with its call and line.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QVector>
 #include <QWidget>

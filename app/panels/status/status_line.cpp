@@ -3,7 +3,7 @@
 #include "app/script/text.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QAction>
 #include <QLabel>

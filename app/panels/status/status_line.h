@@ -1,7 +1,7 @@
 // The status bar: where the shown rank is, which stop, how much is recorded, whether the gdbs are well.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 #include <QObject>
 
@@ -17,7 +17,7 @@ class CommandLauncher;
 class StatusLine : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::HistoryApi, replay::RecordingApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::UndoApi, replay::RecordingApi>;
 
     /// Puts its widgets into `bar`, which owns them. Cancel is offered while an operation or a command is at work.
     StatusLine(Access session, QStatusBar* bar, Actions* actions);

@@ -1,7 +1,7 @@
 #include "app/verbs/control/breakpoint_numbers.h"
 
 #include "app/script/selected_frame.h"
-#include "replay/job/task.h"
+#include "gdbmi/base/tasks/task.h"
 
 namespace stopline::app {
 

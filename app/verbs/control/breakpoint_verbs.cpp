@@ -7,9 +7,9 @@
 #include "app/verbs/control/stop_actions.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/inspect/stack_tree.h"
-#include "replay/session/language/value_doubt.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
 

@@ -3,7 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

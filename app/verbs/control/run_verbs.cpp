@@ -4,7 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/coverage/coverage.h"
+#include "replay/model/coverage/coverage.h"
 
 namespace stopline::app {
 

@@ -6,7 +6,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
-#include "replay/job/frames/user_frames.h"
+#include "replay/debugger/job/frames/user_frames.h"
 
 #include <QScopeGuard>
 

@@ -2,7 +2,7 @@
 #include "app/verbs/control/rank_waits.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 namespace stopline::app {
 

@@ -5,9 +5,9 @@
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/analysis/iteration_search.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/inspect/rank_alignment.h"
+#include "replay/debugger/session/inspect/rank_alignment.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/summaries/iteration_search.h"
 
 namespace stopline::app {
 

@@ -1,10 +1,10 @@
 #include "app/verbs/past/assigning_lines.h"
 
-#include "gdbmi/agent/protocol/path_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/source_file.h"
-#include "replay/session/api/search_api.h"
+#include "replay/debugger/session/api/search_api.h"
+#include "replay/protocol/path_protocol.h"
+#include "replay/protocol/wire.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>

@@ -2,7 +2,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
+#include "replay/model/describe/words.h"
 
 namespace stopline::app {
 

@@ -2,10 +2,10 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/explain/answer/presentation.h"
-#include "replay/explain/explain_budget.h"
-#include "replay/explain/explainer.h"
-#include "replay/session/api/comparison_api.h"
+#include "replay/analyses/explain/answer/presentation.h"
+#include "replay/analyses/explain/explain_budget.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/comparison_api.h"
 
 #include <QRegularExpression>
 

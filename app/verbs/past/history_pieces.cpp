@@ -4,13 +4,13 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/past/piece_offer.h"
-#include "gdbmi/agent/history/history_error.h"
-#include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/saved_rank_api.h"
-#include "replay/session/steps/time_steps.h"
-#include "replay/timeline/background_tasks.h"
+#include "replay/debugger/launcher/launcher.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/timeline/background_tasks.h"
+#include "replay/protocol/history/history_error.h"
 
 #include <QCoreApplication>
 #include <QFileInfo>

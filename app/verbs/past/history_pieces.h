@@ -3,7 +3,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/causes/chains/origin_chain.h"
+#include "replay/debugger/chains/origin_chain.h"
 
 namespace stopline::app {
 

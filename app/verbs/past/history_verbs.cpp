@@ -4,9 +4,9 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/explain/explainer.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/api/scan_api.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/api/scan_api.h"
 
 namespace stopline::app {
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/causes/chains/origin_chain.h"
-#include "replay/job/history/piece_finder.h"
+#include "replay/debugger/chains/origin_chain.h"
+#include "replay/debugger/job/history/piece_finder.h"
 
 namespace stopline::app {
 

@@ -7,9 +7,9 @@
 #include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/launch/seeker_presence.h"
-#include "replay/session/inspect/message_data.h"
+#include "replay/debugger/job/launch/seeker_presence.h"
+#include "replay/debugger/session/inspect/message_data.h"
+#include "replay/model/describe/words.h"
 
 #include <QScopeGuard>
 

@@ -3,7 +3,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/state/rank_report.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 #include "app/verbs/past/saved_time.h"
 
 #include "app/verbs/past/assigning_lines.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/stored/save_list.h"
-#include "replay/session/api/saved_rank_api.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/job/stored/save_list.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <algorithm>
 #include <chrono>

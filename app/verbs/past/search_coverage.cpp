@@ -1,8 +1,8 @@
 #include "app/verbs/past/search_coverage.h"
 
 #include "app/verbs/operations.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/api/scan_api.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/api/scan_api.h"
 
 namespace stopline::app {
 

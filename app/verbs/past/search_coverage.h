@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/history/coverage/coverage.h"
+#include "replay/model/coverage/coverage.h"
 
 namespace stopline::app {
 

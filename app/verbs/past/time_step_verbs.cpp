@@ -7,8 +7,8 @@
 #include "app/verbs/past/same_line_move.h"
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/trace/analysis_scope.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
+#include "replay/model/describe/words.h"
 
 #include <QJsonArray>
 #include <QJsonObject>

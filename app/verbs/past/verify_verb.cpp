@@ -3,9 +3,9 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/search_coverage.h"
 #include "app/verbs/verbs.h"
-#include "replay/job/verdicts.h"
-#include "replay/session/api/saved_rank_api.h"
-#include "replay/session/api/trust.h"
+#include "replay/debugger/job/verdicts.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
+#include "replay/debugger/session/api/trust.h"
 
 #include <QScopeGuard>
 

@@ -1,7 +1,7 @@
 #include "app/verbs/questions/parting_call.h"
 
-#include "replay/session/inspect/stack_tree.h"
-#include "replay/timeline/timeline.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/model/timeline/timeline.h"
 
 namespace stopline::app {
 

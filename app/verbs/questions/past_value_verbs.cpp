@@ -5,7 +5,7 @@
 #include "app/verbs/questions/visit_statistics.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/inspect/visit_values.h"
+#include "replay/debugger/session/inspect/visit_values.h"
 
 #include <QScopeGuard>
 

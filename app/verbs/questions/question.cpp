@@ -4,11 +4,11 @@
 #include "app/script/build_sources.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/queries/seek_client.h"
-#include "replay/session/inspect/stack_tree.h"
-#include "replay/session/inspect/visit_values.h"
-#include "replay/session/steps/step_range.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/steps/step_range.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 namespace stopline::app {
 

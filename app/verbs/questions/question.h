@@ -2,11 +2,11 @@
 
 #include "app/dispatch/context.h"
 #include "app/verbs/questions/question_line.h"
-#include "gdbmi/agent/protocol/question_protocol.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/task_group.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/api/scan_api.h"
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/api/scan_api.h"
+#include "replay/model/describe/words.h"
+#include "replay/protocol/question_protocol.h"
 
 namespace stopline::app {
 

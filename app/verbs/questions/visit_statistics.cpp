@@ -1,6 +1,6 @@
 #include "app/verbs/questions/visit_statistics.h"
 
-#include "replay/session/inspect/visit_values.h"
+#include "replay/debugger/session/inspect/visit_values.h"
 
 #include <QJsonObject>
 

@@ -1,7 +1,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/inspect/visit_values.h"
+#include "replay/debugger/session/inspect/visit_values.h"
 
 #include <QRegularExpression>
 

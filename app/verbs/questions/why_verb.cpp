@@ -1,7 +1,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/parting_call.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/inspect/stack_tree.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
 
 namespace stopline::app {
 

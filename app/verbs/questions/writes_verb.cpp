@@ -3,7 +3,7 @@
 #include "app/verbs/past/history_pieces.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 namespace stopline::app {
 

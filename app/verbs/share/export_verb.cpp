@@ -4,13 +4,13 @@
 #include "app/verbs/share/shared_text.h"
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
-#include "replay/checks/report/html_parts.h"
-#include "replay/explain/answer/presentation.h"
-#include "replay/explain/explainer.h"
-#include "replay/files/own_output.h"
-#include "replay/history/describe/words.h"
-#include "replay/history/output/output_file.h"
-#include "replay/job/recorder/private_contents.h"
+#include "replay/analyses/checks/report/html_parts.h"
+#include "replay/analyses/explain/answer/presentation.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/files/own_output.h"
+#include "replay/debugger/job/recorder/private_contents.h"
+#include "replay/model/describe/words.h"
+#include "replay/model/output/output_file.h"
 
 namespace stopline::app {
 

@@ -3,9 +3,9 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/api/comparison_api.h"
-#include "replay/session/api/saving_api.h"
+#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/model/describe/words.h"
 
 #include <QDir>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // Findings and chains as plain text, for a file or the clipboard.
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

@@ -8,7 +8,7 @@
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/inspect/array_reader.h"
+#include "replay/debugger/session/inspect/array_reader.h"
 
 #include <QScopeGuard>
 

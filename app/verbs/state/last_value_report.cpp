@@ -1,7 +1,7 @@
 #include "app/verbs/state/last_value_report.h"
 
-#include "replay/session/api/last_operands.h"
-#include "replay/session/api/past_values_api.h"
+#include "replay/debugger/session/api/last_operands.h"
+#include "replay/debugger/session/api/past_values_api.h"
 
 #include <QRegularExpression>
 #include <QScopeGuard>

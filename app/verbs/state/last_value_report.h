@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/session/api/last_value_api.h"
+#include "replay/debugger/session/api/last_value_api.h"
 
 namespace stopline::app {
 

@@ -2,7 +2,7 @@
 
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
-#include "replay/session/language/value_doubt.h"
+#include "replay/debugger/session/language/value_doubt.h"
 
 namespace stopline::app {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
-#include "replay/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
 
 namespace stopline::app {
 

@@ -2,7 +2,7 @@
 
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/symbols/function_label.h"
 
 namespace stopline::app {
 

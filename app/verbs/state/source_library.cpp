@@ -2,7 +2,7 @@
 
 #include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
-#include "replay/session/inspect/source_index.h"
+#include "replay/debugger/session/inspect/source_index.h"
 
 #include <QDir>
 #include <QFile>

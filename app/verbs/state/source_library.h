@@ -2,7 +2,7 @@
 
 #include "app/dispatch/context.h"
 #include "app/script/source_finder.h"
-#include "replay/session/api/uses.h"
+#include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
 

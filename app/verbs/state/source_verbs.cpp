@@ -5,7 +5,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/source_library.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/symbols/function_label.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>

@@ -2,9 +2,9 @@
 
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
-#include "replay/history/symbols/function_label.h"
-#include "replay/job/frames/user_frames.h"
-#include "replay/session/language/value_doubt.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/model/symbols/function_label.h"
 
 #include <QFileInfo>
 

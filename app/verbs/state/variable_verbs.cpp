@@ -9,10 +9,10 @@
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
-#include "replay/causes/chains/pointer_target.h"
-#include "replay/history/describe/words.h"
-#include "replay/job/frames/user_frames.h"
-#include "replay/session/language/value_doubt.h"
+#include "replay/debugger/chains/pointer_target.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/model/describe/words.h"
 
 #include <QJsonDocument>
 #include <QRegularExpression>

@@ -6,8 +6,8 @@
 #include "app/verbs/state/array_writing.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/inspect/array_placement.h"
-#include "replay/session/inspect/array_reader.h"
+#include "replay/debugger/session/inspect/array_placement.h"
+#include "replay/debugger/session/inspect/array_reader.h"
 
 namespace stopline::app {
 

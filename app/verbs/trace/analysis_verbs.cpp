@@ -5,9 +5,9 @@
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/analysis/iteration_search.h"
-#include "replay/history/analysis/logical_clock.h"
-#include "replay/history/describe/time_words.h"
+#include "replay/model/describe/time_words.h"
+#include "replay/model/summaries/iteration_search.h"
+#include "replay/model/summaries/logical_clock.h"
 
 #include <cmath>
 

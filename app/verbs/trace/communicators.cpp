@@ -1,10 +1,10 @@
 #include "app/verbs/trace/communicators.h"
 
 #include "app/verbs/json_values.h"
-#include "replay/checks/findings/evidence/communicator_log.h"
-#include "replay/history/describe/argument_words.h"
-#include "replay/history/describe/words.h"
-#include "replay/session/language/language.h"
+#include "replay/analyses/checks/findings/evidence/communicator_log.h"
+#include "replay/debugger/session/language/language.h"
+#include "replay/model/describe/argument_words.h"
+#include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
 

@@ -5,9 +5,9 @@
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/checks/findings/evidence/communicator_log.h"
-#include "replay/history/describe/call_words.h"
-#include "replay/history/describe/completion_words.h"
+#include "replay/analyses/checks/findings/evidence/communicator_log.h"
+#include "replay/model/describe/call_words.h"
+#include "replay/model/describe/completion_words.h"
 
 namespace stopline::app {
 

@@ -9,11 +9,11 @@
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/job/launch/seeker_presence.h"
-#include "replay/session/api/debug_build_api.h"
-#include "replay/session/api/memory_api.h"
-#include "replay/session/api/memory_coverage.h"
-#include "replay/session/inspect/call_stack_reader.h"
+#include "replay/debugger/job/launch/seeker_presence.h"
+#include "replay/debugger/session/api/debug_build_api.h"
+#include "replay/debugger/session/api/memory_api.h"
+#include "replay/debugger/session/api/memory_coverage.h"
+#include "replay/debugger/session/inspect/call_stack_reader.h"
 
 #include <QScopeGuard>
 

@@ -5,7 +5,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/history/describe/chance_words.h"
+#include "replay/model/describe/chance_words.h"
 
 #include <QScopeGuard>
 

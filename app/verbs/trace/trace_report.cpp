@@ -1,6 +1,6 @@
 #include "app/verbs/trace/trace_report.h"
 
-#include "replay/history/coverage/trace_coverage.h"
+#include "replay/model/coverage/trace_coverage.h"
 
 namespace stopline::app {
 

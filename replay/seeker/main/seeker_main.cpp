@@ -8,17 +8,17 @@
 // stopline-seeker --names: reads an OperandRequest from standard input, and prints proposeOperandNames().
 // stopline-seeker --function NAME: prints functionLabel().
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
-#include "gdbmi/agent/protocol/agent_frames.h"
-#include "gdbmi/agent/protocol/background_protocol.h"
-#include "gdbmi/agent/protocol/digest_protocol.h"
-#include "gdbmi/agent/protocol/memory_protocol.h"
-#include "gdbmi/agent/protocol/rewind_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/protocol/agent_frames.h"
+#include "replay/protocol/background_protocol.h"
+#include "replay/protocol/digest_protocol.h"
+#include "replay/protocol/memory_protocol.h"
+#include "replay/protocol/rewind_protocol.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/condition/condition_compiler.h"
 #include "replay/seeker/questions/bounds/store_remark.h"
 #include "replay/seeker/questions/debug_build/build_run.h"

@@ -1,7 +1,7 @@
 // The cost of the diagram: summaries, frames while zooming, logical time, iterations and statistics.
 // Usage: bench_diagram [events] [ranks] [row height]
-#include "replay/history/analysis/iteration_search.h"
-#include "replay/history/analysis/range_profile.h"
+#include "replay/model/summaries/iteration_search.h"
+#include "replay/model/summaries/range_profile.h"
 #include "tests/unit/viewer/support/synthetic.h"
 #include "viewer/geometry/geometry.h"
 #include "viewer/model/diagram_model.h"

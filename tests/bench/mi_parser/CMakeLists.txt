@@ -1,2 +1,2 @@
 add_executable(bench_mi_parser mi_parser_bench.cpp)
-target_link_libraries(bench_mi_parser PRIVATE stopline_gdbmi stopline_warnings)
+target_link_libraries(bench_mi_parser PRIVATE stopline_mi stopline_qt stopline_warnings)

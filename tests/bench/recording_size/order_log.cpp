@@ -5,8 +5,8 @@
 // Prints one line of words for each file: its name, then name=value. Order logs are not stored: they are made
 // from the trace for a replay. `trace` is what the file holds of the ranks that have an entry: dictionary,
 // communicators, events.
-#include "replay/recording/loaded_recording.h"
-#include "replay/history/order/replay_logs.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/order/replay_logs.h"
 #include "tracelib/format/logs/order.h"
 #include "tests/bench/measure.h"
 

@@ -1,9 +1,9 @@
 // Writes the index and the counts of a simulated long history, with 128 ranks on a host, and times
 // `stopline info` on it: bench_history STOPLINE RANKS FILE. The images and the logs have no data.
-#include "gdbmi/agent/history/history_records.h"
-#include "gdbmi/agent/protocol/wire.h"
-#include "replay/job/history/history_store.h"
-#include "replay/recording/recording_writer.h"
+#include "replay/debugger/job/history/history_store.h"
+#include "replay/model/recording/recording_writer.h"
+#include "replay/protocol/history/history_records.h"
+#include "replay/protocol/wire.h"
 
 #include <QDir>
 #include <QElapsedTimer>

@@ -5,18 +5,18 @@
 //   one   (default) the last rank for a message from rank 0, and the others in a second reduction
 //   half  the odd ranks for a message from any source, and the even ones in that reduction
 //   ring  each rank for a message from the next one
-#include "gdbmi/agent/protocol/commands.h"
+#include "replay/protocol/commands.h"
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
-#include "gdbmi/agent/link/agent_link_impl.h"
-#include "gdbmi/agent/protocol/peek_protocol.h"
-#include "gdbmi/agent/protocol/staging_transfer.h"
-#include "gdbmi/agent/protocol/tracer_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
-#include "replay/session/api/uses.h"
-#include "replay/session/inspect/rank_queries.h"
-#include "replay/session/inspect/stack_tree.h"
-#include "replay/session/session.h"
+#include "replay/debugger/link/agent_link_impl.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
+#include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/debugger/session/session.h"
+#include "replay/protocol/peek_protocol.h"
+#include "replay/protocol/staging_transfer.h"
+#include "replay/protocol/tracer_protocol.h"
+#include "replay/protocol/wire.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

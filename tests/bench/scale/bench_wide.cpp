@@ -2,9 +2,9 @@
 // After ten reductions the last rank waits for a message, and the others for that rank.
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
-#include "replay/recording/loaded_recording.h"
-#include "replay/recording/recording_writer.h"
-#include "replay/timeline/waits/deadlock_search.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/recording/recording_writer.h"
+#include "replay/model/timeline/waits/deadlock_search.h"
 
 #include <cstdio>
 #include <sys/resource.h>

@@ -2,8 +2,8 @@
 // recording that is read from a file, for each way to replay. Then the job is killed.
 //
 // usage: bench_prepare FILE.stopline
-#include "replay/history/order/order_marks.h"
-#include "replay/session/session.h"
+#include "replay/model/order/order_marks.h"
+#include "replay/debugger/session/session.h"
 #include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>

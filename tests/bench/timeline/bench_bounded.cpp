@@ -2,7 +2,7 @@
 // Usage: bench_bounded [events [most events shown, 0: all]], by default 50 million and 20 million.
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/recording/recording.h"
+#include "replay/model/recording/recording.h"
 #include "tracelib/reader/history_advance.h"
 
 #include <chrono>

@@ -3,7 +3,7 @@
 //   bench_open FILE...
 //
 // Each time is also given as a multiple of decoding the file's events without keeping them.
-#include "replay/recording/loaded_recording.h"
+#include "replay/model/recording/loaded_recording.h"
 #include "tests/bench/measure.h"
 
 #include <sys/resource.h>

@@ -6,8 +6,8 @@
 // usage: bench_races [EVENTS]
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/history/order/order_marks.h"
-#include "replay/history/message_races/races.h"
+#include "replay/model/order/order_marks.h"
+#include "replay/model/message_races/races.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -5,8 +5,8 @@
 // Each rank repeats its calls between MPI_Init and MPI_Finalize, with the recorded times.
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/recording/recording_reader.h"
-#include "replay/recording/recording_writer.h"
+#include "replay/model/recording/recording_reader.h"
+#include "replay/model/recording/recording_writer.h"
 
 #include <cstdio>
 

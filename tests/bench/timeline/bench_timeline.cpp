@@ -5,7 +5,7 @@
 // usage: bench_timeline [EVENTS]
 #include "tests/bench/timeline/halo.h" // before Qt, which takes a word of it for its own
 
-#include "replay/recording/recording.h"
+#include "replay/model/recording/recording.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -2,7 +2,7 @@
 // recordings.
 #pragma once
 
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 #include "tracelib/reader/reader.h"
 #include "tracelib/format/trace/recorder.h"
 #include "tests/bench/measure.h"

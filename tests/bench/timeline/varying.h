@@ -3,7 +3,7 @@
 
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/recording/recording.h"
+#include "replay/model/recording/recording.h"
 
 #include <array>
 

@@ -20,9 +20,9 @@
 #include "app/widgets/look.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/explain/explainer.h"
-#include "replay/session/api/saving_api.h"
-#include "replay/session/session.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/debugger/session/session.h"
 #include "viewer/geometry/geometry.h"
 #include "viewer/widget/diagram_widget.h"
 

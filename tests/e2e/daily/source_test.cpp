@@ -2,8 +2,8 @@
 #include "tests/e2e/daily/laptop_window.h"
 
 #include "app/source/run_annotator.h"
-#include "replay/session/api/past_values_api.h"
-#include "replay/session/steps/python_outline.h"
+#include "replay/debugger/session/api/past_values_api.h"
+#include "replay/debugger/session/steps/python_outline.h"
 
 #include <QComboBox>
 

@@ -1,5 +1,5 @@
 // Time steps, edits and good runs in the window.
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
 #include "tests/e2e/daily/laptop_window.h"
 
 #include "app/source/run_annotator.h"

@@ -1,6 +1,6 @@
 // compare_files same|other GOOD BAD...: prints the result of `explain` for each pair of files, with that
 // layout.
-#include "replay/explain/results/file_comparison.h"
+#include "replay/analyses/explain/results/file_comparison.h"
 
 #include <QCoreApplication>
 

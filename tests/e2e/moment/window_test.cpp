@@ -8,7 +8,7 @@
 #include "app/window/automatic_view.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/launch_dialog.h"
-#include "replay/session/api/past_values_api.h"
+#include "replay/debugger/session/api/past_values_api.h"
 
 #include <QComboBox>
 #include <QDir>

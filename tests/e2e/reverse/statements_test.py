@@ -47,7 +47,7 @@ class Tests(unittest.TestCase):
 
     def test_assignments(self) -> None:
         """The debugger's own scanner passes the same table."""
-        table = Path(__file__).resolve().parents[2] / "unit/replay/session/language/expressions.txt"
+        table = Path(__file__).resolve().parents[2] / "unit/replay/debugger/session/language/expressions.txt"
         rows = [line.split(None, 2) for line in table.read_text().splitlines() if line.startswith(("c ", "fortran "))]
         self.assertGreater(len(rows), 50)
         for language, effects, text in rows:

@@ -10,7 +10,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/palette_entries.h"
 #include "app/window/window_script.h"
-#include "replay/session/steps/time_steps.h"
+#include "replay/debugger/session/steps/time_steps.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
 #include "viewer/geometry/geometry.h"

@@ -2,7 +2,7 @@
 #include "tests/gui/suite.h"
 #include "app/panels/breakpoints/breakpoints_model.h"
 #include "app/panels/messages/call_details.h"
-#include "app/panels/history/history_model.h"
+#include "app/panels/travel/history_model.h"
 #include "app/window/launch_memory.h"
 #include "app/panels/output/log_model.h"
 #include "app/panels/messages/open_messages_model.h"

@@ -1,7 +1,7 @@
 // The list of races, what can be done with them, and the executions that come of it.
 #include "tests/gui/suite.h"
 #include "app/panels/messages/call_details.h"
-#include "app/panels/history/executions_dock.h"
+#include "app/panels/travel/executions_dock.h"
 #include "app/panels/status/message_bar.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/messages/races_dock.h"

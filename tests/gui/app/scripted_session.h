@@ -1,8 +1,8 @@
 // A session that does what a test says, so that 64 ranks cost nothing and every state can be had at once.
 #pragma once
 
-#include "replay/session/api/uses.h"
-#include "replay/session/session.h"
+#include "replay/debugger/session/api/uses.h"
+#include "replay/debugger/session/session.h"
 
 #include <QMap>
 #include <QStringList>
@@ -64,7 +64,7 @@ struct Scripted {
 
 /// Threads, checkpoints, searches and findings are those of a real session without a job.
 class ScriptedSession final : public SessionEvents, public NoticeApi, public RankApi, public JobApi, public ControlApi,
-                              public TravelApi, public HistoryApi, public BreakpointApi, public InspectorApi,
+                              public TravelApi, public UndoApi, public BreakpointApi, public InspectorApi,
                               public RecordingApi, public StoplineApi, public MessageApi, public ExecutionApi, public RaceApi {
   public:
     ScriptedSession();

@@ -1,8 +1,8 @@
 // The window's entries for saving, bookmarks and findings, on a real session with a saved run.
 #include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
-#include "replay/session/api/saving_api.h"
-#include "replay/session/session.h"
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/debugger/session/session.h"
 #include "tests/gui/suite.h"
 
 #include <QClipboard>

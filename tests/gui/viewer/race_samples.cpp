@@ -1,6 +1,6 @@
 // Pictures of races in the diagram, to be looked at: race_samples FOLDER [RECORDING].
-#include "replay/recording/loaded_recording.h"
-#include "replay/history/message_races/races.h"
+#include "replay/model/recording/loaded_recording.h"
+#include "replay/model/message_races/races.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/geometry/geometry.h"
 #include "tests/unit/viewer/support/synthetic.h"

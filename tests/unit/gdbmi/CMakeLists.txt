@@ -28,29 +28,17 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host link launcher agent
-    ALONE agent/kill_test.cpp gdb/session_test.cpp
-    SOURCES gdb/scenes.cpp gdb/transcript_player.cpp agent/window.cpp LIBRARIES stopline_gdbmi stopline_trace_reader)
+stopline_unit_tests(gdbmi_tests FOLDERS native tasks mi gdb ALONE gdb/session_test.cpp
+    SOURCES gdb/scenes.cpp gdb/transcript_player.cpp LIBRARIES stopline_gdb stopline_qt)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
-stopline_unit_tests(history_tests FOLDERS history LIBRARIES stopline_history_files PkgConfig::ZSTD)
-target_compile_definitions(history_tests PRIVATE SAMPLES="${PROJECT_SOURCE_DIR}/tests/recordings")
-
-stopline_unit_tests(log_files_tests FOLDERS logs
-    SOURCES ${PROJECT_SOURCE_DIR}/gdbmi/agent/program/logs/data_log_files.cpp LIBRARIES stopline_history_files)
-set_target_properties(log_files_tests PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # they define `slots`
-
-stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo source LIBRARIES stopline_expression)
+stopline_unit_tests(debuginfo_tests FOLDERS diagnostics process debuginfo source LIBRARIES stopline_expression)
 target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
     FAKE_RANK_SOURCE="${PROJECT_SOURCE_DIR}/tests/unit/replay/seeker/search/fake_rank.cpp")
 add_dependencies(debuginfo_tests fake_rank stopline-agent)
 
 add_executable(record_transcripts EXCLUDE_FROM_ALL gdb/gdb_fixture.h gdb/record_transcripts.cpp gdb/scenes.cpp gdb/scenes.h)
 target_compile_definitions(record_transcripts PRIVATE ${definitions})
-target_link_libraries(record_transcripts PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers GTest::gtest)
+target_link_libraries(record_transcripts PRIVATE stopline_gdb stopline_qt stopline_warnings stopline_sanitizers GTest::gtest)
 add_dependencies(record_transcripts ${programs})
-
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/agent/CMakeLists.txt)
-    add_subdirectory(agent)
-endif()

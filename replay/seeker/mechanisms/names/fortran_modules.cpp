@@ -36,7 +36,7 @@ const std::map<std::string, Dwarf_Die>& FortranModules::all() {
     for (const std::string& path : std::exchange(m_unopened, {})) {
         // A process also maps devices.
         if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
-            debuginfo::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+            FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
             if (Dwarf* dwarf = dwarf_begin(file.get(), DWARF_C_READ)) {
                 m_descriptors.push_back(std::move(file));
                 add(m_opened.emplace_back(dwarf, dwarf_end).get());

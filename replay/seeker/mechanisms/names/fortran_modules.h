@@ -24,7 +24,7 @@ class FortranModules {
 
     std::vector<std::string> m_unopened;
     Entries m_ownUnits;
-    std::list<debuginfo::FileDescriptor> m_descriptors;
+    std::list<FileDescriptor> m_descriptors;
     std::vector<std::unique_ptr<Dwarf, decltype(&dwarf_end)>> m_opened;
     std::map<std::string, Dwarf_Die> m_modules;
 };

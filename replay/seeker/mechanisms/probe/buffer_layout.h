@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/mark.h"
+#include "replay/protocol/mark.h"
 #include "tracelib/format/logs/data_log.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 // The code that counts a probe's hits of one address. See resources/docs/internals/conditions.md.
 #pragma once
 
-#include "gdbmi/agent/protocol/mark.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/expression/term.h"
 
 namespace stopline::seek {

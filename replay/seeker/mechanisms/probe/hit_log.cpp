@@ -2,7 +2,7 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/seeker/mechanisms/probe/probe_area.h"
 
 #include <algorithm>

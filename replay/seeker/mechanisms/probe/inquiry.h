@@ -1,8 +1,8 @@
 // What all parts of the seeker share while they answer one query.
 #pragma once
 
-#include "gdbmi/agent/protocol/seek_protocol.h"
-#include "gdbmi/agent/protocol/trust_protocol.h"
+#include "replay/protocol/seek_protocol.h"
+#include "replay/protocol/trust_protocol.h"
 #include "replay/seeker/mechanisms/probe/coverage.h"
 #include "replay/seeker/mechanisms/probe/filter_stub.h"
 #include "replay/seeker/mechanisms/probe/loop_copy.h"

@@ -1,7 +1,7 @@
 // A copy of the code around a loop, which logs the loop's hits. See resources/docs/internals/conditions.md.
 #pragma once
 
-#include "gdbmi/agent/protocol/mark.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/flow/location.h"
 
 #include <functional>

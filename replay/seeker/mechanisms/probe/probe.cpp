@@ -1,8 +1,8 @@
 #include "replay/seeker/mechanisms/probe/probe.h"
 
-#include "gdbmi/agent/host/agent_process.h"
-#include "gdbmi/agent/host/fork_request.h"
-#include "gdbmi/agent/protocol/end_reason.h"
+#include "gdbmi/base/process/agent_process.h"
+#include "replay/protocol/end_reason.h"
+#include "replay/protocol/host/fork_request.h"
 #include "tracelib/format/control/fidelity.h"
 
 #include <algorithm>

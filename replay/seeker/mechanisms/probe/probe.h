@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/host/shared_block.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
 #include "replay/seeker/mechanisms/probe/polling_watch.h"
 #include "replay/seeker/mechanisms/probe/rest_watch.h"

@@ -1,6 +1,6 @@
 #include "replay/seeker/mechanisms/probe/process_memory.h"
 
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 
 #include <fcntl.h>
 #include <fstream>

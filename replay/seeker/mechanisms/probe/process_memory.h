@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/mark.h"
+#include "replay/protocol/mark.h"
 
 #include <string>
 #include <string_view>

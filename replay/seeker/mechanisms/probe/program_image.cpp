@@ -1,7 +1,7 @@
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/function_names.h"
-#include "gdbmi/debuginfo/process_maps.h"
 #include "gdbmi/debuginfo/statements.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"

@@ -1,8 +1,8 @@
 // The program's functions and lines as gdb steps through them, and the stacks of probes.
 #pragma once
 
-#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "gdbmi/debuginfo/process_image.h"
+#include "replay/protocol/seek_protocol.h"
 #include "replay/seeker/mechanisms/probe/tracee.h"
 
 #include <set>

@@ -1,9 +1,9 @@
 #include "replay/seeker/mechanisms/probe/replays.h"
 
-#include "gdbmi/agent/host/agent_process.h"
-#include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_census.h"
 #include "replay/seeker/mechanisms/probe/history_advice.h"
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
 

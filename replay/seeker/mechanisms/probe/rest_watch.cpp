@@ -1,6 +1,6 @@
 #include "replay/seeker/mechanisms/probe/rest_watch.h"
 
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "replay/seeker/mechanisms/probe/window_regions.h"
 
-#include "gdbmi/agent/protocol/rewind_protocol.h"
+#include "replay/protocol/rewind_protocol.h"
 
 namespace stopline::seek {
 

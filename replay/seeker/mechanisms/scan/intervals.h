@@ -1,7 +1,7 @@
 // From the range of a scan to the windows that it replays.
 #pragma once
 
-#include "gdbmi/agent/protocol/scan_range.h"
+#include "replay/protocol/scan_range.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
 namespace stopline::scan {

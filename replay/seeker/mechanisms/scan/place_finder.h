@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/reading_protocol.h"
+#include "replay/protocol/reading_protocol.h"
 
 #include <optional>
 #include <utility>

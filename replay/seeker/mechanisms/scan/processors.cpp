@@ -1,6 +1,6 @@
 #include "replay/seeker/mechanisms/scan/processors.h"
 
-#include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/base/process/agent_process.h"
 
 #include <fstream>
 #include <sched.h>

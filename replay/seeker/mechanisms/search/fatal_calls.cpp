@@ -1,7 +1,7 @@
 #include "replay/seeker/mechanisms/search/fatal_calls.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/elf_file.h"
-#include "gdbmi/debuginfo/process_maps.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "replay/seeker/mechanisms/search/history_search.h"
 
-#include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_census.h"
 #include "replay/seeker/mechanisms/probe/history_advice.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/probe/resting_threads.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/seeker/questions/data_races/known_functions.h"
 #include "replay/seeker/questions/data_races/vector_clock.h"
 #include "tracelib/format/control/memory_control.h"

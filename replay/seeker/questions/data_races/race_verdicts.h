@@ -1,7 +1,7 @@
 // Turns the conflicts of a replay into the races that a user should see.
 #pragma once
 
-#include "gdbmi/agent/protocol/memory_protocol.h"
+#include "replay/protocol/memory_protocol.h"
 #include "replay/seeker/questions/data_races/race_detector.h"
 
 namespace stopline::races {

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/debug_build/build_run.h"
 
-#include "gdbmi/agent/protocol/wire.h"
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/ptrace_calls.h"
 #include "replay/seeker/questions/debug_build/deviation_meter.h"
 
@@ -32,7 +32,7 @@ int fatalSignalOf(Probe& probe) {
 
 std::shared_ptr<trace::SendSamples> mapSamples(int descriptor) {
     const std::string path = "/proc/" + std::to_string(::getppid()) + "/fd/" + std::to_string(descriptor);
-    const debuginfo::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     void* memory = ::mmap(nullptr, sizeof(trace::SendSamples), PROT_READ, MAP_SHARED, file.get(), 0);
     if (memory == MAP_FAILED) {
         throw seek::SearchError("has no memory for comparing its messages");

@@ -2,8 +2,8 @@
 // checks.
 #pragma once
 
-#include "gdbmi/agent/host/check_messages.h"
-#include "gdbmi/agent/protocol/debug_build_protocol.h"
+#include "replay/protocol/debug_build_protocol.h"
+#include "replay/protocol/host/check_messages.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/probe/replays.h"
 #include "replay/seeker/questions/debug_build/compiled_checks.h"

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/debug_build/compiled_checks.h"
 
-#include "gdbmi/agent/host/check_messages.h"
+#include "replay/protocol/host/check_messages.h"
 
 #include <algorithm>
 #include <libelf.h>

@@ -1,7 +1,7 @@
 // Tells rounding from larger differences between the messages of two builds.
 #pragma once
 
-#include "gdbmi/agent/protocol/debug_build_protocol.h"
+#include "replay/protocol/debug_build_protocol.h"
 #include "tracelib/format/control/other_build.h"
 
 namespace stopline::debug_build {

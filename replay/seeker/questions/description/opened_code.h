@@ -28,7 +28,7 @@ class OpenedCode {
     Dwarf_Die root = {};
 
   private:
-    debuginfo::FileDescriptor m_file;
+    FileDescriptor m_file;
     std::unique_ptr<Dwarf, decltype(&dwarf_end)> m_dwarf;
 };
 

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/dispatch/answer_cache.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 
 #include <algorithm>
 

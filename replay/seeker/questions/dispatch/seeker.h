@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/search_requests.h"
+#include "replay/protocol/search_requests.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "replay/seeker/mechanisms/search/trust/racing_accesses.h"
 #include "replay/seeker/mechanisms/search/trust/unset_messages.h"

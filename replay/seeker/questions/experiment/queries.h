@@ -1,8 +1,8 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/experiment_protocol.h"
-#include "gdbmi/agent/protocol/read_number.h"
-#include "gdbmi/agent/protocol/written_line.h"
+#include "replay/protocol/experiment_protocol.h"
+#include "replay/protocol/read_number.h"
+#include "replay/protocol/written_line.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
 namespace stopline::experiment {

@@ -1,5 +1,5 @@
 // Finds a number that was read from a file in the data that a rank has written, by the bytes around it.
-#include "gdbmi/agent/protocol/read_number.h"
+#include "replay/protocol/read_number.h"
 #include "replay/seeker/questions/experiment/kernel_writes.h"
 
 #include <algorithm>

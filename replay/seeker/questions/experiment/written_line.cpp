@@ -1,6 +1,6 @@
 // Finds a line in the data that a rank gives to the kernel, and then the statement that has put it into that
 // buffer.
-#include "gdbmi/agent/protocol/written_line.h"
+#include "replay/protocol/written_line.h"
 #include "replay/seeker/questions/experiment/kernel_writes.h"
 #include "replay/seeker/questions/origins/origin_search.h"
 

@@ -1,7 +1,7 @@
 // Finds arrays and their elements in a probe.
 #pragma once
 
-#include "gdbmi/agent/protocol/growth_protocol.h"
+#include "replay/protocol/growth_protocol.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "replay/seeker/questions/process_state/address_space.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/growth_protocol.h"
+#include "replay/protocol/growth_protocol.h"
 #include "replay/seeker/mechanisms/probe/replays.h"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/growth_protocol.h"
+#include "replay/protocol/growth_protocol.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
 #include <string>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/scan_range.h"
+#include "replay/protocol/scan_range.h"
 #include "replay/seeker/mechanisms/scan/code_counts.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "replay/seeker/questions/lines/python_counts.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/question_protocol.h"
+#include "replay/protocol/question_protocol.h"
 #include "replay/seeker/mechanisms/lines/line_resolver.h"
 #include "replay/seeker/mechanisms/scan/code_counts.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/reading_protocol.h"
+#include "replay/protocol/reading_protocol.h"
 #include "replay/seeker/questions/lines/count_store.h"
 
 namespace stopline::seek {

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/lines/section_visits.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/protocol/question_protocol.h"
 #include "replay/seeker/mechanisms/expression/constructs.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/flow/instruction.h"

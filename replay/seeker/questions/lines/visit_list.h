@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/visit_protocol.h"
+#include "replay/protocol/visit_protocol.h"
 #include "replay/seeker/mechanisms/expression/number.h"
 
 #include <mutex>

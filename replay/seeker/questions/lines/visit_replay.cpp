@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/lines/visit_replay.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
 #include "replay/seeker/mechanisms/search/gdb_helper.h"
 #include "replay/seeker/mechanisms/search/stops/site_conditions.h"

@@ -1,8 +1,8 @@
 #include "replay/seeker/questions/memory/checked_replay.h"
 
-#include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_census.h"
 #include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/questions/memory/discarded_loads.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/memory_protocol.h"
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
+#include "replay/protocol/memory_protocol.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/translation/code_cache.h"
 #include "replay/seeker/questions/data_races/site_table.h"

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/memory/memory_search.h"
 
-#include "gdbmi/agent/host/process_census.h"
-#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/process/process_census.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/questions/memory/access_search.h"
 #include "replay/seeker/questions/memory/race_search.h"
 #include "replay/seeker/questions/memory/unset_search.h"

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/memory/problem_report.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 

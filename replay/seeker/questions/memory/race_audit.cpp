@@ -1,8 +1,8 @@
 #include "replay/seeker/questions/memory/race_audit.h"
 
-#include "gdbmi/agent/protocol/verify_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/verify_protocol.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/search/trust/live_stop.h"
 #include "replay/seeker/mechanisms/search/trust/untraced_replay.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/number_protocol.h"
+#include "replay/protocol/number_protocol.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
 #include "replay/seeker/mechanisms/translation/sampling.h"
 

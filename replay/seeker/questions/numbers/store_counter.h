@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/number_protocol.h"
+#include "replay/protocol/number_protocol.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
 

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/origins/block_search.h"
 
-#include "gdbmi/agent/protocol/block_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/block_protocol.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/questions/origins/allocation_search.h"

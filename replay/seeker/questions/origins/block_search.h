@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/block_protocol.h"
+#include "replay/protocol/block_protocol.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
 namespace stopline::seek {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/register_protocol.h"
+#include "replay/protocol/register_protocol.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/origins/instruction_inputs.h"
 
-#include "gdbmi/agent/protocol/path_protocol.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/protocol/path_protocol.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
 #include "replay/seeker/questions/origins/crash_cause.h"
 #include "replay/seeker/questions/origins/operand_search.h"

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/origins/instruction_trace.h"
 
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/questions/origins/step_recorder.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/origins/operand_search.h"
 
-#include "gdbmi/agent/protocol/path_protocol.h"
+#include "replay/protocol/path_protocol.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/questions/origins/carried_values.h"

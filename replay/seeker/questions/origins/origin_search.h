@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/pending_send_protocol.h"
+#include "replay/protocol/pending_send_protocol.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include "replay/seeker/questions/origins/operand_search.h"

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/path/path_search.h"
 
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/scan/cache_mapping.h"
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/path_protocol.h"
+#include "replay/protocol/path_protocol.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
 namespace stopline::path {

@@ -1,8 +1,8 @@
 #include "replay/seeker/questions/peek/peek.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/function_names.h"
-#include "gdbmi/debuginfo/process_maps.h"
 #include "replay/seeker/questions/peek/plain_value.h"
 #include "tracelib/format/installed_copies.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/peek_protocol.h"
+#include "replay/protocol/peek_protocol.h"
 
 namespace stopline::peek {
 

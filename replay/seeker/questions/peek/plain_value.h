@@ -1,7 +1,7 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/peek_protocol.h"
 #include "gdbmi/debuginfo/process_image.h"
+#include "replay/protocol/peek_protocol.h"
 #include "replay/seeker/mechanisms/probe/process_memory.h"
 
 namespace stopline::peek {

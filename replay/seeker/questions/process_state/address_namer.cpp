@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/process_state/address_namer.h"
 
-#include "gdbmi/agent/protocol/untyped_names.h"
+#include "replay/protocol/untyped_names.h"
 
 #include <algorithm>
 #include <cstring>

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/elf_file.h"
-#include "gdbmi/debuginfo/process_maps.h"
 #include "replay/seeker/mechanisms/probe/process_memory.h"
 
 #include <map>
@@ -64,7 +64,7 @@ class AddressSpace {
     [[nodiscard]] bool isThreadStack(const debuginfo::Mapping& mapping) const;
 
     seek::ProcessMemory m_memory;
-    debuginfo::FileDescriptor m_pagemap;
+    FileDescriptor m_pagemap;
     std::vector<debuginfo::Mapping> m_mappings;
     Address m_break; ///< where the main heap starts
     std::vector<Range> m_reserved;

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/process_state/likely_causes.h"
 
-#include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "replay/protocol/untyped_names.h"
 
 #include <algorithm>
 #include <array>

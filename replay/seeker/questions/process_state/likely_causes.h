@@ -1,7 +1,7 @@
 // What the differences between a replay and the live rank suggest.
 #pragma once
 
-#include "gdbmi/agent/protocol/verify_protocol.h"
+#include "replay/protocol/verify_protocol.h"
 #include "replay/seeker/questions/process_state/memory_differences.h"
 
 namespace stopline::verify {

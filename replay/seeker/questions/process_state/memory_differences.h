@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/mark.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/questions/process_state/paired_walk.h"
 #include "replay/seeker/questions/process_state/unstable_memory.h"
 

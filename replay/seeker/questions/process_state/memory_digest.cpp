@@ -1,9 +1,9 @@
 #include "replay/seeker/questions/process_state/memory_digest.h"
 
-#include "gdbmi/agent/protocol/digest_protocol.h"
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/processor/registers.h"
 #include "gdbmi/debuginfo/data_layout.h"
+#include "replay/protocol/digest_protocol.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/ptrace_calls.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/questions/process_state/variable_names.h"

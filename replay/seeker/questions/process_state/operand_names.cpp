@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/process_state/operand_names.h"
 
-#include "gdbmi/agent/protocol/untyped_names.h"
+#include "replay/protocol/untyped_names.h"
 #include "replay/seeker/questions/process_state/address_namer.h"
 #include "replay/seeker/questions/process_state/located_root.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/verify_protocol.h"
+#include "replay/protocol/verify_protocol.h"
 #include "replay/seeker/questions/process_state/roots.h"
 #include "tracelib/format/control/python_control.h"
 

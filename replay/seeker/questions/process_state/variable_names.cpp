@@ -1,11 +1,11 @@
 #include "replay/seeker/questions/process_state/variable_names.h"
 
-#include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "gdbmi/source/brackets.h"
+#include "replay/protocol/untyped_names.h"
 #include "replay/seeker/mechanisms/names/entries.h"
 
 #include <charconv>

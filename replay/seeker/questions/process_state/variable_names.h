@@ -1,7 +1,7 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/verify_protocol.h"
 #include "gdbmi/debuginfo/dwarf_variables.h"
+#include "replay/protocol/verify_protocol.h"
 #include "replay/seeker/questions/process_state/memory_differences.h"
 #include "replay/seeker/questions/process_state/typed_path.h"
 

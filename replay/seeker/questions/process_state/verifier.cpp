@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/process_state/verifier.h"
 
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/mechanisms/search/trust/live_stop.h"

@@ -2,7 +2,7 @@
 // See resources/docs/internals/verification.md.
 #pragma once
 
-#include "gdbmi/agent/protocol/verify_protocol.h"
+#include "replay/protocol/verify_protocol.h"
 #include "replay/seeker/questions/process_state/paused_region.h"
 
 #include <chrono>

@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/python/observed_replay.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/mechanisms/scan/processors.h"

@@ -1,7 +1,7 @@
 // Single-steps one activation of a function, and reads its variables wherever they lose their locations.
 #pragma once
 
-#include "gdbmi/agent/protocol/register_protocol.h"
+#include "replay/protocol/register_protocol.h"
 #include "replay/seeker/mechanisms/expression/frame_code.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/mechanisms/search/history_search.h"

@@ -1,7 +1,7 @@
 // Finds the last values that the variables of a frame had at a location.
 #pragma once
 
-#include "gdbmi/agent/protocol/register_protocol.h"
+#include "replay/protocol/register_protocol.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
 namespace stopline::seek {

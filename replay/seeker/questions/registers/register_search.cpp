@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/registers/register_search.h"
 
-#include "gdbmi/agent/protocol/wire.h"
+#include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/questions/origins/crash_cause.h"

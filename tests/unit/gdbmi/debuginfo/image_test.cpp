@@ -1,6 +1,6 @@
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/debug_file.h"
 #include "gdbmi/debuginfo/elf_file.h"
-#include "gdbmi/debuginfo/process_maps.h"
 
 #include <gtest/gtest.h>
 

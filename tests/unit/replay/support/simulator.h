@@ -5,7 +5,7 @@
 
 #include "tests/unit/replay/support/program.h"
 
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 // Traces as plain data, and how to put them into a timeline in any interleaving.
 #pragma once
 
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 
 #include <cstdint>
 #include <functional>

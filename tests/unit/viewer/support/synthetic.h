@@ -1,7 +1,7 @@
 // Timelines written by hand for the tests, samples and benchmarks of the diagram.
 #pragma once
 
-#include "replay/timeline/timeline.h"
+#include "replay/model/timeline/timeline.h"
 
 #include <cstdint>
 #include <memory>

@@ -4,7 +4,7 @@ from typing import List
 
 from stopline_gdb.source.statements import closing, masked
 
-# replay/session/language/fortran_language.cpp has the same names.
+# replay/debugger/session/language/fortran_language.cpp has the same names.
 _DUMMIES = {"size": "array dim kind", "lbound": "array dim kind", "ubound": "array dim kind", "shape": "source kind",
             "allocated": "array", "associated": "pointer target", "kind": "x", "rank": "a", "loc": "x", "sizeof": "x",
             "abs": "a", "sqrt": "x", "mod": "a p", "modulo": "a p", "floor": "a kind", "ceiling": "a kind",

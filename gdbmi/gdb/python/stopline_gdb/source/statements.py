@@ -4,7 +4,7 @@ from typing import Iterator, List, NamedTuple
 
 _C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
 _FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
-# As in replay/session/language. Only the group is an assignment; the other alternatives skip tokens.
+# As in replay/debugger/session/language. Only the group is an assignment; the other alternatives skip tokens.
 _C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
                         r"(\+\+|--|<<=|>>=|=)")
 _FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|\b(?i:real|integer|logical|complex|character)\s*\(\s*(?i:kind)\s*=|(=)")

@@ -127,7 +127,7 @@ def _field(match: Any) -> str:
 
 
 def _message(pattern: str) -> str:
-    """A line follows for each doubt; see replay/session/language/value_doubt.h."""
+    """A line follows for each doubt; see replay/debugger/session/language/value_doubt.h."""
     field = re.compile(r"\{\{|\}\}|\{([^{}]+)\}")
     expressions = [text for text in field.findall(pattern) if text]
     if len(expressions) > 1:

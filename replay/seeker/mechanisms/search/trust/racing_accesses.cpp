@@ -1,7 +1,7 @@
 #include "replay/seeker/mechanisms/search/trust/racing_accesses.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/seeker/mechanisms/search/call_log.h"
 #include "replay/seeker/mechanisms/search/trust/untraced_replay.h"
 #include "tracelib/format/control/watch_file.h"

@@ -1,7 +1,7 @@
 #include "replay/seeker/mechanisms/search/trust/unset_values.h"
 
-#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/wire.h"
 
 #include <algorithm>
 #include <cstdlib>

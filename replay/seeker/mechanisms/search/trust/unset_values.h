@@ -2,7 +2,7 @@
 // another value in the past.
 #pragma once
 
-#include "gdbmi/agent/protocol/visit_protocol.h"
+#include "replay/protocol/visit_protocol.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
 
 #include <chrono>

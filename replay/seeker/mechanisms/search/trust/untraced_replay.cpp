@@ -1,7 +1,7 @@
 #include "replay/seeker/mechanisms/search/trust/untraced_replay.h"
 
-#include "gdbmi/agent/host/agent_process.h"
-#include "gdbmi/agent/host/fork_request.h"
+#include "gdbmi/base/process/agent_process.h"
+#include "replay/protocol/host/fork_request.h"
 
 #include <sys/resource.h>
 #include <thread>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/input_protocol.h"
+#include "replay/protocol/input_protocol.h"
 #include "replay/seeker/questions/experiment/inputs/hooked_replay.h"
 
 #include <deque>

@@ -1,6 +1,6 @@
 #include "tests/unit/replay/seeker/search/fake_rank.h"
 
-#include "gdbmi/agent/host/shared_block.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "tracelib/format/control/checkpoint_control.h"
 
 #include <csignal>

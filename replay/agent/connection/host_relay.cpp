@@ -1,0 +1,241 @@
+#include "replay/agent/connection/host_relay.h"
+
+#include "gdbmi/base/process/agent_process.h"
+#include "replay/protocol/host/agent_hold.h"
+#include "replay/protocol/link_timeout.h"
+#include "replay/protocol/rewind_protocol.h"
+
+#include <algorithm>
+#include <cstring>
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace stopline::agent {
+
+namespace {
+
+bool isPeekFrame(const Frame& frame) {
+    std::string_view body = frame.body;
+    DataHeader header{};
+    return frame.channel() == Channel::Data && takeDataHeader(body, header) &&
+           header.kind == DataHeader::Kind::Peek;
+}
+
+class HostRelay {
+  public:
+    explicit HostRelay(RelaySetup setup) : m_setup(std::move(setup)), m_debugger(*m_setup.debugger) {}
+
+    void run() {
+        acceptAgents();
+        while (!m_agents.empty() && m_debugger.open()) {
+            serve();
+        }
+        m_setup.listener = {};
+        m_debugger.open() ? leaveDebugger() : dismissAgents();
+    }
+
+  private:
+    /// The agents' frames wait in the agents while this much waits for the debugger.
+    static constexpr std::size_t kQueueLimit = 1 << 20;
+    /// An answer to a peek waits this long for its equals.
+    static constexpr std::int64_t kMergeNs = 50'000'000;
+    static constexpr int kPartingMs = 5000;
+
+    struct Agent {
+        std::unique_ptr<Connection> connection;
+        bool admitted = false; ///< it has shown the secret
+        bool dismissed = false;
+        int openPeeks = 0;
+    };
+
+    static pollfd waitOf(const Connection& connection, bool reads) {
+        const int events = (reads ? POLLIN : 0) | (connection.queued() > 0 ? POLLOUT : 0);
+        return {events != 0 ? connection.fd() : -1, short(events), 0};
+    }
+
+    void serve() {
+        std::vector<pollfd> waits{waitOf(m_debugger, true), {m_setup.listener.get(), POLLIN, 0}};
+        for (const auto& [number, agent] : m_agents) {
+            waits.push_back(waitOf(*agent.connection, m_debugger.queued() < kQueueLimit));
+        }
+        const std::int64_t leftMs = std::max<std::int64_t>(m_due - monotonicNs(), 0) / 1'000'000 + 1;
+        ::poll(waits.data(), waits.size(), m_merger.bytes() > 0 ? int(leftMs) : -1);
+        auto wait = waits.begin() + 2;
+        for (auto agent = m_agents.begin(); agent != m_agents.end(); ++wait) {
+            const bool stays = wait->revents == 0 || serveAgent(agent->first, agent->second);
+            agent = stays ? std::next(agent) : m_agents.erase(agent);
+        }
+        if (waits[0].revents != 0) {
+            serveDebugger();
+        }
+        if (waits[1].revents != 0) {
+            acceptAgents();
+        }
+        const auto peeks = [](const auto& agent) { return agent.second.openPeeks > 0; };
+        if (m_merger.bytes() > 0 && (monotonicNs() >= m_due || std::ranges::none_of(m_agents, peeks))) {
+            m_debugger.sendEncoded(m_merger.take());
+        }
+    }
+
+    void acceptAgents() {
+        for (int socket = 0;
+             (socket = ::accept4(m_setup.listener.get(), nullptr, nullptr, SOCK_NONBLOCK)) >= 0;) {
+            if (auto connection = std::make_unique<Connection>(socket); peerIsOwner(socket)) {
+                connection->send(kRelayChannel, m_setup.greeting);
+                m_agents[m_nextNumber++].connection = std::move(connection);
+            }
+        }
+        if (errno != EAGAIN) { // out of descriptors: the next agent starts another relay
+            m_setup.listener = {};
+        }
+    }
+
+    /// False if the agent has gone, or is a stranger.
+    bool serveAgent(std::uint32_t number, Agent& agent) {
+        agent.connection->flush();
+        const bool open = agent.connection->receive();
+        for (Frame frame; agent.connection->next(frame);) {
+            if (!std::exchange(agent.admitted, true) &&
+                (frame.channel() != Channel::Hello ||
+                 !equalConstantTime(textField(decodeFields(frame.body), "token"), m_setup.secret))) {
+                return false;
+            }
+            const bool answersPeek = isPeekFrame(frame);
+            agent.openPeeks -= answersPeek ? 1 : 0;
+            if (!answersPeek) {
+                m_due = 0;
+            } else if (m_merger.bytes() == 0) {
+                m_due = monotonicNs() + kMergeNs;
+            }
+            m_merger.add(number, frame.channel(), frame.body);
+        }
+        if (!open && agent.admitted) {
+            m_merger.add(number, kRelayChannel, kRelayEnd);
+            m_due = 0;
+        }
+        if (agent.dismissed && agent.connection->queued() == 0) {
+            ::shutdown(agent.connection->fd(), SHUT_WR);
+        }
+        return open;
+    }
+
+    void serveDebugger() {
+        m_debugger.flush();
+        const bool sound = m_debugger.receive();
+        for (Frame frame; m_debugger.next(frame);) {
+            m_answered = true;
+            if (frame.channel() == Channel::Config && !std::exchange(m_configured, true)) {
+                m_records = numberField(decodeFields(frame.body), "record", 0) != 0;
+                if (const std::int64_t outage = numberField(decodeFields(frame.body), "outage", 0);
+                    outage > 0) {
+                    limitOutage(m_debugger.fd(), std::chrono::seconds(outage));
+                }
+            }
+            for (const std::uint32_t number : m_splitter.agentsOf(frame)) {
+                if (const auto agent = m_agents.find(number); agent != m_agents.end()) {
+                    pass(frame, agent->second);
+                }
+            }
+        }
+        if (m_splitter.broken() || (!sound && m_debugger.open())) {
+            ::_exit(1); // the agents connect directly
+        }
+    }
+
+    static void pass(const Frame& frame, Agent& agent) {
+        agent.openPeeks += isPeekFrame(frame) ? 1 : 0;
+        agent.dismissed = agent.dismissed || isRelayEnd(frame);
+        agent.connection->send(frame.channel(), frame.body);
+        if (agent.dismissed && agent.connection->queued() == 0) {
+            ::shutdown(agent.connection->fd(), SHUT_WR);
+        }
+    }
+
+    /// Closing a socket with unread bytes would drop the unsent ones.
+    void leaveDebugger() {
+        m_debugger.sendEncoded(m_merger.take());
+        m_debugger.flushFor(kPartingMs);
+        ::shutdown(m_debugger.fd(), SHUT_WR);
+        for (pollfd wait{m_debugger.fd(), POLLIN, 0};
+             ::poll(&wait, 1, kPartingMs) > 0 && m_debugger.receive();) {
+        }
+    }
+
+    /// A debugger that has never answered may have dropped the relay as too slow, so its agents try
+    /// themselves. So do the agents of a recorder, which outlive their connections.
+    void dismissAgents() {
+        for (auto& [number, agent] : m_agents) {
+            if (m_answered && !m_records) {
+                agent.connection->send(kRelayChannel, kRelayEnd);
+            }
+        }
+        std::erase_if(m_agents, [](const auto& agent) { return agent.second.connection->queued() == 0; });
+        for (auto& [number, agent] : m_agents) {
+            agent.connection->flushFor(kPartingMs / int(m_agents.size()));
+        }
+    }
+
+    RelaySetup m_setup;
+    Connection& m_debugger;
+    std::map<std::uint32_t, Agent> m_agents;
+    std::uint32_t m_nextNumber = 0;
+    FrameMerger m_merger;
+    FrameSplitter m_splitter;
+    std::int64_t m_due = 0; ///< when the merged frames must leave
+    bool m_answered = false;
+    bool m_configured = false;
+    bool m_records = false;
+};
+
+/// Gives up what the launcher has set up for a rank. It would wait for the pipes, and signal the session.
+void detachFromRank(int listener, int debugger) {
+    ::setsid();
+    ::prctl(PR_SET_NAME, "stopline-relay");
+    const int last = std::max(listener, debugger);
+    closeDescriptorsFrom(last + 1);
+    for (int fd = 0; fd < last; ++fd) {
+        if (fd != listener && fd != debugger) {
+            ::close(fd);
+        }
+    }
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+        files.rlim_cur = files.rlim_max;
+        ::setrlimit(RLIMIT_NOFILE, &files);
+    }
+    cpu_set_t all;
+    std::memset(&all, 0xff, sizeof all);
+    ::sched_setaffinity(0, sizeof all, &all);
+}
+
+} // namespace
+
+void startRelay(RelaySetup setup) {
+    // An agent ends its descendants with its rank, so it must not adopt this one.
+    ::prctl(PR_SET_CHILD_SUBREAPER, 0);
+    const pid_t child = ::fork();
+    if (child == 0) {
+        detachFromRank(setup.listener.get(), setup.debugger->fd());
+        if (::fork() == 0) {
+            HostRelay(std::move(setup)).run();
+        }
+        ::_exit(0);
+    }
+    if (child > 0) {
+        ::waitpid(child, nullptr, 0);
+    }
+    ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+}
+
+bool peerIsOwner(int socket) {
+    ucred peer{};
+    socklen_t size = sizeof peer;
+    return ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == ::geteuid();
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "gdbmi/debuginfo/elf_file.h"
+#include "replay/agent/connection/agent_connection.h"
+
+namespace stopline::agent {
+
+/// What the first agent of a host hands to its relay.
+struct RelaySetup {
+    FileDescriptor listener;
+    std::unique_ptr<Connection> debugger; ///< has sent the relay's Hello
+    std::string secret;
+    std::string greeting; ///< for each agent
+};
+
+/// Forks the process that joins the agents at the listener to the debugger. It is nobody's rank, so it
+/// outlives the caller, and ends with its last agent. The caller must have one thread only.
+void startRelay(RelaySetup setup);
+
+/// The process at the other end of a local socket has this one's user.
+[[nodiscard]] bool peerIsOwner(int socket);
+
+} // namespace stopline::agent

@@ -1,0 +1,46 @@
+// Restores the connection of a recording agent. See resources/docs/internals/outages.md.
+#pragma once
+
+#include "replay/agent/connection/remote_dial.h"
+
+#include <chrono>
+#include <poll.h>
+
+namespace stopline::agent {
+
+class Reconnection {
+  public:
+    enum class State : std::uint8_t {
+        Connected,
+        Interrupted, ///< the rank still waits for the recorder, at a failure and at its end
+        Unreachable, ///< it waits no longer, but the attempts go on
+        Dismissed,   ///< the recorder takes no more frames of this agent
+        Killed,      ///< the recorder was on this host, and has ended
+    };
+
+    /// `hello` has been sent on `recorder`. `patience` is the longest time in the state Interrupted.
+    Reconnection(Connection& recorder, DebuggerAddress address, Fields hello, std::chrono::seconds patience);
+
+    /// Never blocks.
+    State update();
+    /// Ready when update() has news.
+    [[nodiscard]] pollfd wait() const;
+
+  private:
+    struct Attempt;
+
+    void startAttempt();
+    void finishAttempt();
+
+    Connection& m_recorder;
+    DebuggerAddress m_address;
+    Fields m_hello;
+    std::chrono::seconds m_patience;
+    State m_state = State::Connected;
+    std::shared_ptr<Attempt> m_attempt; ///< shared with its thread
+    std::int64_t m_lostAt = 0;
+    std::int64_t m_nextAttempt = 0;
+    std::int64_t m_pauseNs = 0;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,188 @@
+#include "replay/agent/history/set_image.h"
+
+#include "gdbmi/base/processor/float_flags.h"
+#include "replay/agent/history/shared_pieces.h"
+#include "replay/agent/images/checkpoint_description.h"
+#include "replay/agent/live/traced_thread.h"
+#include "replay/protocol/history/history_error.h"
+#include "replay/protocol/host/agent_hold.h"
+#include "replay/protocol/wire.h"
+
+#include <fcntl.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+namespace stopline::agent {
+
+namespace {
+
+/// Appends pieces to a file that the ranks of a host share. A batch system counts the page cache as memory of
+/// the job, so only a few pieces stay there.
+class PieceAppender {
+  public:
+    PieceAppender(const history::HistoryFolder& folder, const history::SetFile& file)
+        : m_path(folder.pathOf(file)), m_file(folder.openToAppend(file)) {}
+
+    /// Returns their place.
+    ImageRange add(std::string_view bytes) {
+        constexpr std::size_t kCachedPieces = 16;
+        history::appendWhole(m_file.get(), bytes, m_path);
+        const auto end = std::uint64_t(::lseek(m_file.get(), 0, SEEK_CUR));
+        m_pieces.push_back({.begin = end - bytes.size(), .end = end});
+        ::sync_file_range(m_file.get(), off_t(m_pieces.back().begin), std::ssize(bytes),
+                          SYNC_FILE_RANGE_WRITE);
+        if (m_pieces.size() > m_evicted + kCachedPieces) {
+            evictNext();
+        }
+        return m_pieces.back();
+    }
+
+    void finish() {
+        while (m_evicted < m_pieces.size()) {
+            evictNext();
+        }
+        if (::close(::dup(m_file.get())) != 0) { // NFS reports a full disk only then
+            throw history::HistoryError::ofSystem(m_path + " cannot be written");
+        }
+    }
+
+  private:
+    void evictNext() {
+        const ImageRange piece = m_pieces[m_evicted++];
+        if (::sync_file_range(m_file.get(), off_t(piece.begin), off_t(piece.bytes()),
+                              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE |
+                                  SYNC_FILE_RANGE_WAIT_AFTER) != 0 &&
+            (errno == EIO || errno == ENOSPC || errno == EDQUOT)) {
+            throw history::HistoryError::ofSystem(m_path + " cannot be written");
+        }
+        ::posix_fadvise(m_file.get(), off_t(piece.begin), off_t(piece.bytes()), POSIX_FADV_DONTNEED);
+    }
+
+    std::string m_path;
+    FileDescriptor m_file;
+    std::vector<ImageRange> m_pieces;
+    std::size_t m_evicted = 0;
+};
+
+/// Of the sleeping copy whose memory is the image, so the rank itself is not touched. Nothing without ptrace.
+std::optional<bool> floatFlagsOf(pid_t copy) {
+    const TracedThread thread(copy);
+    if (!thread.request(PTRACE_SEIZE) || !thread.request(PTRACE_INTERRUPT) ||
+        ::waitpid(copy, nullptr, __WALL) != copy) {
+        return std::nullopt;
+    }
+    const bool hasRaised = processor::hasRaisedFloatException(copy);
+    thread.request(PTRACE_DETACH);
+    return hasRaised;
+}
+
+} // namespace
+
+SetImage::SetImage(const Source& source, const history::Order& order)
+    : m_order(order), m_process(source.header, source.checkpoint.info.position),
+      m_progressTime(monotonicNs()) {
+    if (m_shared.valid() && m_process.valid()) {
+        m_process.replay().image.wanted = 1;
+        if (m_process.start(source.checkpoint) && m_process.pid() > 0) {
+            m_writer.emplace("stopline-image", m_shared->failure, [&] { write(source); });
+            return;
+        }
+    }
+    m_whyFailed = "it cannot be forked: the host is out of memory or processes";
+}
+
+void SetImage::write(const Source& source) {
+    const history::RankSettings& settings = source.settings;
+    CheckpointImage image = describeCheckpoint(m_process, source.checkpoint.info);
+    describeRank(source.header, image);
+    image.save = m_order.set;
+    image.logEnd = image.checkpoint.position;
+    image.lastEvent = image.checkpoint.event;
+    const pid_t rank = source.header.pid.load();
+    LentMemory lent(rank, source.pause);
+    ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank),
+                       {.process = m_process.pid(), .parent = rank, .lent = &lent}, source.libraries,
+                       source.log);
+    m_shared->imageBytes = writer.image().dataBytes();
+    if (m_shared->imageBytes > m_order.mostImageBytes) {
+        return;
+    }
+    history::StoredSetImage stored{.pieces = writeData(settings, writer)};
+    stored.description = wire::encode(writer.image());
+    const history::SetFile states{
+        .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
+    settings.folder.append(states, history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)),
+                           false);
+    if (const std::optional<bool> hasRaised = floatFlagsOf(m_process.pid())) {
+        settings.folder.append(states, history::RecordKind::FloatFlags, settings.rank,
+                               wire::encode(*hasRaised), false);
+    }
+    // This comes last, because the rank compares the memory with its log right after it.
+    const ProcessMemory live({.process = rank});
+    const auto readAgain = [&](std::uint64_t address, std::span<char> bytes) {
+        ++m_shared->steps;
+        return live.read(address, bytes);
+    };
+    lent.publishChanges(readAgain, source.pause);
+}
+
+std::vector<ImageRange> SetImage::writeData(const history::RankSettings& settings, ImageWriter& writer) {
+    PieceAppender file(settings.folder,
+                       {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
+    const auto append = [&](std::string_view bytes) {
+        m_shared->storedBytes += bytes.size();
+        return file.add(bytes);
+    };
+    std::vector<ImageRange> pieces;
+    std::optional<SharedPieces> shared;
+    writer.writeTo([&](std::string_view bytes, std::uint64_t) {
+        if (shared && shared->source() != writer.sourceOfPiece()) {
+            shared->publish();
+            shared.reset();
+        }
+        if (!shared && !writer.sourceOfPiece().empty()) {
+            shared.emplace(settings, m_order.set, writer.sourceOfPiece(), [this] { ++m_shared->steps; });
+        }
+        pieces.push_back(shared ? shared->store(bytes, append) : append(bytes));
+        ++m_shared->steps;
+    });
+    if (shared) {
+        shared->publish();
+    }
+    file.finish();
+    return pieces;
+}
+
+void SetImage::reaped(pid_t pid, int status) {
+    if (m_process.valid()) {
+        m_process.reaped(pid, status);
+    }
+    if (m_writer) {
+        m_writer->reaped(pid, status);
+    }
+}
+
+history::RankReport::Cut SetImage::state() {
+    using Cut = history::RankReport::Cut;
+    constexpr std::int64_t kStalledDiskNs = 30'000'000'000;
+    if (!m_writer) {
+        return Cut::Failed;
+    }
+    if (m_writer->isOver()) {
+        m_whyFailed = m_writer->whyFailed();
+        if (!m_whyFailed.empty()) {
+            return Cut::Failed;
+        }
+        return bytes() > m_order.mostImageBytes ? Cut::TooLarge : Cut::Written;
+    }
+    if (const std::uint64_t steps = m_shared->steps; std::exchange(m_seenSteps, steps) != steps) {
+        m_progressTime = monotonicNs();
+    }
+    if (monotonicNs() > m_progressTime + kStalledDiskNs) {
+        m_whyFailed = "its disk has taken no data for 30 s";
+        return Cut::Failed;
+    }
+    return Cut::Writing;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,36 @@
+#include "replay/agent/images/checkpoint_description.h"
+
+#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/processor/restoration.h"
+#include "replay/agent/images/image_error.h"
+#include "replay/agent/images/process_description.h"
+#include "replay/protocol/host/agent_hold.h"
+
+namespace stopline::agent {
+
+CheckpointImage describeCheckpoint(const ReplayProcess& process, const trace::CheckpointInfo& checkpoint) {
+    constexpr std::int64_t kPatienceNs = 30'000'000'000;
+    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
+         process.replay().image.ready.load() == 0;) {
+        if (process.pid() <= 0 || hasEnded(process.pid()) || monotonicNs() > deadline) {
+            throw ImageError("its checkpoint could not be forked: the host is out of memory or processes");
+        }
+        ::usleep(1000);
+    }
+    CheckpointImage image;
+    image.checkpoint = checkpoint;
+    image.process = describeProcess(process.pid());
+    image.entry = process.replay().image.entry;
+    return image;
+}
+
+void describeRank(const trace::MappingHeader& header, CheckpointImage& image) {
+    processor::Features features = processor::features();
+    image.instructions = std::move(features.instructions);
+    image.registers = std::move(features.registers);
+    image.controlBytes = sizeof(trace::DataControl);
+    image.header = {header.stopFunction, header.libraryBase, header.mpiLinked, header.worldRank,
+                    header.worldSize};
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,52 @@
+// Reads the memory of a process that does not run, for its image.
+#pragma once
+
+#include "replay/agent/images/lent_memory.h"
+#include "replay/agent/images/own_libraries.h"
+#include "replay/agent/images/stopped_rank.h"
+#include "replay/protocol/checkpoint_image.h"
+
+#include <memory>
+#include <span>
+
+namespace stopline::agent {
+
+/// All members throw ImageError.
+class ProcessMemory {
+  public:
+    struct Source {
+        pid_t process = 0;
+        StoppedRank* stopped = nullptr; ///< holds a live process during describe()
+        /// 0, or the process from which this one was forked, and which has not run since. The mappings that
+        /// it has excluded from forks then count too.
+        pid_t parent = 0;
+        LentMemory* lent = nullptr; ///< of that parent
+        /// Is called often during long work that blocks the agent, and may throw to end it.
+        std::function<void()> checkTime = [] {};
+    };
+
+    explicit ProcessMemory(const Source& source);
+
+    /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
+    void describe(const OwnLibraries& own, CheckpointImage& image);
+    /// A part of those runs.
+    void copy(std::uint64_t address, std::span<char> bytes) const;
+
+    /// Returns how many bytes it has read before the memory ends.
+    [[nodiscard]] std::size_t read(std::uint64_t address, std::span<char> bytes) const;
+    void checkTime() const { m_source.checkTime(); }
+    [[nodiscard]] pid_t pid() const { return m_source.process; }
+    [[nodiscard]] const LentMemory::Part* lentPartAt(std::uint64_t address) const {
+        return m_source.lent != nullptr ? m_source.lent->partAt(address) : nullptr;
+    }
+
+  private:
+    Source m_source;
+    FileDescriptor m_file;
+    ImageRange m_vdso;
+    std::string m_portableVdso; ///< takes its place
+    std::unique_ptr<ProcessMemory> m_parent;
+    std::vector<ImageRange> m_excluded; ///< ascending
+};
+
+} // namespace stopline::agent

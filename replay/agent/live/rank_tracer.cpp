@@ -1,0 +1,250 @@
+#include "replay/agent/live/rank_tracer.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/agent_process.h"
+#include "replay/agent/images/loader_names.h"
+#include "replay/agent/process_bytes.h"
+
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <utility>
+
+namespace stopline::agent {
+
+namespace {
+
+/// The signals that GdbSession passes without a stop, and those of job control.
+bool passesUnseen(int signal) {
+    constexpr int kFirstRealTime = 32;
+    constexpr std::array kPassed{SIGUSR1, SIGUSR2,  SIGCHLD, SIGALRM, SIGVTALRM, SIGPROF, SIGURG,
+                                 SIGIO,   SIGWINCH, SIGCONT, SIGTSTP, SIGTTIN,   SIGTTOU};
+    return signal >= kFirstRealTime || std::ranges::count(kPassed, signal) != 0;
+}
+
+void toggleMember(std::set<pid_t>& tasks, pid_t task) {
+    if (tasks.erase(task) == 0) {
+        tasks.insert(task);
+    }
+}
+
+} // namespace
+
+void RankTracer::seize(pid_t process, std::uint64_t stopFunction) {
+    STOPLINE_ASSERT(m_process == 0, "a rank is seized once");
+    constexpr long kOptions =
+        PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC | PTRACE_O_TRACEEXIT;
+    for (bool found = true; std::exchange(found, false);) { // a thread may start another before it is seized
+        for (const pid_t thread : threadsOf(process)) {
+            if (!m_threads.contains(thread) && TracedThread(thread).request(PTRACE_SEIZE, kOptions)) {
+                m_threads[thread] = {};
+                found = true;
+            }
+        }
+    }
+    if (m_threads.empty()) {
+        release();
+        return;
+    }
+    m_process = process;
+    watchStopFunction(stopFunction);
+    stopAll(m_breakpoint != 0 ? Kind::Seized : Kind::Released, process);
+}
+
+void RankTracer::watchStopFunction(std::uint64_t address) {
+    if (m_process != 0 && m_breakpoint == 0) {
+        const ProcessBytes memory(m_process);
+        m_original = memory.read(address, processor::kBreakpoint.size());
+        m_breakpoint = memory.write(address, processor::kBreakpoint) ? address : 0;
+    }
+}
+
+void RankTracer::setBreakpoint(pid_t task, bool inserted) const {
+    if (m_breakpoint != 0) { // it fails only if the task has ended
+        std::ignore = ProcessBytes(task).write(m_breakpoint, inserted ? processor::kBreakpoint : m_original);
+    }
+}
+
+bool RankTracer::isBehindBreakpoint(pid_t thread) const {
+    return m_breakpoint != 0 &&
+           TracedThread(thread).registers().pc() == m_breakpoint + processor::kTrapDistance;
+}
+
+void RankTracer::pause(pid_t thread) {
+    if (m_state == State::Running) {
+        stopAll(Kind::Paused, thread);
+    }
+}
+
+void RankTracer::resume() {
+    if (m_state != State::Stopped) {
+        return;
+    }
+    m_state = State::Running;
+    for (auto& [id, thread] : m_threads) {
+        TracedThread(id).request(PTRACE_CONT, std::exchange(thread, {}).signal);
+    }
+}
+
+void RankTracer::release() {
+    stopAll(Kind::Released, 0);
+    reportIfStopped();
+}
+
+std::optional<processor::Registers> RankTracer::registers() const {
+    return m_state == State::Stopped && m_threads.contains(m_reported)
+               ? std::optional(TracedThread(m_reported).registers())
+               : std::nullopt;
+}
+
+void RankTracer::notice(pid_t task, int status) {
+    const int event = status >> 16;
+    if (!WIFSTOPPED(status)) {
+        m_threads.erase(task);
+        m_halfBorn.erase(task);
+    } else if (event == PTRACE_EVENT_EXIT) {
+        if (m_threads.erase(task) != 0 && task == m_process) {
+            m_report({.kind = Kind::Exiting, .libraries = changedLibraries(task)});
+        }
+        m_halfBorn.erase(task);
+        // A wrapper script collects the status of its child, unless the agent is told first.
+        TracedThread(task).request(task == m_process ? PTRACE_CONT : PTRACE_DETACH);
+    } else if (m_threads.contains(task) || event == PTRACE_EVENT_EXEC) {
+        onStop(task, WSTOPSIG(status), event);
+    } else {
+        onBirth(task);
+    }
+    reportIfStopped();
+}
+
+void RankTracer::onBirth(pid_t task) {
+    toggleMember(m_halfBorn, task);
+    if (::syscall(SYS_tgkill, m_process, task, 0) == 0) {
+        onStop(task, SIGTRAP, PTRACE_EVENT_STOP);
+        return;
+    }
+    setBreakpoint(task, false);
+    setBreakpoint(m_process, true); // the two may share their memory
+    TracedThread(task).request(PTRACE_DETACH);
+}
+
+void RankTracer::onStop(pid_t thread, int signal, int event) {
+    const TracedThread traced(thread);
+    if (event == PTRACE_EVENT_STOP && isBehindBreakpoint(thread)) {
+        traced.request(PTRACE_CONT); // the interrupt has overtaken the trap, which comes next
+        return;
+    }
+    if (event == PTRACE_EVENT_STOP && signal != SIGTRAP && m_state == State::Running) {
+        traced.request(PTRACE_LISTEN); // job control has stopped it until SIGCONT
+        return;
+    }
+    m_threads[thread] = {true};
+    if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK) {
+        unsigned long child = 0;
+        ::ptrace(PTRACE_GETEVENTMSG, thread, nullptr, &child);
+        // A short-lived one may have come and gone.
+        if (m_halfBorn.erase(pid_t(child)) == 0 && tracerOf(pid_t(child)) == ::getpid()) {
+            m_halfBorn.insert(pid_t(child));
+        }
+    } else if (event == PTRACE_EVENT_EXEC) {
+        m_threads = {{thread, {true}}};
+        m_halfBorn.clear();
+        m_breakpoint = 0;
+        stopAll(Kind::Exec, thread);
+    } else if (event == 0) {
+        onSignal(thread, signal);
+    }
+    if (m_state == State::Running) {
+        traced.request(PTRACE_CONT, std::exchange(m_threads[thread], {}).signal);
+    }
+}
+
+void RankTracer::onSignal(pid_t thread, int signal) {
+    if (signal == SIGTRAP && isBehindBreakpoint(thread)) {
+        // If another stop wins, the thread hits the breakpoint again later.
+        processor::Registers registers = TracedThread(thread).registers();
+        registers.setPc(m_breakpoint);
+        TracedThread(thread).setRegisters(registers);
+        stopAll(Kind::StopFunction, thread);
+    } else if (signal == SIGSTOP) {
+        stopAll(Kind::Paused, thread);
+    } else {
+        m_threads[thread].signal = signal;
+        if (!passesUnseen(signal)) {
+            stopAll(Kind::Signal, thread);
+        }
+    }
+}
+
+void RankTracer::stopAll(Kind reason, pid_t thread) {
+    if (m_state != State::Stopping || reason > m_reason) {
+        m_reason = reason;
+        m_reported = thread;
+    }
+    if (std::exchange(m_state, State::Stopping) == State::Running) {
+        for (const auto& [id, one] : m_threads) {
+            if (!one.stopped) {
+                TracedThread(id).request(PTRACE_INTERRUPT);
+            }
+        }
+    }
+}
+
+void RankTracer::reportIfStopped() {
+    if (m_state != State::Stopping || (!m_halfBorn.empty() && !m_threads.empty()) ||
+        !std::ranges::all_of(m_threads, [](const auto& one) { return one.second.stopped; })) {
+        return;
+    }
+    m_state = State::Stopped;
+    STOPLINE_LOG("has stopped ", m_threads.size(), " threads for reason ", m_reason);
+    if (m_reason == Kind::Released) {
+        detach();
+        return;
+    }
+    std::vector<pid_t> order = threadsOf(m_process);
+    if (!m_threads.contains(m_reported)) {
+        const auto first = std::ranges::find_if(order, [this](pid_t one) { return m_threads.contains(one); });
+        if (first == order.end()) {
+            return; // the rank is ending
+        }
+        m_reported = *first;
+    } else if (m_reason == Kind::StopFunction) {
+        setBreakpoint(m_reported, false);
+        TracedThread(m_reported).stepOut();
+        setBreakpoint(m_reported, true);
+    }
+    const processor::Registers now = TracedThread(m_reported).registers();
+    std::error_code error;
+    m_report({m_reason, int(std::ranges::find(order, m_reported) - order.begin()) + 1, now.pc(), now.sp(),
+              m_reason == Kind::Exec
+                  ? std::filesystem::read_symlink("/proc/" + std::to_string(m_process) + "/exe", error)
+                  : "",
+              changedLibraries(m_reported)});
+}
+
+void RankTracer::detach() {
+    TracerReport report{Kind::Released};
+    if (!m_threads.empty()) {
+        setBreakpoint(m_threads.begin()->first, false);
+        report.pc = TracedThread(m_threads.begin()->first).registers().pc();
+        report.libraries = changedLibraries(m_threads.begin()->first);
+    }
+    for (const auto& [id, thread] : m_threads) {
+        TracedThread(id).enterGroupStop(m_process, thread.signal);
+    }
+    for (const auto& [id, thread] : std::exchange(m_threads, {})) {
+        TracedThread(id).request(PTRACE_DETACH);
+    }
+    m_process = 0;
+    m_report(std::move(report));
+}
+
+std::vector<std::string> RankTracer::changedLibraries(pid_t thread) {
+    std::vector<std::string> now = loadedLibraries(thread);
+    return std::exchange(m_libraries, now) == now ? std::vector<std::string>() : now;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,15 @@
+stopline_component(stopline_findings checks/findings GROUPED APART hangs memory messages one_sided QT core USES stopline_recordings stopline_protocol)
+stopline_component(stopline_report checks/report QT core USES stopline_findings stopline_output)
+
+stopline_component(stopline_compare comparison GROUPED APART sections EXCEPT data_files differences QT core
+    USES stopline_chains stopline_coverage stopline_debuginfo)
+stopline_component(stopline_differences comparison/differences QT core USES stopline_compare)
+add_subdirectory(comparison/data_files)
+
+stopline_component(stopline_explain_results explain/results QT core USES stopline_differences PRIVATE ZLIB::ZLIB)
+stopline_component(stopline_explain explain GROUPED APART "growth|inputs|reruns" "plans|comparison" EXCEPT results QT core
+    USES stopline_explain_results stopline_report stopline_inspect stopline_steps)
+
+stopline_join_units(stopline_findings)
+stopline_join_units(stopline_compare)
+stopline_join_units(stopline_differences stopline_report)

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/analyses/checks/findings/evidence/evidence.h"
+
+namespace stopline::replay {
+
+/// Ranks that wait for each other, grouped by their call sites.
+class WaitGraph {
+  public:
+    /// A rank without `awaited` ranks has ended. Their lists must outlive the graph.
+    void add(FindingSide side, std::vector<SharedClause> awaited, const QString& detail = {});
+    /// The rank that was added last polls instead of waiting.
+    void markPolling() { m_members.back().polls = true; }
+    /// `verbs` is "waits" and "wait", or the like. `sentence` has %1 for the list of the groups.
+    Finding& report(FindingKind kind, const QString& sentence, const std::pair<QString, QString>& verbs,
+                    FindingList& findings);
+    /// In order.
+    [[nodiscard]] QVector<RankId> awaited() const;
+
+  private:
+    struct Member {
+        FindingSide side;
+        std::vector<SharedClause> awaited;
+        QString detail;
+        bool polls = false;
+    };
+    [[nodiscard]] std::vector<Member> groups() const;
+    [[nodiscard]] bool isAwaited(const Member& group) const;
+
+    std::vector<Member> m_members;
+    QVector<RankId> m_awaited; ///< set by report()
+};
+
+} // namespace stopline::replay

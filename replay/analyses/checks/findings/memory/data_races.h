@@ -1,0 +1,11 @@
+#pragma once
+
+#include "replay/analyses/checks/findings/memory/memory_findings.h"
+
+namespace stopline::replay {
+
+/// One finding for each variable and pair of lines. The first rank's race speaks for the others.
+[[nodiscard]] std::vector<Finding> dataRaceFindings(const Evidence& evidence,
+                                                    std::span<const RankMemory> ranks);
+
+} // namespace stopline::replay

@@ -1,0 +1,215 @@
+#include "replay/analyses/checks/findings/one_sided/call_edges.h"
+
+#include "replay/analyses/checks/findings/one_sided/window_facts.h"
+#include "replay/model/describe/argument_words.h"
+#include "tracelib/format/functions/data_flow.h"
+#include "tracelib/format/functions/function_forms.h"
+
+namespace stopline::replay {
+
+namespace {
+
+trace::DataFlow flowOfCollective(const Collective& collective) {
+    const trace::DataFlow flow = trace::dataFlow(trace::plainFunction(collective.function));
+    const bool rooted = flow == trace::DataFlow::FromRoot || flow == trace::DataFlow::ToRoot;
+    return flow == trace::DataFlow::Prefix || (rooted && collective.root) ? flow : trace::DataFlow::All;
+}
+
+} // namespace
+
+RankEvent CallEdges::beginOf(CallRef call) const {
+    return {call.rank, m_evidence.timeline.call(call).begin.value()};
+}
+
+std::vector<RankId> CallEdges::groupOf(CallRef call) const {
+    const DetailsPtr arguments = m_details.arguments(call);
+    std::vector<RankId> ranks;
+    for (const std::int32_t peer : arguments->peers) {
+        if (const std::int32_t world = worldRank(m_evidence.timeline, call.rank, arguments->comm, peer);
+            world >= 0) {
+            ranks.emplace_back(world);
+        }
+    }
+    return ranks;
+}
+
+void CallEdges::begin(CallRef call) {
+    if (const auto index = m_evidence.timeline.collectiveOf(call)) {
+        const Collective collective = m_evidence.timeline.collectives()[index->value()];
+        const auto position =
+            std::size_t(std::ranges::find(collective.members, call.rank) - collective.members.begin());
+        if (position < collective.members.size() && collective.arrived[position] == MaybeCall(call) &&
+            collective.finished[position]) {
+            m_collectives.emplace(*collective.finished[position], *index);
+        }
+    }
+    const trace::FunctionId function = m_details.arguments(call)->function;
+    if (m_details.classOf(call) != trace::CallClass::WinSync) {
+        return;
+    }
+    const std::uint64_t window = m_details.windowIdOf(call);
+    if (function == trace::FunctionId::Win_post) {
+        for (const RankId origin : m_exposed[{window, call.rank}] = groupOf(call)) {
+            m_posts[{window, origin, call.rank}].push_back(beginOf(call));
+        }
+    } else if (function == trace::FunctionId::Win_start) {
+        m_accessed[{window, call.rank}] = groupOf(call);
+    } else if (function == trace::FunctionId::Win_complete) {
+        for (const RankId target : std::exchange(m_accessed[{window, call.rank}], {})) {
+            m_completes[{window, call.rank, target}].push_back(beginOf(call));
+        }
+    }
+}
+
+std::vector<CallEdges::Link> CallEdges::awaitedLinks(CallRef call) const {
+    const trace::FunctionId function = m_details.arguments(call)->function;
+    const bool starts = function == trace::FunctionId::Win_start;
+    const bool waits = function == trace::FunctionId::Win_wait ||
+                       (function == trace::FunctionId::Win_test && m_evidence.results(call).flag);
+    std::vector<Link> links;
+    if (starts || waits) {
+        const std::uint64_t window = m_details.windowIdOf(call);
+        const auto& groups = starts ? m_accessed : m_exposed;
+        if (const auto group = groups.find({window, call.rank}); group != groups.end()) {
+            for (const RankId peer : group->second) {
+                links.emplace_back(window, starts ? call.rank : peer, starts ? peer : call.rank);
+            }
+        }
+    }
+    return links;
+}
+
+/// The probed message is the next one of its kind that the rank receives.
+MaybeCall CallEdges::probedSend(CallRef call) const {
+    constexpr std::uint32_t kMostCalls = 4096;
+    const Timeline& timeline = m_evidence.timeline;
+    const DetailsPtr arguments = m_details.arguments(call);
+    const trace::EventDetails& results = m_evidence.results(call);
+    const RankId sender(results.flag ? worldRank(timeline, call.rank, arguments->comm, results.status.source)
+                                     : -1);
+    const std::uint32_t last = std::min(timeline.callCount(call.rank), call.call.value() + kMostCalls);
+    for (std::uint32_t next = call.call.value(); sender.value() >= 0 && next < last; ++next) {
+        const CallRef receive{call.rank, CallIndex(next)};
+        for (const MessageIndex index : timeline.messagesOf(receive)) {
+            const Message message = timeline.messages()[index.value()];
+            if (message.post == MaybeCall(receive) && message.sender == sender &&
+                message.tag == results.status.tag &&
+                message.commId == timeline.comm(call.rank, arguments->comm).id) {
+                return message.send;
+            }
+        }
+    }
+    return {};
+}
+
+std::vector<RankEvent> CallEdges::messageSources(CallRef call) const {
+    using trace::CallClass;
+    using enum trace::FunctionId;
+    const CallClass kind = m_details.classOf(call);
+    std::vector<RankEvent> sources;
+    if (kind == CallClass::Probe || kind == CallClass::Iprobe || kind == CallClass::Mprobe ||
+        kind == CallClass::Improbe) {
+        if (const MaybeCall send = probedSend(call)) {
+            sources.push_back(beginOf(*send));
+        }
+        return sources;
+    }
+    for (const MessageIndex index : m_evidence.timeline.messagesOf(call)) {
+        const Message message = m_evidence.timeline.messages()[index.value()];
+        if (!message.send || !message.post) {
+            continue;
+        }
+        const trace::FunctionId send = trace::plainFunction(m_evidence.arguments(*message.send).function);
+        // The mode of a persistent send is not at hand here, so it counts as synchronous.
+        const bool synchronous = send == Ssend || send == Issend || send == Start || send == Startall;
+        if (message.done == MaybeCall(call)) {
+            sources.push_back(beginOf(*message.send));
+        } else if (synchronous && message.sender == call.rank &&
+                   (kind == CallClass::Send || trace::completesRequests(kind))) {
+            sources.push_back(beginOf(*message.post));
+        }
+    }
+    return sources;
+}
+
+std::vector<RankEvent> CallEdges::collectiveSources(const Collective& collective, RankId rank) const {
+    using trace::DataFlow;
+    const DataFlow flow = flowOfCollective(collective);
+    std::vector<RankEvent> sources;
+    if (flow == DataFlow::ToRoot && rank != collective.root) {
+        return sources;
+    }
+    for (std::size_t i = 0; i < collective.members.size(); ++i) {
+        if (flow == DataFlow::Prefix && collective.members[i] == rank) {
+            break;
+        }
+        if (const MaybeCall arrived = collective.arrived[i];
+            arrived && (flow != DataFlow::FromRoot || collective.members[i] == collective.root)) {
+            sources.push_back(beginOf(*arrived));
+        }
+    }
+    return sources;
+}
+
+bool CallEdges::canEnd(CallRef call) const {
+    const auto passed = [this](const RankEvent& one) { return m_clocks.passed(one.rank) >= one.event; };
+    for (auto [one, end] = m_collectives.equal_range(call); one != end; ++one) {
+        if (!m_meetings.contains(one->second) &&
+            !std::ranges::all_of(
+                collectiveSources(m_evidence.timeline.collectives()[one->second.value()], call.rank),
+                passed)) {
+            return false;
+        }
+    }
+    const auto& queues =
+        m_details.arguments(call)->function == trace::FunctionId::Win_start ? m_posts : m_completes;
+    const auto hasNews = [&queues](const Link& link) {
+        const auto queue = queues.find(link);
+        return queue != queues.end() && !queue->second.empty();
+    };
+    return std::ranges::all_of(awaitedLinks(call), hasNews) &&
+           std::ranges::all_of(messageSources(call), passed);
+}
+
+void CallEdges::leaveCollective(CollectiveIndex index, RankId rank) {
+    const Collective collective = m_evidence.timeline.collectives()[index.value()];
+    auto meeting = m_meetings.find(index);
+    if (meeting == m_meetings.end()) {
+        const std::vector<RankEvent> sources = collectiveSources(collective, rank);
+        const RankClocks::SharedClock clock = m_clocks.unite(sources);
+        const bool isWhole = flowOfCollective(collective) == trace::DataFlow::All &&
+                             std::ranges::all_of(sources, [this](const RankEvent& one) {
+                                 return m_clocks.passed(one.rank) >= one.event;
+                             });
+        if (!isWhole) {
+            m_clocks.learn(rank, clock);
+            return;
+        }
+        meeting = m_meetings.emplace(index, Meeting{clock, 0}).first;
+    }
+    m_clocks.learn(rank, meeting->second.clock);
+    if (++meeting->second.left == collective.members.size()) {
+        m_meetings.erase(meeting);
+    }
+}
+
+void CallEdges::end(CallRef call) {
+    for (auto [one, end] = m_collectives.equal_range(call); one != end; ++one) {
+        leaveCollective(one->second, call.rank);
+    }
+    m_collectives.erase(call);
+    std::vector<RankEvent> sources = messageSources(call);
+    auto& queues =
+        m_details.arguments(call)->function == trace::FunctionId::Win_start ? m_posts : m_completes;
+    for (const Link& link : awaitedLinks(call)) {
+        if (std::deque<RankEvent>& queue = queues[link]; !queue.empty()) {
+            sources.push_back(queue.front());
+            queue.pop_front();
+        }
+    }
+    if (!sources.empty()) {
+        m_clocks.learn(call.rank, m_clocks.unite(sources));
+    }
+}
+
+} // namespace stopline::replay

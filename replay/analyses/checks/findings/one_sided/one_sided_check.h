@@ -1,0 +1,35 @@
+#pragma once
+
+#include "replay/analyses/checks/findings/evidence/check_results.h"
+
+#include <memory>
+
+namespace stopline::replay {
+
+class RmaEpochs;
+class RmaWalk;
+struct WatchPlan;
+
+/// The pass that checks epochs, bounds and conflicts, and reports what a deep check has stored in the logs.
+class OneSidedCheck {
+  public:
+    OneSidedCheck(const Evidence& evidence, const std::vector<CheckResults>& results);
+    ~OneSidedCheck();
+
+    /// Does a little work. True when it has finished.
+    bool advance(FindingList& findings);
+
+  private:
+    void checkEpochs(FindingList& findings);
+
+    const Evidence& m_evidence;
+    const std::vector<CheckResults>& m_results;
+    CallRef m_next{RankId(0), CallIndex(0)};
+    std::unique_ptr<RmaEpochs> m_epochs;
+    std::unique_ptr<RmaWalk> m_walk;
+};
+
+/// By rank.
+[[nodiscard]] std::vector<WatchPlan> planWatches(const Evidence& evidence);
+
+} // namespace stopline::replay

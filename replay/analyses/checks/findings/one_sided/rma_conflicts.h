@@ -1,0 +1,45 @@
+#pragma once
+
+#include "replay/analyses/checks/findings/one_sided/window_access.h"
+
+namespace stopline::replay {
+
+/// Compares each access to window memory with the earlier ones that its rank does not know to be complete.
+class RmaConflicts {
+  public:
+    /// Without `comparesLocked`, accesses under a lock are compared only with those of the same rank.
+    RmaConflicts(const Evidence& evidence, const std::vector<WindowFacts>& facts, const RankClocks& clocks,
+                 bool comparesLocked)
+        : m_evidence(evidence), m_facts(facts), m_clocks(clocks), m_comparesLocked(comparesLocked),
+          m_owners(facts.size()) {}
+
+    /// The access's rank must be at its begin.
+    void add(const WindowAccess& access, FindingList& findings);
+
+  private:
+    struct Entry {
+        WindowAccess access;
+        trace::Region region; ///< absolute
+        CodeAddress site;
+    };
+    /// By address, in classes of similar extent, so that a search looks only at neighbours.
+    using Entries = std::map<int, std::multimap<std::int64_t, Entry>>;
+
+    /// Nothing if the two may be concurrent. Otherwise a remark for the finding, which may be empty.
+    [[nodiscard]] std::optional<QString> whyConflicting(const Entry& earlier, const Entry& later) const;
+    [[nodiscard]] bool isDoneForAll(const WindowAccess& access) const;
+    void report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why,
+                FindingList& findings);
+
+    const Evidence& m_evidence;
+    const std::vector<WindowFacts>& m_facts;
+    const RankClocks& m_clocks;
+    bool m_comparesLocked;
+    std::vector<Entries> m_owners;
+    std::map<std::pair<CodeAddress, CodeAddress>, std::uint32_t> m_repeats;
+};
+
+/// "bytes 4 to 7 of rank 0's window", for a block of that rank's addresses.
+[[nodiscard]] QString windowBytesText(const WindowFacts::Window* window, RankId owner, trace::Region block);
+
+} // namespace stopline::replay

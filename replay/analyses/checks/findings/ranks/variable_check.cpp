@@ -1,0 +1,287 @@
+#include "replay/analyses/checks/findings/ranks/variable_check.h"
+
+#include "gdbmi/debuginfo/debug_file.h"
+#include "gdbmi/source/source_file.h"
+#include "replay/analyses/checks/findings/ranks/member_types.h"
+#include "replay/model/timeline/background.h"
+
+#include <QThreadPool>
+
+#include <sys/stat.h>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using debuginfo::DebugFile;
+using debuginfo::ProgramVariable;
+using trace::PlaceUse;
+
+namespace {
+
+using Answers = std::vector<VariableCheck::Answer>;
+using BufferQueries = std::vector<std::pair<std::string, trace::BufferPlace>>;
+
+std::shared_ptr<DebugFile> unchangedFile(const std::string& path, std::uint64_t modified) {
+    struct stat status {};
+    const bool same =
+        ::stat(path.c_str(), &status) == 0 &&
+        std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec) == modified;
+    return same ? DebugFile::atPath(path) : nullptr;
+}
+
+class StatementWords {
+  public:
+    /// With those of the calls into which the line was inlined.
+    std::set<std::string> at(const debuginfo::CodeLine& line) {
+        std::set<std::string> words;
+        add(line, words);
+        for (const debuginfo::CodeLine& caller : line.callers) {
+            add(caller, words);
+        }
+        return words;
+    }
+
+  private:
+    void add(const debuginfo::CodeLine& line, std::set<std::string>& words) {
+        if (source::isFortranFile(line.file)) {
+            return;
+        }
+        if (!m_files.contains(line.file)) {
+            m_files.try_emplace(line.file, source::readText(line.file), source::Form::C);
+        }
+        for (const source::Statement& statement : m_files.at(line.file).statements()) {
+            if (statement.firstLine() <= line.line && line.line <= statement.lastLine()) {
+                std::ranges::transform(statement.tokens, std::inserter(words, words.end()),
+                                       &source::Token::text);
+            }
+        }
+    }
+
+    std::map<std::string, source::SourceFile> m_files;
+};
+
+/// A freed block's address is soon reused, so a pointer that no statement on the stack names may dangle.
+bool mayDangle(const ProgramVariable& pointer, const std::set<std::string>& words) {
+    const std::string variable = pointer.name.substr(0, pointer.name.find('.'));
+    const std::string member = pointer.name.substr(pointer.name.rfind('.') + 1);
+    return !words.empty() && variable != "this" && !words.contains(variable) && !words.contains(member);
+}
+
+Answers lookUpVariables(const BufferQueries& queries) {
+    StatementWords statements;
+    std::map<std::pair<std::string, std::uint64_t>, std::shared_ptr<DebugFile>> files;
+    Answers found;
+    for (const auto& [path, place] : queries) {
+        const auto [file, isNew] = files.try_emplace({path, place.modified});
+        if (isNew) {
+            file->second = unchangedFile(path, place.modified);
+        }
+        VariableCheck::Answer& answer = found.emplace_back();
+        if (file->second && place.use == PlaceUse::ArgumentList) {
+            answer.call = file->second->writtenCallAt(place.code);
+        } else if (file->second) {
+            answer.variables = file->second->variablesAt(place);
+            if (place.use == PlaceUse::Pointer && place.code != 0) {
+                answer.words = statements.at(file->second->lineAt(place.code));
+            }
+        }
+    }
+    return found;
+}
+
+/// Compares the arguments of one rank.
+class ArgumentComparison {
+  public:
+    ArgumentComparison(const CheckResults& rank, FindingList& findings)
+        : m_rank(rank), m_findings(findings) {}
+
+    void run(std::span<const VariableCheck::Answer> answers) {
+        std::vector<ProgramVariable> targets;
+        std::set<std::string> words;
+        const std::vector<trace::CheckRecord>& records = m_rank.buffers();
+        for (std::size_t i = 0; i < records.size(); ++i) {
+            const trace::CheckRecord& record = records[i];
+            const std::vector<ProgramVariable>& variables = answers[i].variables;
+            if (record.buffer.use == PlaceUse::Pointer) {
+                // The pointers to one buffer are consecutive, and the innermost comes first.
+                targets.insert(targets.end(), variables.begin(), variables.end());
+                words.insert(answers[i].words.begin(), answers[i].words.end());
+                if (i + 1 == records.size() || !isSameBuffer(record, records[i + 1])) {
+                    comparePointers(record, std::exchange(targets, {}), std::exchange(words, {}));
+                }
+            } else if (answers[i].call) {
+                compareArgumentList(record, *answers[i].call);
+            } else if (!variables.empty()) {
+                compareVariables(record, variables);
+            }
+        }
+    }
+
+  private:
+    static bool isSameBuffer(const trace::CheckRecord& one, const trace::CheckRecord& other) {
+        return other.buffer.use == PlaceUse::Pointer && one.call.event == other.call.event &&
+               one.call.thread == other.call.thread && one.buffer.output == other.buffer.output &&
+               one.sent == other.sent;
+    }
+
+    /// `text` follows the function's name. Only a sample of the calls is examined, so repeats are not
+    /// counted.
+    void report(FindingKind kind, const trace::CheckRecord& record, const QString& text) {
+        const FindingSide side = m_rank.side(record.call);
+        m_findings
+            .add(kind, (side.after ? u"The call"_s : side.action.section(u' ', 0, 0)) + u' ' + text, {side})
+            .count = 1;
+    }
+
+    void compareVariables(const trace::CheckRecord& record, const std::vector<ProgramVariable>& variables) {
+        const trace::BufferPlace& place = record.buffer;
+        const auto room = [&place](const ProgramVariable& one) {
+            return one.address + one.bytes - place.address;
+        };
+        const ProgramVariable& largest = *std::ranges::max_element(variables, {}, room);
+        const QString name = QString::fromStdString(largest.name);
+        const bool fits = place.bytes <= room(largest);
+        if (place.use == PlaceUse::Handle) {
+            nameHandle(record, largest);
+            return;
+        }
+        if (place.use == PlaceUse::Request) {
+            nameRequest(record, largest);
+            return;
+        }
+        // Programs pass several members of a COMMON block as one buffer. MPI_STATUSES_IGNORE is a variable.
+        if (!fits && ((largest.inCommonBlock && place.use != PlaceUse::Statuses) ||
+                      (name.startsWith(u"mpi") && name.contains(u"ignore")))) {
+            return;
+        }
+        if (!fits) {
+            QString text;
+            if (place.use != PlaceUse::Data) {
+                text = u"needs %1 bytes for its "_s + arrayText(record) + u", but `%2` has room for %3."_s;
+            } else if (place.output) {
+                text = u"may write %1 bytes, but `%2` has room for %3."_s;
+            } else {
+                text = u"reads %1 bytes, but `%2` ends after %3."_s;
+            }
+            report(FindingKind::BufferTooSmall, record,
+                   text.arg(QString::number(place.bytes), name, QString::number(room(largest))));
+        }
+        compareType(record, variables);
+    }
+
+    static QString arrayText(const trace::CheckRecord& record) {
+        constexpr std::uint64_t kLargestStatus = 24;
+        return record.buffer.use == PlaceUse::Statuses && record.buffer.bytes <= kLargestStatus
+                   ? u"status"_s
+                   : QString::fromLatin1(trace::arrayName(record.buffer.use));
+    }
+
+    void comparePointers(const trace::CheckRecord& record, std::vector<ProgramVariable> targets,
+                         const std::set<std::string>& words) {
+        const auto doubtful = std::ranges::stable_partition(
+            targets, [&words](const ProgramVariable& one) { return !mayDangle(one, words); });
+        if (doubtful.size() < targets.size()) {
+            compareType(record, targets);
+        }
+    }
+
+    /// Programs also view memory through several types, so one that fits is enough.
+    void compareType(const trace::CheckRecord& record, const std::vector<ProgramVariable>& variables) {
+        const auto fits = [&record](const ProgramVariable& one) {
+            return trace::canHold(one.values, one.elementBytes, record.sent);
+        };
+        const auto reportType = [&](const trace::TypeSignature::Run& run, const ProgramVariable& variable) {
+            report(FindingKind::BufferType, record,
+                   u"uses %1 for `%2`, which holds %3."_s.arg(basicTypeName(run),
+                                                              QString::fromStdString(variable.name),
+                                                              QString::fromStdString(variable.elementType)));
+        };
+        if (!variables.empty() && std::ranges::none_of(variables, fits)) {
+            reportType(record.sent.runs[0], variables.front());
+        } else if (const auto mismatch = findMemberMismatch(m_rank, record, variables)) {
+            reportType(mismatch->run, mismatch->member);
+        }
+    }
+
+    /// "`requests[2]`". Empty unless the variable is a handle or an array of them.
+    static QString handleName(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        if (variable.elementBytes == 0 || variable.elementBytes > sizeof(std::uint64_t)) {
+            return {};
+        }
+        const std::uint64_t index = (record.buffer.address - variable.address) / variable.elementBytes;
+        QString element;
+        if (variable.bytes != variable.elementBytes) {
+            element = variable.fortran ? u"(%1)"_s.arg(index + 1) : u"[%1]"_s.arg(index);
+        }
+        return u"`%1%2`"_s.arg(QString::fromStdString(variable.name), element);
+    }
+
+    void nameRequest(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        Finding* finding = m_findings.find(FindingKind::RequestLeak, m_rank.side(record.call));
+        const QString name = handleName(record, variable);
+        if (finding != nullptr && finding->sides.size() == 2 && !name.isEmpty() &&
+            !finding->sides.back().action.contains(u'`')) {
+            finding->sides.back().action += u" in "_s + name;
+        }
+    }
+
+    void nameHandle(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        Finding* finding = m_findings.find(FindingKind::InvalidArgument, m_rank.side(record.call));
+        const QString name = handleName(record, variable);
+        if (finding != nullptr && !finding->text.contains(u'`') && !name.isEmpty()) {
+            finding->text += u" It is %1."_s.arg(name);
+        }
+    }
+
+    void compareArgumentList(const trace::CheckRecord& record, const debuginfo::WrittenCall& call) {
+        constexpr std::uint64_t kMostMissing = 2; // a macro may stand for many arguments
+        const std::uint64_t needed = record.buffer.bytes + 1;
+        const std::uint64_t missing = needed - std::uint64_t(call.arguments);
+        if (trace::nameHash(call.name) == record.count && missing >= 1 && missing <= kMostMissing) {
+            const QString name = QString::fromStdString(call.name).mid(4);
+            const QString text =
+                u"MPI_%1 gets %2 arguments, but takes %3, ending with ierror. MPI stores its "
+                u"result through a stray pointer."_s;
+            m_findings
+                .add(FindingKind::InvalidArgument,
+                     text.arg(name.left(1).toUpper() + name.mid(1)).arg(call.arguments).arg(needed),
+                     {m_rank.side(record.call)})
+                .count = 1;
+        }
+    }
+
+    const CheckResults& m_rank;
+    FindingList& m_findings;
+};
+
+} // namespace
+
+VariableCheck::VariableCheck(const std::vector<CheckResults>& results) : m_results(results) {
+    BufferQueries queries;
+    for (const CheckResults& rank : results) {
+        for (const trace::CheckRecord& record : rank.buffers()) {
+            queries.emplace_back(record.text, record.buffer);
+        }
+    }
+    if (!queries.empty()) {
+        const auto answer = std::make_shared<std::promise<Answers>>();
+        m_answers = answer->get_future();
+        const auto lookUp = [answer, queries] { answer->set_value(lookUpVariables(queries)); };
+        canStartThread() ? QThreadPool::globalInstance()->start(lookUp) : lookUp();
+    }
+}
+
+bool VariableCheck::finish(std::chrono::milliseconds patience, FindingList& findings) {
+    if (!m_answers.valid() || m_answers.wait_for(patience) != std::future_status::ready) {
+        return !m_answers.valid();
+    }
+    const Answers answers = m_answers.get();
+    std::span rest(answers);
+    for (const CheckResults& rank : m_results) {
+        ArgumentComparison(rank, findings).run(rest.first(rank.buffers().size()));
+        rest = rest.subspan(rank.buffers().size());
+    }
+    return true;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "replay/analyses/comparison/differences/source_versions.h"
+#include "replay/analyses/explain/inquest/inquest.h"
+
+namespace stopline::replay {
+
+/// Corresponding times of two runs: their starts, the collectives of all ranks that both make, and their
+/// ends.
+class Meetings {
+  public:
+    /// Only the starts and ends.
+    Meetings() = default;
+    Meetings(const RecordingApi& bad, const RecordingApi& good);
+
+    /// The start has the number 0.
+    [[nodiscard]] std::size_t end() const { return m_collectives.size() + 1; }
+    [[nodiscard]] std::size_t firstAfter(parting::Run run, RankId rank, std::uint64_t event) const;
+    /// 0 for the start and the end.
+    [[nodiscard]] std::uint64_t eventOf(std::size_t meeting, parting::Run run, RankId rank) const;
+
+  private:
+    std::vector<parting::Both<std::vector<std::uint64_t>>> m_collectives; ///< their begins, by rank
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,97 @@
+// Compares the results that the user can see with those of a good run: output and files.
+#pragma once
+
+#include "replay/analyses/comparison/report.h"
+#include "replay/analyses/explain/comparison/file_tally.h"
+#include "replay/analyses/explain/comparison/good_results.h"
+#include "replay/analyses/explain/inquest/inquest.h"
+#include "replay/analyses/explain/results/written_numbers.h"
+
+namespace stopline::replay {
+
+struct DifferingResult {
+    RankId rank{0};
+    OutputName output;
+    explain::OutputDifference difference;
+
+    /// "rank 0 prints 2 instead of 1 in ..."
+    [[nodiscard]] QString text() const;
+    /// For a number in a file.
+    [[nodiscard]] explain::WrittenNumber written() const;
+};
+
+/// All ranks have exited with code 0, so their results are final.
+[[nodiscard]] bool hasFinishedNormally(const Inquest& inquest);
+[[nodiscard]] bool hasSameExecutable(const Inquest& inquest, const RecordingFile& good);
+/// The user's tolerance, or else one for rounding errors.
+[[nodiscard]] compare::Tolerance withRounding(compare::Tolerance given);
+
+class ResultComparison {
+  public:
+    struct Coverage {
+        QVector<RankId> ranks; ///< whose output was compared
+        FileTally files;
+        bool hasReadFile = false; ///< some of its values agree
+        qsizetype agreeing = 0;   ///< as in explain::OutputComparison, like the next two
+        qsizetype varying = 0;
+        QString firstVarying;
+        QString firstCount;         ///< a line whose integer may differ because of the layout
+        QVector<RankId> otherRanks; ///< whose output was not compared
+        QString doubt;              ///< about the output
+        QString error;              ///< of a replay
+        bool mayVary = false;       ///< a difference remains, but not all variations have run to the end
+        bool hasTimedOut = false;   ///< with results left to compare
+
+        [[nodiscard]] bool isComplete() const {
+            return agreeing + varying > 0 && otherRanks.isEmpty() && files.gaps.empty();
+        }
+    };
+
+    /// `messages` tells the layouts of the runs.
+    ResultComparison(Inquest& inquest, compare::Report messages, compare::Tolerance tolerance);
+
+    Task<> open();
+    /// For a job that has ended.
+    Task<std::optional<DifferingResult>> findDifference();
+    /// True if the differing values come from a clock, a seed or a process id.
+    Task<bool> variesByItself(const compare::Difference& difference);
+    /// Both runs have the same executable, input and layout, so only a reading or a race can set them apart.
+    [[nodiscard]] bool isRepetition() const {
+        return m_hasSameProgram && m_inquest.hasEqualInput && hasSameLayout();
+    }
+    [[nodiscard]] const QString& departureOfGoodReplay() const { return m_good.departure(); }
+    [[nodiscard]] const Coverage& coverage() const { return m_coverage; }
+
+  private:
+    Task<> compareStreams(RankId rank);
+    Task<> compareFiles();
+    /// `names` are files of the good run without a counterpart.
+    Task<> doubtUnwritten(QStringList names);
+    [[nodiscard]] QStringList filledGoodFiles() const;
+    /// Returns why the files cannot be compared, or an empty text.
+    Task<QString> loadAllRanks();
+    /// `own` has the bytes of a stream, or the path of a file.
+    [[nodiscard]] std::function<explain::OutputComparison()>
+    comparisonOf(const QVector<RankId>& writers, const OutputName& name, const QByteArray& own) const;
+    /// Varies the good run until that explains no further difference.
+    Task<explain::OutputComparison> compareOutput(QVector<RankId> writers, OutputName name, QByteArray own);
+    Task<> varyPeers(RankId rank, QString line);
+    void dropExpected(explain::OutputComparison& found, const OutputName& name);
+    [[nodiscard]] bool isReduced(const explain::OutputDifference& difference) const;
+    [[nodiscard]] bool hasSameLayout() const {
+        return m_rules.pairing == explain::OutputRules::Pairing::InOrder;
+    }
+
+    Inquest& m_inquest;
+    const compare::Report m_messages;
+    const QDeadlineTimer m_deadline;
+    const compare::Tolerance m_tolerance;
+    explain::OutputRules m_rules;
+    QString m_directory;
+    bool m_hasSameProgram = false;
+    GoodResults m_good;
+    Coverage m_coverage;
+    std::vector<DifferingResult> m_found;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,56 @@
+#pragma once
+
+#ifndef Q_MOC_RUN // moc cannot parse <concepts>
+#include "gdbmi/base/tasks/task_group.h"
+#include "replay/analyses/explain/answer/explanation.h"
+#include "replay/analyses/explain/explain_request.h"
+#endif
+
+#include <QTimer>
+
+namespace stopline::replay {
+
+struct Implementations;
+class Inquest;
+
+/// Leads from the symptom of the run on show towards its cause, by a series of the session's questions.
+/// ControlApi::cancel() ends it.
+class Explainer final : public QObject {
+    Q_OBJECT
+  public:
+    /// A session has one, which ends with it. Front ends call Uses::client().
+    static Explainer& of(const Implementations& session);
+    ~Explainer() override;
+
+    /// Pauses a job that still runs.
+    Status start(const ExplainRequest& request);
+    [[nodiscard]] bool explaining() const { return m_inquest != nullptr; }
+    /// While the searches run: the answer with its facts so far. Null until the first ones are gathered.
+    [[nodiscard]] const explain::Explanation* facts() const;
+    /// Null until a search of this job has ended. A cancelled one keeps its results so far.
+    [[nodiscard]] const explain::Explanation* explanation() const { return m_result ? &*m_result : nullptr; }
+    /// Begins a search, as those of SearchApi do, that leads to one of Explanation::steps().
+    Status goTo(qsizetype step);
+    /// Whether the job may run again, contained, to test the input lines that differ from the good run's.
+    void allowSecondJobs(bool allowed) { m_allowsSecondJobs = allowed; }
+
+  signals:
+    /// At its start, at each new fact, and at its end.
+    void changed();
+
+  private:
+    explicit Explainer(const Implementations& session);
+
+    void interrupt(const QString& why);
+    /// Waits for the end of the last operation.
+    void finish();
+
+    const Implementations& m_session;
+    std::optional<explain::Explanation> m_result;
+    std::unique_ptr<Inquest> m_inquest;
+    bool m_allowsSecondJobs = true;
+    QTimer m_budget;
+    TaskGroup m_tasks;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,19 @@
+// Values that are wrong whatever the program was meant to do.
+#pragma once
+
+#include "replay/analyses/explain/inquest/trail.h"
+
+namespace stopline::replay {
+
+/// A positive integer or a pointer is so when it is read as a real number.
+[[nodiscard]] bool isSubnormal(const Scalar& scalar);
+/// Completes "The number depends on ..." for the last value of a trail. Empty if nothing is abnormal about
+/// it.
+[[nodiscard]] QString abnormalityAt(const Trail& trail);
+/// A floating-point number that no floating-point operation has made, and that is nearly zero.
+[[nodiscard]] bool isReadAsOtherType(const Trail& trail);
+/// For a rank that stands at its crash: an index outside a vector, or an absent optional argument. True if it
+/// has added a verdict.
+Task<bool> blameBadOperand(Inquest& inquest, RankId rank);
+
+} // namespace stopline::replay

@@ -1,0 +1,13 @@
+// The branch at which a rank has turned away from a call that another one waits for.
+#pragma once
+
+#include "replay/analyses/explain/inquest/inquest.h"
+#include "replay/analyses/explain/plans/omissions.h"
+
+namespace stopline::replay {
+
+/// Asks `why` about the lines that lead to each missing call, and adds a lead for the first one that a branch
+/// explains. True in that case.
+Task<bool> addDecidingBranch(Inquest& inquest, std::vector<Omission> omissions);
+
+} // namespace stopline::replay

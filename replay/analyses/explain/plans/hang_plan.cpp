@@ -1,0 +1,95 @@
+// A deadlock, or ranks that call different collectives.
+#include "replay/analyses/explain/inquest/reasons.h"
+#include "replay/analyses/explain/plans/deciding_branch.h"
+#include "replay/analyses/explain/plans/plans.h"
+#include "replay/analyses/explain/plans/suspicions.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+/// Wrappers hide the lines from which two different collective calls come.
+Task<> addPartedCalls(Inquest& inquest, CallRef one, CallRef other) {
+    const seek::SourceStack own = co_await stackOfCall(inquest, one);
+    const seek::SourceStack theirs = co_await stackOfCall(inquest, other);
+    const auto parted = std::ranges::mismatch(own, theirs);
+    if (parted.in1 == own.end() || parted.in2 == theirs.end() ||
+        (own.end() - parted.in1 == 1 && theirs.end() - parted.in2 == 1)) {
+        co_return Unit{};
+    }
+    explain::Verdict& verdict =
+        inquest.addLead(u"Two ranks disagree. They make different collective calls from these lines."_s,
+                        {u"why"_s}, Blame::Either);
+    const auto addCall = [&](CallRef call, const seek::SourceFrame& frame) {
+        Step step = inquest.stepAt(call, Step::Role::Cause, inquest.session.recording.callText(call));
+        step.location = sourceOfPlace(frame);
+        verdict.add(step);
+    };
+    addCall(one, *parted.in1);
+    addCall(other, *parted.in2);
+    co_return Unit{};
+}
+
+/// A rank that polls can miss the message that would have told it to stop.
+void addUnreceivedMessage(Inquest& inquest, explain::Verdict& verdict) {
+    const Timeline& timeline = inquest.timeline();
+    for (const MessageIndex index : timeline.openMessages()) {
+        const Message open = timeline.messages()[index.value()];
+        if (open.state == MessageState::Unreceived && open.send &&
+            timeline.call(*open.send).end.value() != 0) {
+            verdict.claim += u" Rank %1 has not received a message with tag %2 from rank %3."_s.arg(
+                rankText(open.receiver), QString::number(open.tag), rankText(open.sender));
+            verdict.add(inquest.stepAt(*open.send, Step::Role::Input, u"sends that message"_s));
+            return;
+        }
+    }
+}
+
+} // namespace
+
+Task<> explainDeadlock(Inquest& inquest) {
+    const auto findingOf = [&inquest](FindingKind kind) {
+        const auto found = std::ranges::find(inquest.findings, kind, &Finding::kind);
+        return found != inquest.findings.end() ? &*found : nullptr;
+    };
+    // The other ranks wait for one that has failed, which is no fault of theirs.
+    const Finding* deadlock = inquest.ending.failed ? nullptr : findingOf(FindingKind::Deadlock);
+    const Finding* mismatch = findingOf(FindingKind::CollectiveMismatch);
+    if (deadlock == nullptr && mismatch == nullptr) {
+        co_return Unit{};
+    }
+    inquest.setSymptom(deadlock != nullptr ? explain::Symptom::Deadlock : explain::Symptom::Misuse,
+                       (deadlock != nullptr ? deadlock : mismatch)->text);
+    // A hang can come long after the first calls that did not belong together.
+    const Finding* first =
+        findingOf(FindingKind::NearMatch) != nullptr ? findingOf(FindingKind::NearMatch) : mismatch;
+    const bool hasPair =
+        first != nullptr && first->sides.size() > 1 && first->sides[0].call && first->sides[1].call;
+    const Timeline& timeline = inquest.timeline();
+    const std::vector<Omission> omissions =
+        hasPair ? omissionsBetween(timeline, *first->sides[0].call, *first->sides[1].call)
+                : findOmissions(timeline);
+    const bool isExplained = co_await addDecidingBranch(inquest, omissions);
+    if (isExplained) {
+        co_return Unit{};
+    }
+    if (hasPair && !omissions.empty() &&
+        detailsOf(timeline, omissions.front().waiter).function !=
+            detailsOf(timeline, omissions.front().instead).function) {
+        co_await attempt(addPartedCalls(inquest, omissions.front().waiter, omissions.front().instead));
+    }
+    co_await explainMisuse(inquest);
+    if (inquest.verdicts.empty() && deadlock != nullptr) {
+        explain::Verdict& verdict = addFinding(inquest, *deadlock);
+        verdict.blame = Blame::None;
+        verdict.claim =
+            u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
+        addUnreceivedMessage(inquest, verdict);
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::replay

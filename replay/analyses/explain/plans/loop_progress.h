@@ -1,0 +1,24 @@
+// Tells a slow loop from one that comes no closer to its end.
+#pragma once
+
+#include "replay/analyses/explain/inquest/trail.h"
+
+namespace stopline::replay {
+
+struct LoopProgress {
+    enum class Kind : std::uint8_t {
+        Unknown,    ///< the condition was tested only once
+        Stands,     ///< it has the same operands each time
+        Wanders,    ///< they change, but come no closer to each other, or far too slowly
+        NotANumber, ///< so that most comparisons fail
+        Approaches,
+    };
+    Kind kind = Kind::Unknown;
+    QString text = {}; ///< completes "its condition ..."
+};
+
+/// Compares the numbers that decide an exit at its first and its latest visits. A flag is followed to the
+/// comparison that has set it.
+Task<LoopProgress> progressOf(Inquest& inquest, RankId rank, experiment::LoopExit exit);
+
+} // namespace stopline::replay

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "replay/analyses/explain/inputs/input_files.h"
+
+#include <map>
+#include <set>
+
+namespace stopline::replay {
+
+/// The differences between the inputs of a bad and a good run. Only line ends do not count.
+class InputChanges {
+  public:
+    using Selection = std::set<std::size_t>;
+    struct Change {
+        std::size_t file = 0;
+        int line = 0; ///< 0 in a binary file
+        std::size_t offset = 0;
+        std::string bad; ///< empty if that run lacks the line, as the next one
+        std::string good;
+    };
+
+    InputChanges(std::vector<InputFile> bad, std::vector<InputFile> good);
+
+    [[nodiscard]] const std::vector<Change>& all() const { return m_changes; }
+    /// Sentences about the files that were not compared.
+    [[nodiscard]] const QStringList& gaps() const { return m_gaps; }
+    /// "case.in:9: dt = 0.5 (good run: dt = 0.1)"
+    [[nodiscard]] QString text(std::size_t index) const;
+    [[nodiscard]] explain::Step step(std::size_t index) const;
+    /// The bad run's files, with the good run's version of these changes.
+    [[nodiscard]] std::map<QString, std::string> restoring(const Selection& selection) const;
+
+  private:
+    void compare(std::size_t file, const InputFile& good);
+    void compareLines(std::size_t file, const std::string& good);
+    [[nodiscard]] static QString remarkOn(const Change& change);
+
+    std::vector<InputFile> m_files;
+    std::vector<Change> m_changes; ///< ascending in each file
+    QStringList m_gaps;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,73 @@
+// Replays a part of a long history, and writes an ordinary flight recording of some ranks.
+#pragma once
+
+#include "replay/debugger/job/history/history_options.h"
+#include "replay/debugger/job/history/joint_run.h"
+#include "replay/debugger/job/history/replay_verdict.h"
+#include "replay/debugger/job/history/stored_history.h"
+#include "replay/debugger/job/job.h"
+#include "replay/debugger/job/recorder/session_save.h"
+#include "replay/debugger/job/stored/kept_program.h"
+#include "replay/debugger/job/stored/saved_ranks.h"
+
+#include <QElapsedTimer>
+#include <QTimer>
+
+namespace stopline::replay {
+
+class Extraction final : public SessionSave {
+  public:
+    Extraction(QString recording, ExtractionOptions options, Installation installation);
+
+    /// Once the replay is over. A snapshot has none.
+    [[nodiscard]] const std::optional<ReplayVerdict>& verdict() const { return m_verdict; }
+
+  private:
+    void begin() override;
+    // These return why the extraction cannot go on, or nothing.
+    [[nodiscard]] QString openRecording();
+    [[nodiscard]] QString chooseRanks();
+    [[nodiscard]] QString findStep();
+    [[nodiscard]] QString findSet();
+    [[nodiscard]] QString stayWithinEvents();
+    [[nodiscard]] QString chooseTime();
+    [[nodiscard]] QString startReplays();
+    [[nodiscard]] QString whyIncomplete() const;
+
+    [[nodiscard]] bool isSnapshot() const { return m_options.last.count() == 0; }
+    // These throw HistoryError.
+    [[nodiscard]] history::JointPlan jointPlan();
+    [[nodiscard]] agent::CheckpointImage imageOf(std::int32_t rank) const;
+    [[nodiscard]] std::vector<std::string> keptPrograms() const;
+    [[nodiscard]] std::string mpiLibrary() const;
+    [[nodiscard]] std::int64_t endTimeOf(std::int32_t rank) const;
+
+    [[nodiscard]] history::SavedRankPlan planFor(std::int32_t rank);
+    [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;
+    [[nodiscard]] QString savedRanksText() const;
+    /// For SaveRecord::remarks.
+    [[nodiscard]] QStringList remarks() const;
+    [[nodiscard]] HistoryPart part() const;
+    void showProgress();
+    void onReplayed();
+
+    QString m_recording;
+    ExtractionOptions m_options;
+    Installation m_installation;
+    std::shared_ptr<RecordingFile> m_file = std::make_shared<RecordingFile>();
+    StoredHistory m_history;
+    std::shared_ptr<QTemporaryDir> m_images; ///< beside the new file, where all hosts see it
+    std::shared_ptr<const KeptProgram> m_kept;
+    std::vector<SavedRank> m_recorded; ///< by the flight recorder
+    std::vector<std::int32_t> m_saved; ///< the most important first
+    std::map<std::int32_t, std::vector<std::string>> m_keyNames;
+    history::ImageSet m_set;
+    std::int64_t m_fromNs = 0;
+    std::int64_t m_toNs = 0;
+    std::unique_ptr<JointRun> m_run; ///< after the folders, so that it ends before they go
+    QTimer m_progress;
+    QElapsedTimer m_replayClock;
+    std::optional<ReplayVerdict> m_verdict;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,67 @@
+// The recorder's hold on a history's folder: it keeps the index, and the files within the budget.
+#pragma once
+
+#include "replay/debugger/job/history/stored_history.h"
+#include "tracelib/files/store.h"
+
+namespace stopline::replay {
+
+class HistoryStore {
+  public:
+    /// Creates the folder beside the recording. Returns why it cannot, or nothing.
+    [[nodiscard]] QString create(const QString& recording, std::int64_t started, std::uint64_t budgetBytes);
+
+    [[nodiscard]] const StoredHistory& stored() const { return m_stored; }
+    /// The smaller of the user's budget and the history's share of the disk.
+    [[nodiscard]] std::uint64_t budget() const { return std::min(m_budget, m_diskShare); }
+    [[nodiscard]] bool isLimitedByDisk() const { return m_diskShare < m_budget; }
+    [[nodiscard]] dev_t device() const { return m_device; }
+    /// Renews the share of the disk. The history leaves as many bytes and inodes free as it takes, and also
+    /// the room that the job's mapped files need. `fileStore` lists those files, and can be null.
+    void measureDisk(const files::Store* fileStore);
+    /// Whether the share of inodes allows the files of one more set, once old ones have gone.
+    [[nodiscard]] bool hasInodesForSet() const;
+    /// What a new set may take. A part of the budget is left to the log that is written meanwhile.
+    [[nodiscard]] std::uint64_t roomForImages() const;
+
+    /// Returns the number of the rank's host.
+    std::uint64_t addRank(std::int32_t rank, const QString& host);
+    /// Returns its number. The index names it before it has a file.
+    std::uint64_t beginSet();
+    void completeSet(std::uint64_t number, std::int64_t timeNs);
+    /// Its log stays.
+    void abandonSet(std::uint64_t number);
+    void setImageBytes(std::uint64_t number, std::uint64_t bytes);
+    void addLogBytes(std::uint64_t number, std::uint64_t bytes);
+    /// Takes the size of the newest log from its files. The ranks store its end after their last report.
+    void measureLastLog();
+    void noteActivity(std::int64_t timeNs);
+
+    /// Deletes old files until the history and a new set of so many bytes fit; 0 stands for no new set. It
+    /// spares the newest complete set and what follows, and deletes nothing if that would not suffice.
+    [[nodiscard]] bool makeRoom(std::uint64_t bytes);
+    /// The budget becomes what the history takes, with some room for the log.
+    void freezeBudget();
+    /// The budget becomes half of what the history takes.
+    void halveBudget();
+    /// Deletes all sets.
+    void clear();
+    /// Returns why the index cannot be written, or nothing.
+    QString save();
+
+  private:
+    [[nodiscard]] history::ImageSet* find(std::uint64_t number);
+    [[nodiscard]] std::uint64_t bytesOfFiles(std::uint64_t set, history::FileKind kind) const;
+    void sacrifice(const history::Sacrifice& victim);
+
+    StoredHistory m_stored;
+    std::string m_keyName;
+    QStringList m_hosts;
+    dev_t m_device = 0;
+    std::uint64_t m_budget = 0; ///< The user's, until a write of the job has found no room.
+    std::uint64_t m_diskShare = 0;
+    std::uint64_t m_inodeShare = 0;
+    std::uint64_t m_lastSet = 0;
+};
+
+} // namespace stopline::replay

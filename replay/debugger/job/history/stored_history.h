@@ -1,0 +1,45 @@
+// The history that lies beside a recording, and the words for it.
+#pragma once
+
+#include "gdbmi/base/tasks/result.h"
+#include "replay/debugger/job/history/history_source.h"
+#include "replay/protocol/history/history_index.h"
+
+#include <QStringList>
+
+namespace stopline::replay {
+
+struct RecordingFile;
+struct SavedRank;
+
+struct StoredHistory {
+    history::HistoryFolder folder;
+    history::HistoryIndex index;
+
+    /// `started` is that of the recording. The text of an error follows "because".
+    [[nodiscard]] static Result<StoredHistory> open(const QString& recording, std::int64_t started);
+    [[nodiscard]] static QString pathOf(const QString& recording, std::int64_t started);
+    /// Whether there is one, even if it cannot be opened.
+    [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
+
+    /// The last time that it has. It must have a complete set.
+    [[nodiscard]] std::int64_t endNs() const;
+    /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
+    [[nodiscard]] QString rangeText() const;
+};
+
+/// The recording of the run that started at this time and has a history. It is `recording`, or another one in
+/// that folder, because a later run may have moved it. Nothing if there is none.
+[[nodiscard]] std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t started);
+
+/// Nothing if the recording at `path` has no history, and is no part of one.
+[[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
+                                                           const std::vector<SavedRank>& saved);
+
+/// For `stopline info`. Empty if the recording has no history.
+[[nodiscard]] QStringList historyLines(const QString& recording, std::int64_t started);
+
+/// "12.5s", "3h10m5s": a time since the job's start, as --at takes it. It is rounded up.
+[[nodiscard]] QString jobTimeText(std::int64_t timeNs);
+
+} // namespace stopline::replay

@@ -1,0 +1,101 @@
+#include "replay/debugger/job/launch/external_ranks.h"
+
+#include "gdbmi/debuginfo/elf_file.h"
+#include "replay/protocol/host/foreign_ranks.h"
+#include "replay/protocol/launcher_variables.h"
+#include "tracelib/format/process_stat.h"
+
+#include <QDir>
+#include <QFile>
+#include <QFileInfo>
+
+#include <algorithm>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// The initial environment is on the stack, which is near the end of a core file.
+constexpr qint64 kCoreTailBytes = 16 << 20;
+
+QByteArray processFile(qint64 pid, const char* name) {
+    QFile file(u"/proc/%1/%2"_s.arg(pid).arg(QLatin1StringView(name)));
+    return file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
+}
+
+/// False if the environment names no rank, or one that is known already.
+bool addByEnvironment(ExternalRanks& job, const QByteArray& environment, const ExternalRanks::Rank& process) {
+    const std::string_view entries(environment.constData(), std::size_t(environment.size()));
+    const int rank = agent::environmentNumber(entries, agent::kRankVariables);
+    if (rank < 0 || !job.ranks.emplace(rank, process).second) {
+        return false;
+    }
+    job.size = std::max({job.size, rank + 1, agent::environmentNumber(entries, agent::kSizeVariables)});
+    return true;
+}
+
+debuginfo::ElfFile::Kind elfKindOf(const QString& path) {
+    return debuginfo::ElfFile(QFile::encodeName(path).toStdString()).kind();
+}
+
+} // namespace
+
+Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots) {
+    for (const qint64 pid : roots) {
+        if (!trace::statOfProcess(pid).exists()) {
+            return Error{ErrorCode::Unavailable,
+                         u"There is no process %1. Give the pid of mpirun or mpiexec."_s.arg(pid)};
+        }
+    }
+    std::map<qint64, QList<qint64>> children;
+    for (const QString& name : QDir(u"/proc"_s).entryList({u"[0-9]*"_s}, QDir::Dirs)) {
+        children[trace::statOfProcess(name.toLongLong()).parent()] << name.toLongLong();
+    }
+    ExternalRanks job;
+    for (QList<qint64> queue = roots; !queue.isEmpty();) {
+        const qint64 pid = queue.takeFirst();
+        if (!agent::hasLoadedMpi(pid) ||
+            !addByEnvironment(job, '\0' + processFile(pid, "environ"),
+                              {QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)), pid, {}})) {
+            queue << children[pid];
+        }
+    }
+    if (job.ranks.empty()) {
+        return Error{
+            ErrorCode::Unavailable,
+            u"Process %1 has no MPI ranks of yours on this host. Give the pid of mpirun, or the pids of the ranks."_s
+                .arg(roots.value(0))};
+    }
+    return job;
+}
+
+Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& cores) {
+    if (elfKindOf(program) != debuginfo::ElfFile::Kind::Program) {
+        return Error{
+            ErrorCode::Unavailable,
+            u"%1 is not a readable program. Name the program first, then its core files."_s.arg(program)};
+    }
+    ExternalRanks named;
+    ExternalRanks ordered{{}, 0, true};
+    for (const QString& path : cores) {
+        QFile file(path);
+        if (!file.open(QIODevice::ReadOnly)) {
+            return Error{ErrorCode::Unavailable, u"Cannot read %1: %2."_s.arg(path, file.errorString())};
+        }
+        if (elfKindOf(path) != debuginfo::ElfFile::Kind::Core) {
+            return Error{
+                ErrorCode::Unavailable,
+                u"%1 is not a core file. Decompress it, or get it with `coredumpctl dump`."_s.arg(path)};
+        }
+        const ExternalRanks::Rank rank{QFileInfo(program).absoluteFilePath(), 0,
+                                       QFileInfo(path).absoluteFilePath()};
+        file.seek(std::max<qint64>(0, file.size() - kCoreTailBytes));
+        addByEnvironment(named, file.readAll(), rank);
+        ordered.ranks[ordered.size++] = rank;
+    }
+    return named.ranks.size() == ordered.ranks.size() ? named : ordered;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,538 @@
+#include "replay/debugger/link/agent_link_impl.h"
+
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/protocol/link_timeout.h"
+#include "tracelib/reader/clock_shift.h"
+#include "replay/protocol/staging_transfer.h"
+
+#include <QFile>
+#include <QSysInfo>
+#include <QPointer>
+#include <QTimer>
+
+#include <cstring>
+
+namespace stopline::agent {
+namespace {
+
+/// A rank that dies with its agent is gone a moment after it, on a busy machine some more.
+constexpr int kDyingMs = 1500;
+constexpr int kDyingStepMs = 10;
+
+RankStatus statusFrom(const Fields& fields) {
+    const auto flag = [&](std::string_view name) { return numberField(fields, name, 0) != 0; };
+    RankStatus status;
+    status.pid = numberField(fields, "pid", 0);
+    status.state = static_cast<trace::RankState>(unsignedField(fields, "state", 0));
+    status.event = EventIndex{unsignedField(fields, "event", 0)};
+    status.insideCall = flag("inside");
+    status.pollOpen = flag("poll");
+    status.inHold = flag("hold");
+    status.atGate = flag("gate");
+    status.reason = static_cast<trace::StopReason>(unsignedField(fields, "reason", 0));
+    status.code = static_cast<int>(numberField(fields, "code", 0));
+    status.stopFunction = unsignedField(fields, "stopfunction", 0);
+    status.libraryBase = unsignedField(fields, "librarybase", 0);
+    status.mpiLinked = flag("mpi");
+    status.worldRank = static_cast<int>(numberField(fields, "world", -1));
+    status.worldSize = static_cast<int>(numberField(fields, "size", 0));
+    status.alive = flag("alive");
+    status.ended = !status.alive;
+    status.waitStatus = static_cast<int>(numberField(fields, "exit", 0));
+    status.endedWithJob = flag("withjob");
+    status.retired = flag("retired");
+    status.gdbPid = numberField(fields, "gdb", 0);
+    status.gdbLoss = fieldText(fields, "gdbloss");
+    status.gdbOutdated = flag("gdboutdated");
+    status.provisional = flag("provisional");
+    status.formerProcesses = static_cast<int>(numberField(fields, "former", 0));
+    status.background = flag("background");
+    status.recordingOff = static_cast<int>(numberField(fields, "recordingoff", 0));
+    status.replay = ReplayStatus::from(fields);
+    return status;
+}
+
+} // namespace
+
+AgentLink::AgentLink() : m_impl(std::make_unique<Impl>()) {
+    m_impl->link = this;
+    m_impl->transport = std::make_unique<LinkTransport>(
+        [this](const QByteArray& bytes) { m_impl->send(Channel::Mi, bytesView(bytes)); });
+}
+
+AgentLink::~AgentLink() = default;
+
+const Hello& AgentLink::hello() const {
+    return m_impl->hello;
+}
+const RankStatus& AgentLink::status() const {
+    return m_impl->status;
+}
+bool AgentLink::connected() const {
+    return !m_impl->closed;
+}
+mi::MiTransport* AgentLink::gdb() {
+    return m_impl->transport.get();
+}
+const QByteArray& AgentLink::values() const {
+    return m_impl->values;
+}
+const trace::RankImage& AgentLink::image() const {
+    return m_impl->image;
+}
+void AgentLink::releaseBlocks(std::uint64_t upTo) {
+    trace::releaseBlocks(m_impl->image, upTo);
+}
+
+const RewindState& AgentLink::rewindState() const {
+    return m_impl->rewind;
+}
+
+AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb, int build) {
+    auto* link = new AgentLink;
+    Impl& past = *link->m_impl;
+    past.carrier = this;
+    past.hello = m_impl->hello;
+    past.name = m_impl->name;
+    past.mappingWanted = false;
+    past.address.incarnation = ++m_impl->pastCount;
+    past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}, {"defer", deferGdb ? "1" : "0"}};
+    past.pastConfig["build"] = std::to_string(build);
+    m_impl->past = link;
+    return link;
+}
+
+void AgentLink::markStop(quint64 stop, quint64 worker) {
+    requestRewind(commands::MarkStop{.number = stop, .worker = worker});
+}
+
+void AgentLink::requestRewind(const Command& command) {
+    m_impl->send(Channel::Rewind, command.encode());
+}
+
+void AgentLink::sendData(DataHeader header, std::string_view bytes) {
+    m_impl->send(Channel::Data, encodeData(header, bytes));
+}
+
+void AgentLink::configure(const RankConfig& config) {
+    m_impl->clockShift = config.record ? 0 : hello().clockOffsetNs; // a recording stores the offset instead
+    if (!m_impl->pastConfig.empty()) {
+        m_impl->send(Channel::Config, m_impl->pastConfig);
+        return;
+    }
+    m_impl->packsStaging = config.deferGdb;
+    m_impl->resumable = config.record;
+    m_impl->address.incarnation = config.incarnation.value();
+    m_impl->sendInParts(Channel::Order, bytesView(config.order));
+    m_impl->sendInParts(Channel::Values, bytesView(config.values));
+    m_impl->send(Channel::Config,
+                 encodeFields(config.data.fields()) + encodeFields(
+                 Fields{{"gate", std::to_string(static_cast<unsigned>(config.gate))},
+                        {"threshold", std::to_string(config.threshold.value())},
+                        {"incarnation", std::to_string(config.incarnation.value())},
+                        {"library", toNative(config.libraryDirectory)},
+                        {"gdb", toNative(config.gdbProgram)},
+                        {"outage", std::to_string(hello().remote ? linkTimeout().count() : 0)},
+                        {"mapdir", toNative(config.mapDirectory)},
+                        {"keep", std::to_string(config.keepBytes)},
+                        {"randomize", config.randomizeAddresses ? "1" : "0"},
+                        {"noted", std::to_string(config.alsoNoted)},
+                        {"files", config.files.toStdString()},
+                        {"remote", hello().host == QSysInfo::machineHostName() ? "0" : "1"},
+                        {"log", diagnostics::logIsOn ? "1" : "0"},
+                        {"jitter", std::to_string(config.jitter)},
+                        {"defer", config.deferGdb ? "1" : "0"},
+                        {"races", config.findRaces ? "1" : "0"},
+                        {"record", config.record ? "1" : "0"}}));
+}
+
+void AgentLink::setName(const QString& name) {
+    m_impl->name = name;
+}
+
+void AgentLink::openGate() {
+    m_impl->command(commands::OpenGate());
+}
+void AgentLink::setThreshold(EventIndex event) {
+    m_impl->command(commands::SetThreshold{event.value()});
+}
+void AgentLink::release() {
+    m_impl->command(commands::Release());
+}
+void AgentLink::giveWholeOrder(const QByteArray& log) {
+    m_impl->sendInParts(Channel::Order, bytesView(log));
+    m_impl->command(commands::PublishOrder());
+}
+void AgentLink::leaveOrder() {
+    m_impl->command(commands::LeaveOrder());
+}
+void AgentLink::stopRank() {
+    m_impl->command(commands::Stop());
+}
+void AgentLink::checkStuckGdb(bool isFirst) {
+    m_impl->command(commands::CheckStuckGdb{isFirst});
+}
+void AgentLink::restartGdb(bool resumeRank) {
+    m_impl->transport->reopen();
+    m_impl->command(commands::RestartGdb{resumeRank});
+}
+void AgentLink::kill() {
+    m_impl->command(commands::Kill());
+}
+void AgentLink::finish() {
+    m_impl->command(commands::Finish());
+}
+void AgentLink::retire() {
+    m_impl->command(commands::Retire());
+}
+void AgentLink::poll() {
+    m_impl->command(commands::Poll());
+}
+
+void AgentLink::pull(std::function<void(bool)> handler) {
+    if (m_impl->closed || m_impl->standIn) {
+        QMetaObject::invokeMethod(
+            this, [handler = std::move(handler)] { handler(false); }, Qt::QueuedConnection);
+        return;
+    }
+    m_impl->pulls.push_back(std::move(handler));
+    if (m_impl->pulls.size() == 1) {
+        m_impl->askForTrace();
+    }
+}
+
+// One request at a time: each asks for what lies beyond the image as the one before has left it.
+std::string AgentLink::Impl::trace() const {
+    const std::pair<std::string_view, std::uint64_t> numbers[] = {
+        {"id ", pullId},
+        {"dictionary ", image.dictionary.size()},
+        {"comms ", image.comms.size()},
+        {"stops ", image.stops.size()},
+        {"blocks ", image.blocksFrom + image.blocks.size()},
+        {"values ", std::uint64_t(values.size())},
+        {"former ", std::uint64_t(status.formerProcesses)}};
+    std::string fields; // without a map, since every refresh asks every rank
+    fields.reserve(128);
+    for (const auto& [field, number] : numbers) {
+        fields.append(field).append(std::to_string(number)).push_back('\n');
+    }
+    return fields;
+}
+
+void AgentLink::Impl::askForTrace() {
+    ++pullId;
+    send(Channel::Pull, trace());
+}
+
+void AgentLink::Impl::attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received) {
+    tls = std::move(channel);
+    reader = std::move(received);
+    socket = std::make_unique<AgentSocket>(descriptor,
+                                           AgentSocket::Receiver{std::bind_front(&AgentLink::Impl::receive, this),
+                                                                 std::bind_front(&AgentLink::Impl::disconnected, this)});
+}
+
+void AgentLink::Impl::leaveRelay() {
+    if (relayed) {
+        log = std::move(relayed->log());
+        relayed->detach();
+        relayed.reset();
+    }
+}
+
+void AgentLink::Impl::fail(const QString& why) {
+    if (resumable) {
+        emit link->fault(QString::fromLatin1(kUnrecordedCode), QStringLiteral("its connection has failed"), why);
+    }
+    end(why);
+}
+
+void AgentLink::Impl::disconnected(int error) {
+    const bool mayReturn = relayed ? !relayed->hasLeft() : log && (error != 0 || socket->wasReset());
+    if (resumable && mayReturn) {
+        leaveRelay();
+        away = true;
+        emit link->fault(QString::fromLatin1(kLinkLostCode), {}, {});
+        return;
+    }
+    end((hello.remote && error != 0 ? QStringLiteral("The host %2 of rank %1 no longer answers.")
+                                    : QStringLiteral("The agent of rank %1 on %2 has ended."))
+            .arg(name)
+            .arg(hello.host));
+}
+
+void AgentLink::Impl::receive(std::string_view bytes) {
+    const QPointer<AgentLink> guard(link);
+    tls ? reader.append(tls->decrypt(bytes)) : reader.append(bytes);
+    if (tls && !tls->error().empty()) {
+        fail(QStringLiteral("The link to rank %1 on %2 failed (%3).").arg(name, hello.host, QString::fromStdString(tls->error())));
+        return;
+    }
+    Frame frame;
+    while (!closed && reader.next(frame)) {
+        if (repeatedBytes > 0) {
+            repeatedBytes -= std::min<std::uint64_t>(repeatedBytes, sizeof(FrameHeader) + frame.body.size());
+            continue;
+        }
+        if (const std::string answer = log ? log->take(frame) : std::string(); !answer.empty()) {
+            send(kRelayChannel, answer);
+        }
+        handle(frame);
+        if (guard.isNull()) {
+            return; // a receiver of a signal has deleted the link
+        }
+    }
+    if (!closed && !reader.error().empty()) {
+        fail(QStringLiteral("The agent of rank %1 sent something that cannot be read: %2.")
+                .arg(name)
+                .arg(QString::fromStdString(reader.error())));
+    }
+}
+
+void AgentLink::Impl::handle(const Frame& frame) {
+    switch (frame.channel()) {
+    case Channel::Mi:
+        emit transport->received(QByteArray(frame.body.data(), static_cast<qsizetype>(frame.body.size())));
+        break;
+    case Channel::Output:
+        if (!frame.body.empty()) {
+            emit link->output(
+                frame.body[0] == 2 ? 2 : 1,
+                QByteArray(frame.body.data() + 1, static_cast<qsizetype>(frame.body.size()) - 1));
+        }
+        break;
+    case Channel::State:
+        handleState(decodeFields(frame.body));
+        break;
+    case Channel::Values:
+        values.append(frame.body.data(), static_cast<qsizetype>(frame.body.size()));
+        break;
+    case Channel::Modules:
+        handleModules(decodeFields(frame.body));
+        break;
+    case Channel::Rewind:
+        rewind.update(decodeFields(frame.body));
+        emit link->rewindStateChanged();
+        break;
+    case Channel::Past:
+        handlePast(frame.body);
+        break;
+    case Channel::Data:
+        handleData(frame.body);
+        break;
+    case Channel::Log:
+        diagnostics::relayLogLine(diagnostics::joinText("agent ", name.toStdString(), "@", hello.host.toStdString()), frame.body);
+        break;
+    case Channel::Fault: {
+        const Fields fields = decodeFields(frame.body);
+        emit link->fault(fieldText(fields, "code"), fieldText(fields, "text"), fieldText(fields, "remedy"));
+        break;
+    }
+    case Channel::Trace: {
+        if (pulls.empty()) {
+            break;
+        }
+        bool complete = false;
+        if (!takeTrace(frame.body, complete)) {
+            fail(QStringLiteral("The agent of rank %1 sent a recording that does not fit.")
+                    .arg(name));
+        } else if (!complete) {
+            askForTrace();
+        } else {
+            const auto handler = std::move(pulls.front());
+            pulls.pop_front();
+            if (!pulls.empty()) {
+                askForTrace();
+            }
+            handler(true);
+        }
+        break;
+    }
+    default:
+        break;
+    }
+}
+
+void AgentLink::Impl::handlePast(std::string_view bytes) {
+    FrameReader inner;
+    inner.append(bytes);
+    if (Frame frame; inner.next(frame) && past && frame.header.incarnation == pastCount) {
+        past->m_impl->handle(frame);
+    }
+}
+
+void AgentLink::Impl::handleData(std::string_view body) {
+    DataHeader header{};
+    if (!takeDataHeader(body, header)) {
+        return;
+    }
+    if (header.kind == DataHeader::Kind::Checkpoints) {
+        rewind.checkpoints = decodeEntries<trace::CheckpointInfo>(body);
+        emit link->rewindStateChanged();
+    } else {
+        emit link->dataReceived(header, QByteArray(body.data(), static_cast<qsizetype>(body.size())));
+    }
+}
+
+void AgentLink::Impl::handleState(const Fields& fields) {
+    const RankStatus before = status;
+    status = statusFrom(fields);
+    if (status.formerProcesses != before.formerProcesses) {
+        values.clear();
+    }
+    const QPointer<AgentLink> guard(link);
+    if (before.gdbPid != 0 && status.gdbPid == 0) {
+        transport->end(QStringLiteral("The gdb of rank %1 has ended.").arg(name));
+        if (guard.isNull()) {
+            return;
+        }
+    }
+    const RankStatus now = status; // a receiver may cause a newer one
+    emit link->statusChanged(before, now);
+}
+
+void AgentLink::Impl::handleModules(const Fields& fields) {
+    modules = textField(fields, "modules");
+    if (ownMapping == nullptr && mappingWanted && !hello.remote) {
+        // A path of another host, or of another container, leads to another file or to none.
+        auto own = std::make_unique<Mapping>();
+        if (own->attach(textField(fields, "map"), unsignedField(fields, "device", 0), unsignedField(fields, "inode", 0))) {
+            ownMapping = std::move(own);
+        }
+    }
+    emit link->modulesTold();
+}
+
+const std::string& AgentLink::modules() const {
+    return m_impl->modules;
+}
+
+void AgentLink::readOrphan(std::function<void(Orphan)> then) {
+    m_impl->readOrphan(0, std::move(then));
+}
+
+void AgentLink::Impl::readOrphan(int waitedMs, std::function<void(Orphan)> then) {
+    const bool dead = status.ended || status.pid <= 0 || hello.remote || hasEnded(static_cast<pid_t>(status.pid));
+    if (!dead && mappingWanted && waitedMs < kDyingMs) {
+        QTimer::singleShot(kDyingStepMs, link,
+                           [this, waitedMs, then = std::move(then)] { readOrphan(waitedMs + kDyingStepMs, then); });
+        return;
+    }
+    then(!dead ? Orphan::Lives : readMapping() ? Orphan::Read : Orphan::Unreadable);
+}
+
+bool AgentLink::Impl::readMapping() {
+    if (ownMapping == nullptr) {
+        return false;
+    }
+    bool complete = false;
+    while (!complete) {
+        if (!takeTrace(ownMapping->copyForWindow(decodeFields(trace())), complete)) {
+            return false;
+        }
+    }
+    for (std::string part; !(part = ownMapping->noted(std::uint64_t(values.size()))).empty();) {
+        values.append(part.data(), qsizetype(part.size()));
+    }
+    return true;
+}
+
+void AgentLink::forgetMapping() {
+    m_impl->mappingWanted = false;
+    m_impl->ownMapping.reset();
+}
+
+bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
+    TraceHeader header{};
+    if (body.size() < sizeof header) {
+        return false;
+    }
+    std::memcpy(&header, body.data(), sizeof header);
+    body.remove_prefix(sizeof header);
+    if (header.id != pullId || header.headerBytes < sizeof(trace::MappingHeader)) {
+        return false;
+    }
+    const auto take = [&body](std::uint64_t bytes, std::string_view& part) {
+        if (bytes > body.size()) {
+            return false;
+        }
+        part = body.substr(0, bytes);
+        body.remove_prefix(bytes);
+        return true;
+    };
+    std::string_view mapped;
+    std::string_view staging;
+    std::string_view dictionary;
+    std::string_view comms;
+    std::string_view stops;
+    std::string_view blocks;
+    std::string_view start;
+    if (!take(header.headerBytes, mapped) || !take(header.stagingBytes, staging) ||
+        !take(header.dictionaryBytes, dictionary) || !take(header.commsBytes, comms) ||
+        !take(header.stopsBytes, stops) || !take(header.blocksBytes, blocks) || !take(header.startBytes, start) ||
+        !body.empty() || staging.size() > trace::kStagingBytes) {
+        return false;
+    }
+    if (header.dictionaryFrom != image.dictionary.size() || header.commsFrom != image.comms.size() ||
+        header.stopsFrom != image.stops.size() ||
+        (start.empty() && header.blocksFrom != image.blocksFrom + image.blocks.size())) {
+        return false;
+    }
+    const auto assign = [](std::vector<std::byte>& to, std::string_view part) {
+        const auto* bytes = reinterpret_cast<const std::byte*>(part.data());
+        to.assign(bytes, bytes + part.size());
+    };
+    const auto append = [](std::vector<std::byte>& to, std::string_view part) {
+        const auto* bytes = reinterpret_cast<const std::byte*>(part.data());
+        to.insert(to.end(), bytes, bytes + part.size());
+    };
+    assign(image.header, mapped);
+    packsStaging ? assign(image.staging, staging)
+                 : unpackStaging(staging, *reinterpret_cast<const trace::MappingHeader*>(image.header.data()), image.staging);
+    append(image.dictionary, dictionary);
+    append(image.comms, comms);
+    append(image.stops, stops);
+    trace::shiftClock(image, clockShift, header.stopsFrom);
+    if (!start.empty()) { // the rank was faster than we: what came between is gone
+        image.blocks.clear();
+        image.blocksFrom = header.blocksFrom;
+        assign(image.start, start);
+    }
+    append(image.blocks, blocks);
+    std::uint64_t blockLength = 0;
+    std::memcpy(&blockLength, mapped.data() + offsetof(trace::MappingHeader, blockLength),
+                sizeof blockLength);
+    complete = blocks.empty() || image.blocksFrom + image.blocks.size() >= blockLength;
+    return true;
+}
+
+void AgentLink::Impl::end(const QString& why) {
+    if (closed) {
+        return;
+    }
+    closed = true;
+    rewind.checkpoints.clear();
+    relayed.reset();
+    log.reset();
+    away = false;
+    if (socket != nullptr) {
+        socket->close();
+    }
+    const QPointer<AgentLink> guard(link);
+    const auto waiting = std::move(pulls);
+    pulls.clear();
+    for (const auto& handler : waiting) {
+        handler(false);
+        if (guard.isNull()) {
+            return;
+        }
+    }
+    transport->end(why);
+    if (!guard.isNull()) {
+        emit link->closed(why);
+    }
+}
+
+} // namespace stopline::agent

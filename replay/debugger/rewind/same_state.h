@@ -1,0 +1,11 @@
+#pragma once
+
+#include "replay/protocol/mark.h"
+
+namespace stopline::replay {
+
+/// Two processes of a rank have stopped at the same visit of one address. Most leftovers in their registers
+/// and stacks are ignored, and the others make it false.
+[[nodiscard]] bool isSameState(const seek::StopState& one, const seek::StopState& other);
+
+} // namespace stopline::replay

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "replay/debugger/session/api/interface.h"
+#include "replay/debugger/session/api/session_types.h"
+
+namespace stopline::replay {
+
+/// How much of the received messages domino logging has kept.
+struct DominoShare {
+    struct Counts {
+        quint64 messages = 0;
+        quint64 bytes = 0;
+    };
+    Counts kept;
+    Counts received;
+};
+
+/// The job's checkpoints and data logs.
+class CheckpointApi : public Interface {
+  public:
+    /// Calls `done` when the figures below are up to date, unless the job is replaced.
+    virtual void refresh(const std::function<void()>& done) = 0;
+    /// The ascending events of a rank's usable checkpoints.
+    [[nodiscard]] virtual std::vector<EventIndex> checkpointEvents(RankId rank) const = 0;
+    /// The place of the rank's live process, if it has one.
+    [[nodiscard]] virtual std::optional<Place> logEnd(RankId rank) const = 0;
+    [[nodiscard]] virtual QString summary(RankId rank) const = 0;
+    /// Empty without domino logging.
+    [[nodiscard]] virtual std::optional<DominoShare> domino() const = 0;
+    /// With domino logging: the intervals that must be replayed to regenerate the messages of the one that
+    /// contains `event`.
+    [[nodiscard]] virtual QStringList dependenceSet(RankId rank, EventIndex event) const = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,62 @@
+#pragma once
+
+#include "replay/debugger/session/api/interface.h"
+#include "replay/debugger/session/api/session_types.h"
+
+namespace stopline::replay {
+
+/// The last value that a variable, or a member of one, had in this call before it was optimised out.
+struct LastValue {
+    QString name;
+    int hiddenBy = 0;   ///< so many variables of the same name in inner blocks
+    QString value = {}; ///< empty: there is none, and `remark` says why
+    QString file = {};
+    int line = 0;
+    bool earlierIteration = false;
+    QString remark = {};
+
+    /// "last value 2.5, at line 31"
+    [[nodiscard]] QString text() const;
+};
+
+/// A variable that has the location of others.
+struct MergedVariable {
+    QString name;
+    QString place; ///< "register rbx" or "memory"
+    QStringList others;
+
+    [[nodiscard]] QString text() const;
+};
+
+struct OptimisedVariables {
+    QVector<LastValue> last = {};
+    QVector<MergedVariable> merged = {};
+    QStringList notes = {};
+
+    /// The entries of a variable and of its members.
+    [[nodiscard]] QVector<LastValue> lastOf(const QString& name, int hiddenBy = 0) const;
+    /// Null unless it is merged.
+    [[nodiscard]] const MergedVariable* mergedOf(const QString& name, int hiddenBy = 0) const;
+    /// Both as text. Only the lines about members begin with a name.
+    [[nodiscard]] QStringList linesAbout(const QString& name, int hiddenBy = 0) const;
+};
+
+[[nodiscard]] bool hasOptimisedOut(const QVector<mi::Variable>& variables);
+/// LastValue::hiddenBy for one of the variables of a frame.
+[[nodiscard]] int hiddenByOf(const QVector<mi::Variable>& variables, qsizetype index);
+
+/// Recovers the variables of optimised code from the past. Its searches are no operations: they move no rank,
+/// and other ranks go on running.
+class LastValueApi : public Interface {
+  public:
+    using Progress = std::function<void(const QString&)>;
+
+    /// `expression` names a local variable or a member of one; if it is empty, all are meant. A failed replay
+    /// becomes the remark of each value.
+    virtual void find(RankId rank, FrameId frame, const QString& expression, const Progress& progress,
+                      const ResultHandler<OptimisedVariables>& handler) = 0;
+    /// Ends the replays of find() for a rank. The handlers are still called.
+    virtual void cancel(RankId rank) = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "replay/debugger/job/history/history_source.h"
+#include "replay/debugger/job/stored/lone_ranks.h"
+#include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/session/api/session_types.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+namespace stopline::replay {
+
+/// The saved ranks of a flight recording. Only as many are restored as the memory allows.
+class SavedRankApi : public QObject {
+  public:
+    /// That of a session. Null if the session has none.
+    [[nodiscard]] static SavedRankApi* of(const SessionEvents& events) {
+        for (QObject* child : events.children()) {
+            if (auto* found = dynamic_cast<SavedRankApi*>(child)) {
+                return found;
+            }
+        }
+        return nullptr;
+    }
+
+    /// Nothing unless the rank is restored, or can be.
+    [[nodiscard]] virtual std::optional<LoneRank> savedEvents(RankId rank) const = 0;
+    /// Nothing unless the job was recorded with --history.
+    [[nodiscard]] virtual std::optional<HistorySource> history() const = 0;
+    /// The rank is saved and not restored.
+    [[nodiscard]] virtual bool canRestore(RankId rank) const = 0;
+    /// Begins an operation that brings the rank to the end of its saved time. Other ranks may give way.
+    virtual Status restore(RankId rank) = 0;
+    /// The same as a step of an operation that has surveyed the ranks. It takes the first of `ranks`, and as
+    /// many others as fit. `done` learns whether they have arrived.
+    virtual Status restoreFor(Verb verb, const QVector<RankId>& ranks,
+                              const std::function<void(bool)>& done) = 0;
+    /// Its agent has failed to restore it, so it is not tried again.
+    virtual void noteUnrestorable(RankId rank) = 0;
+    /// While the result exists, the rank does not give way.
+    [[nodiscard]] virtual std::shared_ptr<const RankId> keep(RankId rank) = 0;
+
+  protected:
+    explicit SavedRankApi(SessionEvents& events) : QObject(&events) {}
+};
+
+} // namespace stopline::replay

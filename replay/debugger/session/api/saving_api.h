@@ -1,0 +1,45 @@
+#pragma once
+
+#include "replay/debugger/chains/origin_chain.h"
+#include "replay/debugger/job/stored/saved_places.h"
+#include "replay/debugger/session/api/interface.h"
+#include "replay/debugger/session/api/session_types.h"
+
+#include <vector>
+
+namespace stopline::replay {
+
+/// Bookmarks, and saving the run with them.
+class SavingApi : public Interface {
+  public:
+    /// Those of the execution on show, oldest first.
+    [[nodiscard]] virtual const std::vector<UserBookmark>& bookmarks() const = 0;
+    /// The origin chain that an opened run was saved with. goToBookmark() takes the names of its links.
+    [[nodiscard]] virtual const std::vector<UserBookmark>& savedChain() const = 0;
+    [[nodiscard]] virtual QString whyNoBookmark() const = 0;
+    /// Names the present places of all ranks. It replaces a bookmark of that name.
+    virtual void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) = 0;
+    virtual void removeBookmark(const QString& name) = 0;
+    /// SessionEvents::operationFinished() ends the move.
+    virtual void goToBookmark(const QString& name) = 0;
+
+    /// Whether the file gets the data logs, which a good run needs.
+    enum class Data { None, IfSmall, Needed };
+    struct Request {
+        QString file;
+        std::optional<QVector<RankId>> imaged; ///< by default as many as can be restored together
+        std::function<void(const QString&)> progress;
+        ResultHandler<QString> done; ///< gets a sentence
+        Data data = Data::None;
+        QVector<OriginLink> chain = {};
+        bool hasFailed = false; ///< the run has; a later recording then does not replace the file
+    };
+    [[nodiscard]] virtual QString whyNotSave() const = 0;
+    /// A file has all events and bookmarks of the run on show.
+    [[nodiscard]] virtual bool isSaved() const = 0;
+    virtual void save(const Request& request) = 0;
+    /// The handlers of the request are not called any more.
+    virtual void cancelSave() = 0;
+};
+
+} // namespace stopline::replay

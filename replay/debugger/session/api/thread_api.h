@@ -1,0 +1,32 @@
+#pragma once
+
+#include "replay/debugger/session/api/interface.h"
+#include "replay/debugger/session/api/session_types.h"
+
+namespace stopline::replay {
+
+struct ThreadStack {
+    RankId rank{0};
+    int thread = 0;            ///< gdb's number
+    QVector<mi::Frame> frames; ///< innermost first
+    QString problem;           ///< why there are no frames
+};
+
+enum class Threads {
+    Selected,
+    All,
+    SelectedForMerging, ///< starts no gdb in a large job; the frames may then have the level -1, and cannot
+                        ///< be selected
+};
+
+/// The threads of stopped ranks.
+class ThreadApi : public Interface {
+  public:
+    /// The stacks are in the order of ranks and threads. A rank that cannot answer says why.
+    virtual void collectStacks(const QVector<RankId>& ranks, Threads threads,
+                               const ResultHandler<QVector<ThreadStack>>& handler) = 0;
+    /// Stacks, variables and steps use this thread until the rank stops again.
+    virtual void selectThread(RankId rank, int thread, const ResultHandler<Unit>& handler) = 0;
+};
+
+} // namespace stopline::replay

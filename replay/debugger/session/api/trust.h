@@ -1,0 +1,49 @@
+// How far an answer about the past can be trusted. See resources/docs/internals/trust.md.
+#pragma once
+
+#include "replay/debugger/job/rank_view.h"
+#include "replay/protocol/trust_protocol.h"
+
+#include <QObject>
+
+namespace stopline::replay {
+
+class SessionEvents;
+
+struct Trust {
+    trust::State state = trust::State::Unchecked;
+    RankId rank{0};
+    QString reason = {}; ///< completes "rank N ..."
+    SourceLocation location = {};
+    trust::Report report = {};
+    bool inGoodRun = false;
+    bool isShown = false; ///< the user needs no further warning
+
+    [[nodiscard]] bool isDoubtful() const { return state > trust::State::Unchecked; }
+    /// "rank 3 sends other data in MPI_Send than it did live (halo.c:12)"
+    [[nodiscard]] QString text() const;
+    /// Keeps the worse of the two.
+    void add(const Trust& other);
+};
+
+/// Every answer of a seeker passes here, so no search has to pass its trust on.
+class TrustLedger : public QObject {
+    Q_OBJECT
+
+  public:
+    /// Null for a session that cannot replay.
+    [[nodiscard]] static TrustLedger* of(const SessionEvents& events);
+
+    /// The rank must be in the past.
+    [[nodiscard]] virtual Trust ofPast(RankId rank) const = 0;
+    [[nodiscard]] virtual Trust ofVerdict(RankId rank, const verify::Verdict& verdict) const = 0;
+
+  signals:
+    /// An answer rests on these replays.
+    void used(const stopline::replay::Trust& replays);
+
+  protected:
+    explicit TrustLedger(SessionEvents& events);
+};
+
+} // namespace stopline::replay

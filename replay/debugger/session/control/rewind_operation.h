@@ -1,0 +1,113 @@
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_view.h"
+#include "replay/debugger/rewind/rewinder.h"
+#include "replay/debugger/session/jobs/recording_importer.h"
+#include "replay/debugger/session/record/undo_stack.h"
+
+#include <functional>
+#include <vector>
+
+namespace stopline::replay {
+
+class ArrivalHandler;
+class CommandTracker;
+struct Core;
+class CutPlanner;
+class DepartureMonitor;
+class JobControl;
+class JobSystem;
+class LaunchFiles;
+class Notices;
+class RankTargets;
+class RecordSystem;
+class ReplayOrder;
+class RestartGuard;
+class RewindControl;
+class SessionEvents;
+class StopSystem;
+
+/// Takes a rewind through its states as one operation that the user can watch and cancel.
+class RewindOperation : public QObject {
+    Q_OBJECT
+  public:
+    RewindOperation(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
+                    RestartGuard& guard);
+
+    /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
+    /// refused or cancelled.
+    void survey(std::function<void()> then, StartCause cause = StartCause::Move);
+    /// Calls `then` unless the user prefers to keep the live job; see RestartGuard::askForCommand().
+    void confirmEndOfJob(const QString& command, const std::function<void()>& then);
+    /// confirmEndOfJob(), and then survey().
+    void surveyToEndJob(const QString& command, const std::function<void()>& then,
+                        StartCause cause = StartCause::Move);
+    /// survey() for a move that leaves the live job behind: to the time before the launch, or else to another
+    /// execution. The user is asked first, and the move is refused if the mode protects the job.
+    void surveyToLeaveJob(Verb verb, bool beforeLaunch, const std::function<void()>& then);
+    void cancelSurvey(const QString& why);
+    /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
+    void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    /// The same with a rewinder that RewindControl follows. It is no step in the history of commands.
+    void startWith(Rewinder& rewinder, Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    /// The last rewind has failed and left no trace, also not in the history of commands.
+    [[nodiscard]] bool refused() const { return m_refused; }
+    /// Runs when the ranks have arrived, and calls its argument to let the move end.
+    using Review = std::function<void(const std::function<void()>&)>;
+    void setReview(Review review) { m_review = std::move(review); }
+    void cancel();
+    /// Drops the rewind without a result, because the job is being replaced.
+    void abandon();
+    /// The text for progress() while a survey searches the past.
+    void setSearchProgress(const QString& text);
+    /// The text for progress() between the searches of a series. Empty when the series is over.
+    void setSeriesProgress(const QString& text);
+    /// Empty if nothing is under way.
+    [[nodiscard]] QString progress() const;
+
+  signals:
+    void aboutToMove();
+    /// cancel() was called. A move that is arriving still succeeds, but nothing may follow it.
+    void cancelling();
+
+  private:
+    /// Refuses a move that would end a protected job.
+    bool keepsJob(const QString& move);
+    void moveTo(std::vector<Target> to);
+    void onMoved(const RewindOutcome& outcome);
+    void offerRestart(const QString& reason);
+    void finish(bool ok, const QString& text, Verb verb);
+    void cancelBeforeLaunch();
+    void notStarted();
+
+    SessionEvents& m_events;
+    RewindControl& m_rewind;
+    Notices& m_notices;
+    LaunchFiles& m_launchFiles;
+    RankTargets& m_targets;
+    UndoStack& m_history;
+    ReplayOrder& m_order;
+    DepartureMonitor& m_departures;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    JobControl& m_jobControl;
+    ArrivalHandler& m_arrivals;
+    RestartGuard& m_guard;
+
+    Verb m_verb = Verb::Go;
+    std::vector<Target> m_goal;
+    bool m_refused = false;
+    std::vector<Command> m_doneBefore; ///< at the survey, as the next one
+    std::vector<Command> m_undoneBefore;
+    QString m_search;
+    QString m_series;
+    QString m_note; ///< why the first attempt was repeated
+    std::function<void(bool)> m_done;
+    Review m_review;
+};
+
+} // namespace stopline::replay

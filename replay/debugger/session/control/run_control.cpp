@@ -1,0 +1,163 @@
+#include "replay/debugger/session/control/run_control.h"
+
+#include "gdbmi/gdb/gdb_session.h"
+#include "replay/debugger/job/countdown.h"
+#include "replay/debugger/job/frames/python_frames.h"
+#include "replay/debugger/job/frames/statement_frames.h"
+#include "replay/debugger/job/frames/user_frames.h"
+#include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/rewind/rewind_control.h"
+#include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/session/control/past_runner.h"
+#include "replay/debugger/session/control/rewind_operation.h"
+#include "replay/debugger/session/control/verb_rules.h"
+#include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/notices.h"
+#include "replay/debugger/session/core/rank_focus.h"
+#include "replay/debugger/session/stops/command_tracker.h"
+#include "replay/debugger/session/stops/rank_starter.h"
+#include "replay/debugger/session/stops/rank_targets.h"
+#include "replay/debugger/session/stops/run_to_line.h"
+#include "replay/debugger/session/stops/stop_system.h"
+
+#include <QPointer>
+#include <QVector>
+
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, RewindOperation& operation,
+                       PastRunner& past)
+    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
+      m_focus(core.focus), m_targets(stops.targets), m_tracker(stops.tracker), m_runToLine(stops.runToLine),
+      m_starter(stops.starter), m_rules(rules), m_operation(operation), m_past(past),
+      m_inspector(stops.inspector) {}
+
+void RunControl::continueRun() {
+    resumeCommand(Verb::Continue, [](RankProcess* rank) { rank->letGo(); });
+}
+
+void RunControl::pause() {
+    emit pausing();
+    m_operation.cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    if (m_rewind.moving()) {
+        m_operation.cancel();
+        return;
+    }
+    for (RankProcess* rank : m_focus.processes()) {
+        rank->pause();
+    }
+    m_starter.setPauseNewRanks(m_ranks.alive() && !m_ranks.complete() && m_focus.get().all());
+}
+
+void RunControl::stepOver() {
+    resumeCommand(Verb::StepOver, [caller = m_inspector.selectedFrame(m_focus.shown())](RankProcess* rank) {
+        if (rank->stopped()) {
+            StatementFrames::of(*rank).stepIn(caller);
+            rank->step(Verb::StepOver);
+        }
+    });
+}
+
+void RunControl::stepInto() {
+    resumeCommand(Verb::StepInto, [](RankProcess* rank) { rank->step(Verb::StepInto); });
+}
+
+void RunControl::stepOut() {
+    resumeCommand(
+        Verb::StepOut, [](RankProcess* rank) { rank->step(Verb::StepOut); },
+        [this](RankProcess* rank, const auto& answer) { prepareStepOut(rank, answer); });
+}
+
+void RunControl::stepInstruction(Verb how) {
+    resumeCommand(how, [how](RankProcess* rank) { rank->stepInstruction(how); });
+}
+
+void RunControl::runTo(const QString& file, int line) {
+    const QString location = QStringLiteral("%1:%2").arg(file).arg(line);
+    resumeCommand(
+        Verb::RunTo, [this](RankProcess* rank) { m_runToLine.resume(rank); },
+        [this, location, line, begun = std::make_shared<bool>(false)](RankProcess* rank, const auto& answer) {
+            if (!std::exchange(*begun, true)) {
+                m_runToLine.begin(location);
+            }
+            m_runToLine.prepare(rank, location, line, answer);
+        });
+}
+
+void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resume, const Prepare& prepare) {
+    if (const QString why = m_rules.whyNot(verb); !why.isEmpty()) {
+        m_notices.say(Severity::Warning, why, {});
+        return;
+    }
+    const std::function<void()> repeat = [this, verb, resume, prepare] {
+        resumeCommand(verb, resume, prepare);
+    };
+    if (m_past.rerunsFirst(verb, repeat)) {
+        return;
+    }
+    m_starter.onResume();
+    // Until its ranks have been let go they look as if they had come to their next stop already.
+    auto under = m_tracker.suspend();
+    m_targets.refresh([this, verb, resume = std::move(resume), prepare, under, repeat] {
+        if (!m_rules.whyNot(verb).isEmpty()) {
+            *under = false;
+            return; // the job has ended meanwhile
+        }
+        auto ready = std::make_shared<std::vector<QPointer<RankProcess>>>();
+        auto refused = std::make_shared<std::map<Refusal, QVector<RankId>>>();
+        // All of them together: what one does on its way may be what another waits for.
+        const Countdown all([this, verb, resume, under, ready, refused, repeat] {
+            *under = false;
+            for (const auto& [why, whom] : *refused) {
+                m_notices.say(Severity::Warning,
+                              (whom.size() == 1 ? why.first : why.second).arg(rankListText(whom)));
+            }
+            if (ready->empty()) {
+                emit m_events.stopped(); // they stand where they stood
+                return;
+            }
+            m_tracker.begin(verb);
+            m_starter.setPauseNewRanks(false);
+            for (const auto& rank : *ready) {
+                if (rank && rank->stopped() && m_past.leaveStop(rank, verb, repeat)) {
+                    resume(rank);
+                }
+            }
+        });
+        for (RankProcess* rank : m_focus.processes()) {
+            if (!rank->stopped()) {
+                continue;
+            }
+            if (!prepare) {
+                ready->push_back(rank);
+                continue;
+            }
+            all.begin();
+            prepare(rank, [guarded = QPointer<RankProcess>(rank), id = rank->rank(), ready, refused,
+                           all](const Refusal& why) {
+                if (why.first.isEmpty()) {
+                    ready->push_back(guarded);
+                } else {
+                    (*refused)[why].push_back(id);
+                }
+                all();
+            });
+        }
+        all();
+    });
+}
+
+void RunControl::prepareStepOut(RankProcess* rank, std::function<void(const Refusal&)> answer) {
+    readSourceStack(rank, rank->thread(), 256,
+                    [answer = std::move(answer)](Result<QVector<mi::Frame>> frames) {
+                        const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
+                        const bool last = user != nullptr && user == &frames.value().constLast();
+                        answer(last ? VerbRules::outermost(user->function) : Refusal());
+                    });
+}
+
+} // namespace stopline::replay

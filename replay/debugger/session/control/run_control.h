@@ -1,0 +1,70 @@
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_view.h"
+#include "replay/debugger/session/api/session_types.h"
+
+#include <functional>
+
+namespace stopline::replay {
+
+class CommandTracker;
+struct Core;
+class InspectorApi;
+class Notices;
+class PastRunner;
+class RankFocus;
+class RankStarter;
+class RankTable;
+class RankTargets;
+class RewindControl;
+class RewindOperation;
+class RunToLine;
+class SessionEvents;
+class StopSystem;
+class VerbRules;
+
+/// Continue, Pause and the steps, on the ranks of the focus.
+class RunControl : public QObject {
+    Q_OBJECT
+  public:
+    RunControl(Core& core, StopSystem& stops, const VerbRules& rules, RewindOperation& operation,
+               PastRunner& past);
+
+    void continueRun();
+    void pause();
+    void stepOver();
+    void stepInto();
+    void stepOut();
+    void stepInstruction(Verb how);
+    void runTo(const QString& file, int line);
+
+  signals:
+    void pausing();
+
+  private:
+    /// Asks a rank's gdb something before the rank resumes.
+    using Prepare = std::function<void(RankProcess*, std::function<void(const Refusal&)>)>;
+    void resumeCommand(Verb verb, std::function<void(RankProcess*)> resume, const Prepare& prepare = {});
+    /// gdb would refuse to finish the last frame of a stack, after the rank has been told to go on.
+    void prepareStepOut(RankProcess* rank, std::function<void(const Refusal&)> answer);
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    const RewindControl& m_rewind;
+    Notices& m_notices;
+    const RankFocus& m_focus;
+    RankTargets& m_targets;
+    CommandTracker& m_tracker;
+    RunToLine& m_runToLine;
+    RankStarter& m_starter;
+    const VerbRules& m_rules;
+    RewindOperation& m_operation;
+    PastRunner& m_past;
+    const InspectorApi& m_inspector;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,64 @@
+#pragma once
+
+#include "replay/debugger/session/api/saving_api.h"
+#include "replay/debugger/session/control/bookmark_commands.h"
+
+#include <QDateTime>
+
+#include <vector>
+
+namespace stopline::replay {
+
+class JobFiles;
+struct RunToSave;
+class SessionSave;
+
+/// Saves the run on show: a live job through its agents, and an opened recording as a copy.
+class RunSaver final : public SavingApi {
+  public:
+    RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const JobFiles& files,
+             const VerbRules& rules, BookmarkCommands& bookmarks);
+    ~RunSaver() override;
+
+    const std::vector<UserBookmark>& bookmarks() const override { return m_bookmarks.all(); }
+    const std::vector<UserBookmark>& savedChain() const override { return m_bookmarks.chain(); }
+    QString whyNoBookmark() const override { return m_bookmarks.whyNotAdd(); }
+    void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) override {
+        m_hasNewBookmark = true;
+        m_bookmarks.add(name, note, done);
+    }
+    void removeBookmark(const QString& name) override { m_bookmarks.remove(name); }
+    void goToBookmark(const QString& name) override { m_bookmarks.goTo(name); }
+
+    QString whyNotSave() const override;
+    bool isSaved() const override;
+    void save(const Request& request) override;
+    void cancelSave() override;
+
+  private:
+    [[nodiscard]] bool showsFile() const;
+    [[nodiscard]] QString whyNoRun() const;
+    [[nodiscard]] SavedPlaces currentPlaces(const Request& request) const;
+    [[nodiscard]] bool hasWholeLogs() const;
+    /// The job's serial number and its events.
+    [[nodiscard]] std::pair<int, quint64> extent() const;
+    [[nodiscard]] std::vector<int> imagedRanks(const Request& request, const SavedPlaces& places) const;
+    [[nodiscard]] RunToSave liveRun(const Request& request) const;
+    [[nodiscard]] bool isFileOfThisRun(const QString& file) const;
+    void begin(const Request& request);
+
+    Core& m_core;
+    RecordSystem& m_record;
+    StopSystem& m_stops;
+    const JobFiles& m_files;
+    const VerbRules& m_rules;
+    BookmarkCommands& m_bookmarks;
+    std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way
+    std::unique_ptr<SessionSave> m_save;
+    std::pair<int, quint64> m_savedExtent;
+    QString m_savedFile;
+    QDateTime m_savedAt; ///< its modification time
+    bool m_hasNewBookmark = false;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,162 @@
+#include "replay/debugger/session/inspect/array_reader.h"
+
+#include "replay/debugger/job/countdown.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
+
+#include <QFile>
+#include <QPointer>
+#include <QTimer>
+
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+constexpr quint64 kWindowBytes = 1U << 19U;
+
+/// Names this machine and pid namespace in the same way as the helper does.
+QString pidNamespace() {
+    QFile boot(u"/proc/sys/kernel/random/boot_id"_s);
+    struct stat status = {};
+    if (!boot.open(QIODevice::ReadOnly) || ::stat("/proc/self/ns/pid", &status) != 0) {
+        return {};
+    }
+    return u"%1 %2"_s.arg(QString::fromLatin1(boot.readAll().trimmed())).arg(status.st_ino);
+}
+
+std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype size) {
+    QByteArray bytes(size, Qt::Uninitialized);
+    const iovec local{bytes.data(), std::size_t(size)};
+    const iovec remote{reinterpret_cast<void*>(address), std::size_t(size)};
+    return pid > 0 && ::process_vm_readv(pid_t(pid), &local, 1, &remote, 1, 0) == size ? std::optional(bytes)
+                                                                                       : std::nullopt;
+}
+
+} // namespace
+
+ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
+                         const QString& expression, const OwnSlices& own)
+    : m_inspector(inspector) {
+    const auto descriptions = std::make_shared<std::map<RankId, Result<QJsonValue>>>();
+    const Countdown described([self = QPointer(this), descriptions] {
+        if (self) {
+            self->plan(*descriptions);
+        }
+    });
+    for (const RankId rank : ranks) {
+        described.begin();
+        findFrame(
+            inspector, rank, function,
+            [&inspector, rank, slice = own.value(rank, expression), descriptions, described](FrameId frame) {
+                inspector.describeArray(
+                    rank, frame, slice,
+                    [rank, descriptions, described](const Result<QJsonValue>& description) {
+                        descriptions->emplace(rank, description);
+                        described();
+                    });
+            });
+    }
+    QTimer::singleShot(0, this, described);
+}
+
+QString ArrayReader::doubtAbout(RankId rank) const {
+    const auto found = std::ranges::find(m_doubts, rank, &RankAnswer::rank);
+    return found != m_doubts.end() ? found->text : QString();
+}
+
+void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions) {
+    const QString here = pidNamespace();
+    for (const auto& [rank, description] : descriptions) {
+        if (description && description.value().toObject().contains(u"pointer")) {
+            const QJsonValue& bare = description.value();
+            m_barePointers.push_back(
+                {rank, quint64(bare[u"pointer"].toInteger()), quint64(std::max(1, bare[u"size"].toInt()))});
+            m_problems.append({rank, bare[u"problem"].toString(), true});
+            continue;
+        }
+        const Result<ArrayLayout> layout =
+            description ? ArrayLayout::fromJson(description.value().toObject()) : description.error();
+        if (!layout) {
+            m_problems.append({rank, layout.error().text, true});
+            continue;
+        }
+        const qint64 bytes = layout.value().count() * layout.value().size;
+        if (m_totalBytes + bytes > kMaxArrayBytes) {
+            m_problems.append(
+                {rank, u"The ranks together exceed 1 GiB. Take a slice, or fewer ranks."_s, true});
+            continue;
+        }
+        m_totalBytes += bytes;
+        const QJsonValue& process = description.value();
+        if (const QString doubt = process[u"doubt"].toString(); !doubt.isEmpty()) {
+            m_doubts.append({rank, doubt});
+        }
+        m_sources.push_back({std::make_shared<ArrayData>(rank, layout.value()),
+                             process[u"host"].toString() == here ? process[u"pid"].toInteger() : 0});
+    }
+    readWindow();
+}
+
+void ArrayReader::readWindow() {
+    while (!m_sources.empty() &&
+           m_sources.front().data->count() == m_sources.front().data->layout().count()) {
+        m_arrays << m_sources.front().data;
+        m_sources.pop_front();
+    }
+    if (m_sources.empty()) {
+        m_done = true;
+        emit finished();
+        return;
+    }
+    const ArrayData& data = *m_sources.front().data;
+    if (!m_inspector.readable(data.rank())) {
+        takeWindow(0, Error{ErrorCode::NotStopped, u"The rank resumed while its array was read."_s});
+        return;
+    }
+    // Aligned windows serve negative strides too. They overlap by one element, which may straddle the border.
+    const auto [low, high] = data.layout().blockAround(data.count());
+    const quint64 aligned = data.layout().addressOf(data.count()) / kWindowBytes * kWindowBytes;
+    const quint64 from = std::max(low, aligned);
+    const quint64 to = std::min(high, aligned + kWindowBytes + quint64(data.layout().size));
+    if (to <= from) {
+        takeWindow(0, Error{ErrorCode::Unavailable, u"The slice is outside the address space."_s});
+    } else if (const auto bytes = readDirectly(m_sources.front().pid, from, qsizetype(to - from))) {
+        takeWindow(from, *bytes);
+    } else {
+        m_inspector.readMemory(data.rank(), from, qsizetype(to - from),
+                               [self = QPointer(this), from](const Result<QByteArray>& read) {
+                                   if (self) {
+                                       self->takeWindow(from, read);
+                                   }
+                               });
+    }
+}
+
+void ArrayReader::takeWindow(quint64 address, const Result<QByteArray>& bytes) {
+    QTimer::singleShot(0, this, &ArrayReader::readWindow);
+    ArrayData& data = *m_sources.front().data;
+    if (!bytes) {
+        m_problems.append({data.rank(), bytes.error().text, true});
+        m_sources.pop_front();
+        return;
+    }
+    const ArrayLayout& layout = data.layout();
+    const qint64 run = layout.runLength();
+    const qint64 size = bytes.value().size();
+    for (const qint64 count = layout.count(); data.count() < count;) {
+        const auto offset = qint64(layout.addressOf(data.count()) - address);
+        if (offset < 0 || offset > size - layout.size) {
+            break;
+        }
+        const qint64 elements = std::min(run - data.count() % run, (size - offset) / layout.size);
+        data.append(bytes.value().constData() + offset, elements);
+        m_readBytes += elements * layout.size;
+    }
+    emit progressed(int(m_readBytes * 100 / m_totalBytes));
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,57 @@
+#pragma once
+
+#include "replay/debugger/session/jobs/checkpoint_keeper.h"
+#include "replay/debugger/session/jobs/departure_handler.h"
+#include "replay/debugger/session/jobs/execution_outcome.h"
+#include "replay/debugger/session/jobs/execution_service.h"
+#include "replay/debugger/session/jobs/execution_switcher.h"
+#include "replay/debugger/session/jobs/external_job.h"
+#include "replay/debugger/session/jobs/job_control.h"
+#include "replay/debugger/session/jobs/job_files.h"
+#include "replay/debugger/session/jobs/job_service.h"
+#include "replay/debugger/session/jobs/recording_importer.h"
+#include "replay/debugger/session/jobs/recording_setup.h"
+#include "replay/debugger/session/stops/stop_system.h"
+
+namespace stopline::replay {
+
+/// Starts and ends jobs, opens recordings, and switches between executions.
+class JobSystem {
+  public:
+    JobSystem(Core& core, RecordSystem& record, StopSystem& stops);
+
+    /// Ends all processes and completes the files. This may still emit events.
+    void shutDown();
+    /// Detaches from external ranks, or closes their core files.
+    void closeExternal() { m_external.close(); }
+    [[nodiscard]] JobFiles& files() { return m_files; }
+    /// `goTo` is to bring the saved ranks of an opened recording to the given targets.
+    void setRestorer(const std::function<void(const std::vector<Target>&)>& goTo);
+    [[nodiscard]] std::vector<Target> savedEnds() const { return m_importer.savedEnds(); }
+
+  private:
+    void connectJob(Core& core, RecordSystem& record, StopSystem& stops);
+    void connectRecording(Core& core, RecordSystem& record, StopSystem& stops);
+
+    JobFiles m_files;
+
+  public:
+    ExecutionOutcome outcome;
+    CheckpointKeeper checkpoints;
+    RecordingSetup setup;
+
+  private:
+    ExternalJob m_external;
+    RecordingImporter m_importer;
+
+  public:
+    JobControl jobControl;
+    ExecutionSwitcher switcher;
+    JobService jobApi;
+    ExecutionService executionApi;
+
+  private:
+    DepartureHandler m_departureHandler;
+};
+
+} // namespace stopline::replay

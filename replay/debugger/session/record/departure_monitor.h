@@ -1,0 +1,108 @@
+#pragma once
+
+#include <QByteArray>
+#include <QElapsedTimer>
+#include <QObject>
+#include <QString>
+#include <QVector>
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/session/api/session_types.h"
+#include "replay/debugger/session/core/job_scope.h"
+#include "replay/model/recording/recording.h"
+#include "replay/model/timeline/waits/standstill.h"
+#include "tracelib/format/mapping.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class Notices;
+class RankTable;
+class RecordedValues;
+class ReplayOrder;
+class RewindControl;
+class SourceLocator;
+
+/// Detects that a replay differs from the recording: in a call, in the data sent, or by waiting for something
+/// that never comes.
+class DepartureMonitor : public QObject {
+    Q_OBJECT
+  public:
+    DepartureMonitor(Core& core, CurrentRecording& recording, const SourceLocator& sources,
+                     const ReplayOrder& order);
+
+    /// Gives a rank of a replay its recorded values.
+    void giveValues(RankId rank, agent::RankConfig& config);
+    [[nodiscard]] const std::optional<Departure>& departure() const { return m_job->departure; }
+    /// The job is a replay that is compared with the recording.
+    [[nodiscard]] bool compares() const { return m_job->again; }
+    [[nodiscard]] ReplayComparison comparison() const;
+    /// Some rank has not reached the end of the recording.
+    [[nodiscard]] bool replaying() const;
+
+    void onDifference(const Difference& difference);
+    /// Keeps a live rank's new values and compares the data that it has sent.
+    void checkValues(const RankProcess* rank);
+    /// Call periodically during a replay.
+    void watchStandstill();
+    /// Stops the ranks; departed() follows.
+    void depart(const Departure& found, const QString& text, const QString& remedy);
+    /// Reports the effects of a departure on other ranks and freezes comparison(). Call it before the
+    /// recording branches.
+    void conclude(const Departure& found);
+    /// Reports, once, that the job has passed the end of the recording.
+    void sayLive();
+    /// Reports how far a replay was identical.
+    void sayCompared();
+
+  signals:
+    /// Emitted from the event loop, so receivers may replace the timeline.
+    void departed(const stopline::replay::Departure& found, const QString& text, const QString& remedy);
+
+  private:
+    /// How long a rank has been at one place.
+    struct Still {
+        EventIndex event{0};
+        bool inCall = false;
+        QElapsedTimer since;
+    };
+    [[nodiscard]] bool comparesData() const;
+    void warnOfUncomparedData(const RankProcess* rank);
+    void compareSent(const RankProcess* rank, const trace::MappingHeader& header);
+    [[nodiscard]] std::vector<Doing> whatRanksDo() const;
+    /// Who waits for what the departed rank sent in the recording.
+    void sayWaitingFor(const Departure& found);
+    /// Receives that have been posted with the source that they had in the recording cannot be given back to
+    /// MPI.
+    void sayBound();
+
+    const RankTable& m_ranks;
+    const RewindControl& m_rewind;
+    Notices& m_notices;
+    const CurrentRecording& m_recording;
+    const SourceLocator& m_sources;
+    const ReplayOrder& m_order;
+    RecordedValues& m_values;
+
+    struct JobState {
+        bool again = false; ///< the job is a replay
+        std::optional<Departure> departure;
+        QVector<EventIndex> comparedAtDeparture;
+        std::map<int, QByteArray> givenValues;                  ///< by rank
+        std::map<int, std::vector<EventIndex>> givenMarks;      ///< by rank; the hashes of sent data in those
+        std::map<int, Still> still;                             ///< by rank
+        std::set<std::pair<int, std::uint64_t>> standstillSaid; ///< rank and event
+        bool liveSaid = false;
+    };
+    PerJob<JobState> m_job;
+};
+
+} // namespace stopline::replay

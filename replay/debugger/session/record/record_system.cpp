@@ -1,0 +1,50 @@
+#include "replay/debugger/session/record/record_system.h"
+
+namespace stopline::replay {
+
+RecordSystem::RecordSystem(Core& core)
+    : sources(core, recording, opener), io(core, recording), launchFiles(core), history(core),
+      selection(core, recording), order(core, recording), departures(core, recording, sources, order),
+      executions(core, recording, sources, io, departures), m_core(core),
+      m_intake(core, recording, departures), follower(core, recording, departures, m_intake),
+      recordingApi(recording, opener, sources, order, follower), m_ends(core, recording, departures),
+      m_trimmer(core, recording, selection, executions, follower) {
+    QObject::connect(&core.job, &JobScope::begun, &m_trimmer, [this](const JobStart& how) { beginJob(how); });
+    QObject::connect(&m_intake, &TraceIntake::pieceTaken, &m_trimmer, &EventTrimmer::check);
+}
+
+void RecordSystem::beginJob(const JobStart& how) {
+    executions.setOutcome({});
+    how.replay ? launchFiles.warnOfChanges() : launchFiles.note(m_core.launch.next());
+    io.clearOutput();
+    follower.forget();
+    if (how.replay) {
+        m_trimmer.flush(); // the order logs are built from the trimmed timeline
+    }
+    recording.edit().beginExecution();
+    follower.setComparing(departures.compares());
+}
+
+void RecordSystem::onStopping(const RankProcess* rank) {
+    departures.checkValues(rank);
+    m_ends.check(rank);
+}
+
+void RecordSystem::onEnding(const RankProcess* rank) {
+    m_trimmer.flush();
+    m_ends.check(rank);
+}
+
+void RecordSystem::onBranched() {
+    for (const RankProcess* rank : m_core.ranks.liveProcesses()) {
+        m_ends.check(rank);
+    }
+}
+
+void RecordSystem::onJobOver() {
+    m_trimmer.flush();
+    departures.sayCompared();
+    history.close();
+}
+
+} // namespace stopline::replay

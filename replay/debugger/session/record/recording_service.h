@@ -1,0 +1,44 @@
+#pragma once
+
+#include "replay/debugger/session/api/recording_api.h"
+#include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/record/recording_opener.h"
+#include "replay/debugger/session/record/replay_order.h"
+#include "replay/debugger/session/record/source_locator.h"
+#include "replay/debugger/session/record/trace_follower.h"
+
+namespace stopline::replay {
+
+class RecordingService final : public RecordingApi {
+  public:
+    RecordingService(const CurrentRecording& recording, const RecordingOpener& opener,
+                     const SourceLocator& sources, const ReplayOrder& order, TraceFollower& follower)
+        : m_recording(recording), m_opener(opener), m_sources(sources), m_order(order), m_follower(follower) {
+    }
+
+    const Timeline& timeline() const override { return m_recording.timeline(); }
+    bool hasEvents() const override { return m_recording.hasEvents(); }
+    bool hasChecks() const override {
+        const LoadedRecording* file = m_opener.opened();
+        return ((file != nullptr ? file->file.noted : m_recording.execution().spec.alsoNoted) &
+                trace::kNoteChecks) != 0;
+    }
+    QString openedRecording() const override { return m_opener.openedPath(); }
+    const OrderMarks* orderMarks() const override { return m_order.marks(); }
+    SourceLocation sourceOf(CallRef call) const override { return m_sources.sourceOf(call); }
+    QString callText(CallRef call) const override { return m_recording.callText(call); }
+    void refreshTimeline(std::function<void()> done) override {
+        m_follower.refresh(done ? std::move(done) : [] {});
+    }
+    void setFollowing(bool on) override { m_follower.setOn(on); }
+    bool following() const override { return m_follower.on(); }
+
+  private:
+    const CurrentRecording& m_recording;
+    const RecordingOpener& m_opener;
+    const SourceLocator& m_sources;
+    const ReplayOrder& m_order;
+    TraceFollower& m_follower;
+};
+
+} // namespace stopline::replay

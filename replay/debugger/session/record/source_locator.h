@@ -1,0 +1,57 @@
+#pragma once
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_view.h"
+#include "replay/model/symbols/source_lines.h"
+#include "replay/model/timeline/timeline.h"
+
+#include <QString>
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <utility>
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class Notices;
+class RecordingOpener;
+
+/// Maps call sites to source lines, with a cache.
+class SourceLocator {
+
+  public:
+    SourceLocator(Core& core, CurrentRecording& recording, const RecordingOpener& opener);
+
+    [[nodiscard]] SourceLocation siteOf(RankId rank, CodeAddress address) const;
+    [[nodiscard]] SourceLocation sourceOf(CallRef call) const;
+    /// Of the rank's job, as opposed to a file that it replays. Null while they are not known.
+    [[nodiscard]] const SourceLines* linesOf(RankId rank) const;
+    /// The file name of the program or library with this call, which has no source line. Empty if unknown.
+    [[nodiscard]] QString moduleWithoutLines(RankId rank, CodeAddress address) const;
+    /// Reads the line tables of the process, once per program.
+    void loadLines(RankProcess* rank);
+    [[nodiscard]] QString program(RankId rank) const;
+    void setProgram(RankId rank, const QString& path) { m_programOf[rank.value()] = path; }
+    /// The rank called exec; `recorded` if it had called MPI before.
+    void onProgramReplaced(RankId rank, const QString& path, bool recorded);
+    void forgetSites() { m_sites.clear(); }
+    void forgetSymbols();
+
+  private:
+    /// The key of m_symbols. Ranks of one program on one host have their code at the same addresses.
+    [[nodiscard]] QString layoutOf(RankId rank) const;
+
+    Notices& m_notices;
+    const CurrentRecording& m_recording;
+    const RecordingOpener& m_opener;
+    std::map<int, QString>& m_programOf; ///< of the execution on show, by rank
+
+    std::map<QString, std::shared_ptr<SourceLines>> m_symbols;               ///< by program
+    std::map<int, QString> m_hostOf;                                         ///< by rank
+    mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites; ///< by rank and address
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,270 @@
+#include "replay/debugger/session/record/trace_follower.h"
+
+#include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/rewind/rewind_control.h"
+#include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/record/departure_monitor.h"
+#include "replay/debugger/session/record/trace_intake.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr std::chrono::milliseconds kTurn{10}; ///< of the event loop that reading takes at once
+constexpr auto kRest = 4 * kTurn; ///< after a turn that nobody waits for: the ranks may need this core
+constexpr int kTellMs = 250;      ///< between two looks at a timeline that is still being read
+
+} // namespace
+
+TraceFollower::TraceFollower(Core& core, const CurrentRecording& recording, DepartureMonitor& departures,
+                             TraceIntake& intake)
+    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_recording(recording),
+      m_departures(departures), m_intake(intake) {
+    connect(&m_timer, &QTimer::timeout, this, &TraceFollower::tick);
+    m_rest.setSingleShot(true);
+    connect(&m_rest, &QTimer::timeout, this, &TraceFollower::takeSoon);
+}
+
+void TraceFollower::setOn(bool on) {
+    m_on = on;
+    setTimer();
+    if (on) {
+        tick();
+    }
+}
+
+void TraceFollower::setComparing(bool on) {
+    m_comparing = on;
+    setTimer();
+}
+
+void TraceFollower::setWatching(bool on) {
+    m_watching = on;
+    setTimer();
+}
+
+void TraceFollower::refresh(std::function<void()> done) {
+    m_waiting.push_back(std::move(done));
+    for (const RankProcess* rank : m_ranks.processes()) {
+        if (rank->view().past && !rank->stopped()) {
+            lookAt(rank->rank()); // it has no trace, but its place moves
+        }
+    }
+    if (!fetch([](RankProcess* rank) { return !rank->ended(); })) {
+        finished();
+    }
+}
+
+void TraceFollower::lookAt(RankId rank) {
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || process->ended() || m_rewind.moving()) {
+        return;
+    }
+    process->look([this, guarded = QPointer<RankProcess>(process)] {
+        if (guarded && m_ranks.current(guarded->rank()) == guarded) {
+            emit m_events.rankChanged(guarded->rank());
+        }
+    });
+}
+
+void TraceFollower::lookSoon() {
+    if (m_lookPending) {
+        return;
+    }
+    m_lookPending = true;
+    // A look asks every running rank, so a large job gets fewer of them while its ranks stop one by one.
+    constexpr int kShortestDelayMs = 20;
+    QTimer::singleShot(std::max(kShortestDelayMs, m_ranks.count()), this, [this] {
+        m_lookPending = false;
+        for (RankProcess* rank : m_ranks.processes()) {
+            if (rank->view().phase == RankPhase::Running && !m_rewind.moving()) {
+                rank->look([this, guarded = QPointer<RankProcess>(rank)] {
+                    if (guarded) {
+                        emit m_events.rankChanged(guarded->rank());
+                    }
+                });
+            }
+        }
+    });
+}
+
+void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
+    if (const int number = rank->rank().value(); !m_pending.contains(number)) {
+        bool grown = false;
+        const std::uint64_t generation = m_generation;
+        const bool all = m_intake.take(rank, kEventsAtOnce, kTurn, grown);
+        if (grown && generation == m_generation) {
+            emit m_events.timelineChanged();
+        }
+        if (all) {
+            done();
+            return;
+        }
+    }
+    Pending& pending = m_pending[rank->rank().value()];
+    pending.rank = rank;
+    pending.done.push_back(std::move(done));
+    takeSoon();
+}
+
+void TraceFollower::whenTaken(std::function<void()> done) {
+    if (m_pending.empty()) {
+        done();
+        return;
+    }
+    m_whenTaken.push_back(std::move(done));
+}
+
+void TraceFollower::forget() {
+    ++m_generation;
+    m_fetching = 0;
+    std::erase_if(m_pending, [](const auto& entry) { return entry.second.done.empty(); });
+    m_untold = false;
+    finished();
+    if (!m_pending.empty() || !m_whenTaken.empty()) {
+        takeSoon();
+    }
+}
+
+void TraceFollower::setTimer() {
+    int period = 0;
+    if (m_comparing || m_watching) {
+        period = kComparingMs;
+    } else if (m_on) {
+        period = kPeriodMs;
+    }
+    if (period == 0) {
+        m_timer.stop();
+    } else if (!m_timer.isActive() || m_timer.interval() != period) {
+        m_timer.start(period);
+    }
+}
+
+void TraceFollower::tick() {
+    if (m_fetching > 0 || !m_pending.empty()) {
+        return; // still at the last one
+    }
+    if (m_comparing && !m_ranks.liveProcesses().empty() &&
+        !m_departures.replaying()) { // none has come yet: then it will
+        setComparing(false);
+    }
+    if (m_comparing) {
+        m_departures.watchStandstill();
+    }
+    if (m_watching) {
+        emit watched();
+    }
+    fetch([this](RankProcess* rank) {
+        return ((m_on && !m_paused) || m_watching || m_recording.get().replaying(rank->rank())) &&
+               rank->view().phase == RankPhase::Running &&
+               rank->link()->status().event > m_recording.get().executed(rank->rank());
+    });
+}
+
+bool TraceFollower::fetch(const std::function<bool(RankProcess*)>& which) {
+    if (m_rewind.moving()) {
+        return false;
+    }
+    for (RankProcess* rank : m_ranks.liveProcesses()) {
+        if (!which(rank)) {
+            continue;
+        }
+        ++m_fetching;
+        rank->fetch([this, generation = m_generation, guarded = QPointer<RankProcess>(rank)](bool ok) {
+            if (generation != m_generation) {
+                return;
+            }
+            --m_fetching;
+            if (ok && guarded && m_ranks.live(guarded->rank()) == guarded && !m_ranks.alone()) {
+                m_pending[guarded->rank().value()].rank = guarded;
+            }
+            takeSoon();
+        });
+    }
+    return m_fetching > 0;
+}
+
+void TraceFollower::takeSoon() {
+    m_rest.stop();
+    if (!m_taking) {
+        m_taking = true;
+        QTimer::singleShot(0, this, &TraceFollower::takeSome);
+    }
+}
+
+bool TraceFollower::onlyFollows() const {
+    return !m_comparing && !m_watching && m_waiting.empty() && m_whenTaken.empty() &&
+           std::ranges::all_of(m_pending, [](const auto& entry) {
+               const Pending& one = entry.second;
+               return one.done.empty() && one.rank && one.rank->view().phase == RankPhase::Running;
+           });
+}
+
+void TraceFollower::takeSome() {
+    m_taking = false;
+    QElapsedTimer turn;
+    turn.start();
+    if (!m_told.isValid()) {
+        m_told.start();
+    }
+    while (!m_pending.empty() && !turn.hasExpired(kTurn.count())) {
+        // Ranks take turns, so that both halves of a message arrive before its page is compressed.
+        const auto next = m_pending.upper_bound(m_lastTaken);
+        const int number = m_lastTaken = (next == m_pending.end() ? m_pending.begin() : next)->first;
+        const QPointer<RankProcess> rank = m_pending[number].rank;
+        const std::uint64_t generation = m_generation;
+        const bool gone = !rank || m_ranks.live(rank->rank()) != rank;
+        const auto left = kTurn - std::chrono::milliseconds(turn.elapsed());
+        const bool all = gone || m_intake.take(rank, kEventsAtOnce, left, m_untold);
+        if (generation != m_generation) {
+            break; // it departs from the recording, which is replaced
+        }
+        if (!all) {
+            continue;
+        }
+        const std::vector<std::function<void()>> done = std::move(m_pending[number].done);
+        m_pending.erase(number);
+        m_lastTaken = -1;
+        if (!gone) {
+            emit m_events.rankChanged(rank->rank());
+        }
+        if (!done.empty()) {
+            if (std::exchange(m_untold, false)) {
+                emit m_events.timelineChanged(); // who hears of the stop is to see what was done up to there
+            }
+            for (const auto& one : done) {
+                one();
+            }
+            break; // anything may be otherwise now
+        }
+    }
+    if (m_untold && (m_pending.empty() || m_told.hasExpired(kTellMs))) {
+        m_untold = false;
+        m_told.restart();
+        emit m_events.timelineChanged();
+    }
+    if (!m_pending.empty()) {
+        onlyFollows() ? m_rest.start(kRest) : takeSoon();
+        return;
+    }
+    if (m_fetching == 0) {
+        finished();
+    }
+    for (const auto& done : std::exchange(m_whenTaken, {})) {
+        done();
+    }
+}
+
+void TraceFollower::finished() {
+    for (const auto& done : std::exchange(m_waiting, {})) {
+        done();
+    }
+}
+
+} // namespace stopline::replay

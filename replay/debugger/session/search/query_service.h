@@ -1,0 +1,44 @@
+#pragma once
+
+#include "replay/debugger/session/api/query_api.h"
+#include "replay/debugger/session/search/search_system.h"
+
+namespace stopline::replay {
+
+class QueryService final : public QueryApi {
+  public:
+    QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches,
+                 GoodChain::SessionFactory sessions);
+
+    Status hold(Task<> task) override;
+    void setProgress(const QString& text) override;
+    void abortSearch(const QString& problem) override { m_search.abort(problem); }
+
+    Task<seek::Answer> ask(RankId rank, seek::Query query) override;
+    Task<Followed> follow(OriginChain chain, OriginChoice choice) override;
+    Task<OriginChain> findInput(Followed followed) override;
+    Task<inputs::Source> originalOf(inputs::Source source) override;
+    Task<> findNans() override;
+    [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
+    [[nodiscard]] const OutputLog& output() const override { return m_searches.output(); }
+    Task<RankAnswer> writerOfLine(QString file, qsizetype number, QString text) override;
+    Task<experiment::Trial> test(RankId rank, experiment::Request request) override;
+    [[nodiscard]] std::unique_ptr<GoodReplays> newGoodReplays() override;
+
+    Task<Mark> presentMark(RankId rank) override;
+    [[nodiscard]] Target targetOf(const seek::Spot& spot) const override {
+        return m_search.targetOf(spot, StopWhy::Step);
+    }
+    Status goTo(RankId rank, const Target& target) override;
+    Task<QJsonValue> callHelper(RankId rank, FrameId frame, const char* name, QJsonArray arguments) override;
+
+  private:
+    const RankTable& m_ranks;
+    VariableInspector& m_inspector;
+    SearchSystem& m_searches;
+    SearchOperation& m_search;
+    GoodChain::SessionFactory m_sessions;
+    NanScan m_nans;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,29 @@
+// From a line of a text file to the statement that has written it.
+#pragma once
+
+#include "replay/debugger/session/search/operation/search_operation.h"
+
+namespace stopline::replay {
+
+class Notices;
+
+struct LineOfFile {
+    QString file; ///< relative to the job's directory
+    QString text;
+    int nth = 1; ///< among the lines that contain the text
+    qsizetype number =
+        0; ///< not 0: the line with this number is wanted, and the statement that writes the text
+};
+
+struct LineWriter {
+    RankId rank{0};
+    seek::Spot spot = {};
+    seek::Doubts doubts = {};
+};
+
+Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& table, QVector<RankId> ranks,
+                                    LineOfFile line);
+Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
+                                    QVector<RankId> ranks, LineOfFile line);
+
+} // namespace stopline::replay

@@ -1,0 +1,58 @@
+#pragma once
+
+#include <QObject>
+
+#include "replay/debugger/job/rank_view.h"
+#include "replay/debugger/session/record/undo_stack.h"
+
+#include <memory>
+
+namespace stopline::replay {
+
+class BreakpointTable;
+class UndoStack;
+struct Core;
+class CutPlanner;
+class RankFocus;
+class RankTable;
+class RankViews;
+class RecordSystem;
+class SessionEvents;
+class StopLocator;
+
+/// Enters commands into the history and detects when their ranks have all stopped.
+class CommandTracker : public QObject {
+    Q_OBJECT
+  public:
+    CommandTracker(Core& core, RecordSystem& record, const BreakpointTable& breakpoints,
+                   const StopLocator& locator, const RankViews& views, const CutPlanner& planner);
+
+    /// A command that starts from the present state.
+    [[nodiscard]] Command describe(Verb verb) const;
+    void begin(Verb verb);
+    /// Suspends noteStop() while the returned flag exists and is true.
+    std::shared_ptr<bool> suspend();
+    /// Call when a rank has stopped or ended. Finishes the command if it was the last one of the focus.
+    void noteStop();
+    /// Adds where all ranks stand to the list of stops.
+    void listStop();
+
+  signals:
+    void commandFinished(); ///< before SessionEvents::stopped()
+    void stopShown();       ///< after it
+
+  private:
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    const RankFocus& m_focus;
+    const BreakpointTable& m_breakpoints;
+    const StopLocator& m_locator;
+    const RankViews& m_views;
+    UndoStack& m_history;
+    const CutPlanner& m_planner;
+
+    std::weak_ptr<bool> m_preparing;
+    RankId m_straggler{0};
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_view.h"
+#include "replay/debugger/rewind/rewinder.h"
+#include "replay/model/timeline/timeline.h"
+
+#include <QString>
+
+#include <optional>
+#include <vector>
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class EarlyExits;
+class ExecutionStore;
+class RankTable;
+class RankTargets;
+class RankViews;
+class RecordSystem;
+
+/// Turns the ranks' present state, or a wanted cut, into targets that a rewind can reach.
+class CutPlanner {
+
+  public:
+    CutPlanner(Core& core, RecordSystem& record, const RankTargets& targets, const RankViews& views,
+               const EarlyExits& exits);
+
+    /// The targets that lead back to where the ranks are now.
+    [[nodiscard]] std::vector<Target> present() const;
+    /// See closeTargets().
+    [[nodiscard]] std::vector<Target> closed(std::vector<Target> to) const;
+    /// Empty if the targets can be reached.
+    [[nodiscard]] QString whyNot(const std::vector<Target>& to) const;
+    /// The cut one call of `rank` away, if there is one. `verb` is Rollback or Forward.
+    [[nodiscard]] std::optional<Cut> oneCall(Verb verb, RankId rank) const;
+    [[nodiscard]] RewindRequest request(std::vector<Target> to) const;
+
+    [[nodiscard]] Place placeOf(const Point& point) const;
+
+  private:
+    /// A signal from outside ended ranks, rather than the launcher after a failure.
+    [[nodiscard]] bool killedFromOutside() const;
+
+    const RankTable& m_ranks;
+    const CurrentRecording& m_recording;
+    const RankTargets& m_targets;
+    const RankViews& m_views;
+    const EarlyExits& m_exits;
+    const ExecutionStore& m_executions;
+};
+
+} // namespace stopline::replay

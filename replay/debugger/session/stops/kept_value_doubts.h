@@ -1,0 +1,47 @@
+#pragma once
+
+#include "replay/debugger/session/language/language.h"
+
+#include <QJsonObject>
+
+namespace stopline::replay {
+
+/// Adds the marks of value_doubt.h to the values that one gdb keeps, and to their parts. It ends with that
+/// gdb.
+class KeptValueDoubts final : public QObject {
+  public:
+    using Values = QVector<mi::ValueTree>;
+    using Changes = QVector<mi::ValueChange>;
+
+    [[nodiscard]] static KeptValueDoubts& of(mi::GdbSession& gdb);
+
+    void markOpened(const mi::ValueTree& value, const QString& expression, mi::Scope scope, bool fortran,
+                    const std::function<void(Values)>& done);
+    void markParts(const QString& whole, const Values& parts, const std::function<void(Values)>& done);
+    /// A value whose mark comes or goes counts as changed.
+    void markChanges(const Changes& changes, const std::function<void(Changes)>& done);
+    void close(const QString& handle);
+
+  private:
+    struct Kept {
+        QString root; ///< the handle of the opened value
+        /// It has the names that lead to the value. All subscripts are 0, so that elements share a question.
+        QString expression;
+        mi::Scope scope;
+        bool fortran = false;
+        bool hasParts = false; ///< then only they are marked
+        QString value = {};
+        QString doubt = {};
+    };
+
+    explicit KeptValueDoubts(mi::GdbSession& gdb) : QObject(&gdb), m_gdb(gdb) {}
+    void mark(const Values& values, const std::function<void(Values)>& done);
+    /// Renews the doubts of these values, and passes on the handles of those that now have another one.
+    void renew(const QStringList& handles, const std::function<void(const QStringList&)>& done);
+    [[nodiscard]] QString marked(const QString& handle, const QString& value) const;
+
+    mi::GdbSession& m_gdb;
+    std::map<QString, Kept> m_kept; ///< by gdb's handles
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,116 @@
+#include "replay/debugger/session/stops/rank_views.h"
+
+#include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/rewind/rewind_control.h"
+#include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/record/record_system.h"
+#include "replay/debugger/session/record/recording_opener.h"
+#include "replay/debugger/session/record/source_locator.h"
+#include "replay/debugger/session/stops/rank_targets.h"
+#include "replay/debugger/session/stops/stop_locator.h"
+#include "replay/model/describe/call_words.h"
+
+namespace stopline::replay {
+
+RankViews::RankViews(Core& core, RecordSystem& record, const RankTargets& targets, const StopLocator& locator)
+    : m_ranks(core.ranks), m_rewind(core.rewind), m_recording(record.recording), m_opener(record.opener),
+      m_sources(record.sources), m_targets(targets), m_locator(locator) {}
+
+RankView RankViews::view(RankId rank) const {
+    RankView view;
+    if (const RankProcess* process = m_ranks.current(rank); process != nullptr) {
+        view = process->view();
+    } else if (rank.value() >= 0 && std::size_t(rank.value()) < m_ranks.lastViews().size()) {
+        view = m_ranks.lastViews()[std::size_t(rank.value())];
+    }
+    view.rank = rank;
+    view.untraced = view.untraced || m_ranks.isExternal();
+    if (view.phase == RankPhase::Stopped && m_locator.pending(rank)) {
+        view.phase = RankPhase::Running;
+    }
+    if (view.phase == RankPhase::Exited) {
+        view.location = {}; // of its last stop
+    }
+    const Timeline& timeline = m_recording.timeline();
+    if (rank.value() < timeline.rankCount() && view.place.event.value() > 0 &&
+        view.place.event <= timeline.lastEvent(rank)) {
+        const trace::EventDetails& details =
+            timeline.details(rank, timeline.eventDetails(rank, view.place.event));
+        const bool begin = details.kind == trace::EventKind::Begin;
+        if (begin) {
+            view.callName = functionText(details.function);
+        }
+        const bool shows = view.phase == RankPhase::Stopped || view.phase == RankPhase::Holding ||
+                           (view.phase == RankPhase::Running && view.insideMpi) ||
+                           m_opener.opened() != nullptr;
+        if (begin && view.phase == RankPhase::Running && view.insideMpi) {
+            view.location = {}; // of its last stop, which it has left
+        }
+        if (!view.location.known() && shows && (begin || view.why == StopWhy::Stopline)) {
+            const QString unwound = view.location.function;
+            view.location = m_sources.siteOf(rank, details.site);
+            if (view.location.function.isEmpty()) { // the caller has no symbol, but one of its callers may
+                view.location.function = unwound;
+            }
+        }
+    }
+    view.why = shownWhy(view);
+    return view;
+}
+
+RankView RankViews::latest(RankId rank) const {
+    RankView view = this->view(rank);
+    const RankProcess* process = m_ranks.current(rank);
+    const bool moves = view.phase == RankPhase::Starting || view.phase == RankPhase::Running;
+    if (process == nullptr || !moves) {
+        return view;
+    }
+    const agent::RankStatus& now = process->link()->status();
+    if (now.event < view.place.event) {
+        return view; // its trace has been read since
+    }
+    view.insideMpi = now.insideCall && !now.inHold;
+    view.place = {now.event, !now.inHold && (now.insideCall || now.pollOpen)};
+    view.location = {};
+    view.callName.clear();
+    const Timeline& timeline = m_recording.timeline();
+    if (now.event.value() == 1 && view.insideMpi) {
+        view.callName =
+            functionText(trace::FunctionId::Init); // which may well be read for the first time much later
+    } else if (view.place.inside && rank.value() < timeline.rankCount() &&
+               now.event <= timeline.lastEvent(rank) && timeline.isBegin(rank, now.event)) {
+        const trace::EventDetails& details = timeline.details(rank, timeline.eventDetails(rank, now.event));
+        view.callName = functionText(details.function);
+        view.location = m_sources.siteOf(rank, details.site);
+    }
+    return view;
+}
+
+Cut RankViews::places() const {
+    Cut cut(std::size_t(m_ranks.count()));
+    for (int i = 0; i < m_ranks.count(); ++i) {
+        cut[std::size_t(i)] = view(RankId(i)).place;
+    }
+    return cut;
+}
+
+bool RankViews::allStopped() const {
+    for (RankProcess* rank : m_ranks.processes()) {
+        if (!m_locator.settled(rank)) {
+            return false;
+        }
+    }
+    return m_ranks.alive();
+}
+
+StopWhy RankViews::shownWhy(const RankView& view) const {
+    const auto index = std::size_t(view.rank.value());
+    const bool held = view.phase == RankPhase::Stopped && view.why == StopWhy::Stopline && !m_rewind.moving();
+    return held && index < m_targets.all().size() && m_targets.all()[index].place == view.place
+               ? m_targets.all()[index].why
+               : view.why;
+}
+
+} // namespace stopline::replay

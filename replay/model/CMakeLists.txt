@@ -1,0 +1,27 @@
+# A run as data. Nothing here starts a process of the job.
+stopline_component(stopline_source_lines symbols QT core USES stopline_debuginfo stopline_gdb)
+stopline_component(stopline_timeline timeline GROUPED APART waits USES stopline_trace_reader ALONE causality/data_order.cpp)
+# With -fPIC alone, GCC inlines none of the small functions that run for every event.
+target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)
+stopline_component(stopline_summaries summaries USES stopline_timeline)
+stopline_component(stopline_races message_races USES stopline_timeline)
+stopline_component(stopline_order order USES stopline_races)
+stopline_component(stopline_words describe QT core USES stopline_races stopline_summaries ALONE difference_words.cpp)
+stopline_component(stopline_coverage coverage QT core USES stopline_words)
+stopline_component(stopline_recordings recording QT core USES stopline_order stopline_words stopline_source_lines)
+stopline_component(stopline_output output QT core USES stopline_mi stopline_scanner)
+stopline_component(stopline_export recording/export QT core USES stopline_recordings stopline_output)
+
+option(STOPLINE_OTF2 "Export to OTF2 where libopen-trace-format2-dev is there" ON)
+if(STOPLINE_OTF2)
+    pkg_check_modules(OTF2 IMPORTED_TARGET otf2)
+endif()
+if(STOPLINE_OTF2 AND OTF2_FOUND)
+    target_compile_definitions(stopline_export PRIVATE STOPLINE_HAS_OTF2)
+    target_link_libraries(stopline_export PRIVATE PkgConfig::OTF2)
+else()
+    set_source_files_properties(recording/export/otf2_definitions.cpp recording/export/otf2_one_sided.cpp PROPERTIES HEADER_FILE_ONLY ON)
+    message(STATUS "OTF2 not found (libopen-trace-format2-dev): `stopline export --format otf2` says so")
+endif()
+
+stopline_join_units(stopline_races stopline_order stopline_summaries)

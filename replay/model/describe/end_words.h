@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/model/timeline/waits/rank_end.h"
+
+#include <QString>
+
+namespace stopline::replay {
+
+/// "failed with MPI_ERR_TRUNCATE", "exited with code 0 without MPI_Finalize"
+[[nodiscard]] QString rankEndText(const RankEnd& end);
+
+} // namespace stopline::replay

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "replay/model/recording/file_bytes.h"
+#include "replay/model/recording/recording.h"
+#include "replay/model/recording/recording_reader.h"
+
+#include <functional>
+
+namespace stopline::replay {
+
+/// Decodes the events of a file that was read with BlocksIn::File.
+class FileDecoder {
+  public:
+    FileDecoder(const std::string& path, RecordingFile& file);
+
+    /// The start of the run with at most about `events` events, cut at one moment on all ranks. Null if the
+    /// file lacks the start.
+    [[nodiscard]] std::unique_ptr<Recording> decodeStart(std::size_t events);
+
+    /// Gets the number of events decoded so far. Returns false to cancel.
+    using Progress = std::function<bool(std::uint64_t events)>;
+    /// Uses up the ranks' images. Null if cancelled.
+    [[nodiscard]] std::unique_ptr<Recording> decodeAll(const Progress& progress, std::uint64_t mostBytes = 0);
+    /// decodeAll() has dropped the oldest events, to stay within `mostBytes`.
+    [[nodiscard]] bool trimmed() const { return m_trimmed; }
+    /// Why decodeAll() could not read all of a rank; empty if it could.
+    [[nodiscard]] const QString& error(std::size_t rank) const { return m_errors[rank]; }
+
+  private:
+    [[nodiscard]] std::unique_ptr<Recording> emptyRecording() const;
+
+    RecordingFile& m_file;
+    DiskBytes m_disk;
+    std::vector<QString> m_errors;
+    bool m_trimmed = false;
+};
+
+} // namespace stopline::replay

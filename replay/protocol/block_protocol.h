@@ -1,0 +1,32 @@
+// The memory to which a pointer leads. The answer has the stack and the event of the allocation, and
+// BlockFacts as its data.
+#pragma once
+
+#include "replay/protocol/mark.h"
+
+namespace stopline::seek {
+
+struct BlockRequest {
+    static constexpr std::string_view kName = "block";
+    Address pointer = 0;
+    Address slot = 0; ///< the memory that holds the pointer; 0: there is none
+    auto fields() { return std::tie(pointer, slot); }
+};
+
+struct BlockFacts {
+    enum class Kind : std::uint8_t {
+        Heap,
+        OldHeap, ///< allocated before the history; `bytes` is rounded up
+        Frame,   ///< on a stack
+        Static,
+    };
+    Kind kind = Kind::Heap;
+    std::uint64_t bytes = 0;
+    std::uint64_t offset = 0;          ///< of the pointer in the block
+    std::string function = {};         ///< the allocator, or the owner of the stack frame
+    std::vector<Address> release = {}; ///< return addresses, innermost first; empty: the block is in use
+    std::uint64_t releaseEvent = 0;
+    auto fields() { return std::tie(kind, bytes, offset, function, release, releaseEvent); }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,77 @@
+// The size of a rank's numbers over the time steps. See resources/docs/internals/growth.md.
+#pragma once
+
+#include "replay/protocol/number_protocol.h"
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::growth {
+
+/// Memory with floating-point numbers. Heap addresses differ between checkpoints, so a block is known by its
+/// size.
+struct Array {
+    seek::Address begin = 0; ///< 0: on the heap
+    std::uint64_t bytes = 0; ///< 0: the data of a message
+    bool isSingle = false;
+    std::uint64_t ordinal = 0; ///< among the blocks of that size
+    std::uint64_t rows = 1;    ///< many blocks of one size count as one array
+
+    friend bool operator==(const Array&, const Array&) = default;
+    auto fields() { return std::tie(begin, bytes, isSingle, ordinal, rows); }
+};
+
+/// The finite numbers that have changed since the last sample. Masks and unset memory therefore do not count.
+struct Sample {
+    std::uint64_t index = 0; ///< in Request::events
+    double size = 0;         ///< the largest magnitude
+    double change = 0;       ///< the largest one, which the next three describe
+    double before = 0;
+    double value = 0;
+    std::uint64_t offset = 0;
+    bool reverses = false;   ///< the cell of the last sample has changed in the other direction
+    std::uint64_t call = 0;  ///< before which it was taken, or which has delivered it
+    std::uint64_t piece = 0; ///< among the buffers that this call has filled
+    auto fields() { return std::tie(index, size, change, before, value, offset, reverses, call, piece); }
+};
+
+struct Series {
+    Array array = {};
+    std::vector<Sample> samples = {}; ///< only those with a change
+    double typical = 0;               ///< the median magnitude at the first one, without zeros
+    auto fields() { return std::tie(array, samples, typical); }
+};
+
+struct Survey {
+    std::vector<Series> series = {};       ///< in the order of the request
+    std::vector<std::uint64_t> calls = {}; ///< for each event; 0: it lies before the history
+    auto fields() { return std::tie(series, calls); }
+};
+
+struct Element {
+    numbers::Held held = {};
+    std::string name = {};     ///< empty if it is unknown
+    std::string function = {}; ///< in whose frame the name holds
+    auto fields() { return std::tie(held, name, function); }
+};
+
+struct Request {
+    static constexpr std::string_view kName = "growth";
+    enum class Kind : std::uint8_t {
+        Arrays,   ///< a vector of those that hold the `cells` at `moment`
+        Survey,   ///< of the `arrays` and of blocks like them, before the calls of the `events`
+        Messages, ///< a Survey of the data that was received between the `events`; it needs no replay
+        Element,  ///< of `sample` in the first array
+    };
+    Kind kind = Kind::Arrays;
+    seek::Mark moment = {};
+    std::vector<seek::Cell> cells = {};
+    std::vector<Array> arrays = {};
+    std::vector<std::uint64_t> events = {}; ///< ascending
+    Sample sample = {};
+    auto fields() { return std::tie(kind, moment, cells, arrays, events, sample); }
+};
+
+} // namespace stopline::growth

@@ -1,0 +1,154 @@
+// What a recorder or an extraction exchanges with the agents of a long history. All is encoded as in wire.h.
+#pragma once
+
+#include "replay/protocol/history/history_folder.h"
+#include "replay/protocol/history/history_records.h"
+
+#include <chrono>
+
+namespace stopline::history {
+
+/// The times of a history are times of day, less the job's start.
+[[nodiscard]] inline std::int64_t timeOfDayNs() {
+    return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+}
+
+/// The Config field `history`. The rank makes the cut of set 1 at the end of MPI_Init.
+struct RankSettings {
+    HistoryFolder folder = {};
+    std::int32_t rank = 0;
+    std::int32_t ranks = 0;
+    std::uint64_t host = 0;
+    std::int64_t startedNs = 0;
+    std::int64_t longestPauseNs = 0;
+    std::uint64_t mostImageBytes = 0; ///< in set 1
+    bool hashesAll = false;
+    bool ignoresTimers = false;
+
+    auto fields() {
+        return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll,
+                        ignoresTimers);
+    }
+};
+
+/// A Command on Channel::Rewind.
+struct Order {
+    static constexpr std::string_view kName = "history";
+    /// After End the log is stored up to here. After Discard nothing more is written.
+    /// Ask precedes Cut, and has a TimerRoom for its answer. After Close no rank pauses for the set any more.
+    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard, Ask, Close };
+    Kind kind = Kind::End;
+    std::uint64_t set = 0; ///< of Ask: the number of the question
+    std::uint64_t mostImageBytes = 0;
+    std::int64_t mostPauseNs = INT64_MAX; ///< that the timers of all ranks allow, from now on
+
+    auto fields() { return std::tie(kind, set, mostImageBytes, mostPauseNs); }
+};
+
+/// The longest pause of the job that the timers of one rank allow.
+struct TimerRoom {
+    std::uint64_t question = 0;
+    std::int64_t pauseNs = INT64_MAX;
+    std::string timer = {}; ///< such as "an alarm"
+
+    friend bool operator==(const TimerRoom&, const TimerRoom&) = default;
+    auto fields() { return std::tie(question, pauseNs, timer); }
+};
+
+/// DataHeader::Kind::History. An agent sends it when it changes.
+struct RankReport {
+    enum class Cut : std::uint8_t {
+        Awaited,
+        Writing,  ///< the rank stands still
+        Written,  ///< it waits for the counts of the other ranks, but goes on
+        Stored,   ///< the set has all that it needs of this rank
+        TooLarge, ///< for Order::mostImageBytes
+        Failed,
+    };
+    std::uint64_t set = 0;
+    Cut cut = Cut::Awaited;
+    std::uint64_t imageBytes = 0;
+    std::int64_t pauseNs = 0;
+    std::uint64_t logSet = 0;       ///< whose file takes its log
+    std::uint64_t logBytes = 0;     ///< in all sets so far
+    std::int64_t activeNs = 0;      ///< the time of its latest event
+    std::uint64_t roomRequests = 0; ///< how often the program or a writer has found the disk full
+    bool lacksAtomicOrder = false;
+    bool hasEnded = false; ///< its log has
+    /// Of a failed cut or an ended log; follows "because". Empty if the rank's RewindState tells.
+    std::string why = {};
+    std::uint64_t storedBytes = 0; ///< of its image, without the pieces that another rank has written
+    TimerRoom room = {};
+    /// Why the other ranks must end their pauses for `set`, although this one does not pause. It completes
+    /// "rank N ...".
+    std::string urgency = {};
+
+    friend bool operator==(const RankReport&, const RankReport&) = default;
+    auto fields() {
+        return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests,
+                        lacksAtomicOrder, hasEnded, why, storedBytes, room, urgency);
+    }
+};
+
+/// `stopline-agent --replay-rank` reads a ReplayPlan from its standard input, and prints a ReplayResult.
+inline constexpr const char* kReplayRankOption = "--replay-rank";
+
+struct ReplayPlan {
+    HistoryFolder folder = {};
+    std::int32_t rank = 0;
+    std::uint64_t host = 0;
+    std::uint64_t hosts = 0;
+    std::vector<std::uint64_t> sets = {}; ///< the one to start from, and those whose logs follow
+    std::int64_t fromNs = 0;
+    std::int64_t toNs = 0;
+    std::int64_t unpackNs = 0;  ///< the saved ranks end before it, so they need no later message
+    bool isSnapshot = false;    ///< the set's image is all that is wanted
+    std::uint64_t endSet = 0;   ///< not 0: a saved rank ends with its image of this set
+    std::string exchange = {};  ///< a path
+    std::string libraries = {}; ///< this and the next as in agent::ImagePlaces
+    std::string program = {};
+    std::string logDirectory = {};
+    std::string scratch = {}; ///< an empty directory
+
+    // Of a rank that is saved.
+    std::string output = {};            ///< gets the data of its images; empty: it is not saved
+    std::vector<std::string> keys = {}; ///< for two images
+    bool hasFinalState = false;
+    LogMark end = {}; ///< of the final state
+
+    auto fields() {
+        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, unpackNs, isSnapshot, endSet, exchange,
+                        libraries, program, logDirectory, scratch, output, keys, hasFinalState, end);
+    }
+};
+
+/// Where a replay has first done something else than the live rank.
+struct Departure {
+    std::string text = {}; ///< completes "rank N ..."; empty: it has not
+    std::uint64_t event = 0;
+    std::uint64_t site = 0; ///< a return address; 0: unknown
+
+    auto fields() { return std::tie(text, event, site); }
+};
+
+struct ReplayResult {
+    std::string error = {};   ///< why the rank cannot be replayed or saved; follows "because"
+    Departure failure = {};   ///< the replay has ended there
+    Departure reduction = {}; ///< it has contributed other data to one
+    Departure doubt = {};
+    std::uint64_t comparedMessages = 0;
+    std::int64_t logEndNs = 0;  ///< the time of the last mark that was unpacked
+    std::string logDamage = {}; ///< why the log ends there, if it should go on; follows "because"
+
+    // Of a saved rank.
+    std::vector<std::string> images =
+        {}; ///< descriptions, newest first. Their data follow each other in the output
+    bool reachesFinalState = false;
+
+    auto fields() {
+        return std::tie(error, failure, reduction, doubt, comparedMessages, logEndNs, logDamage, images,
+                        reachesFinalState);
+    }
+};
+
+} // namespace stopline::history

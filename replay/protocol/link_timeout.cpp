@@ -1,0 +1,31 @@
+#include "replay/protocol/link_timeout.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+namespace stopline::agent {
+
+std::chrono::seconds linkTimeout() {
+    // TCP doubles its pauses, so the first retransmission after an outage of 30 s can come at 60 s.
+    constexpr long kDefault = 75;
+    const char* text = std::getenv(kLinkTimeoutVariable);
+    const long given = text != nullptr ? std::strtol(text, nullptr, 10) : 0;
+    return std::chrono::seconds(given > 0 ? std::clamp(given, 2L, 86'400L) : kDefault);
+}
+
+void limitOutage(int socket, std::chrono::seconds timeout) {
+    const auto set = [socket](int level, int option, int value) {
+        ::setsockopt(socket, level, option, &value, sizeof value);
+    };
+    const int seconds = static_cast<int>(timeout.count());
+    const int probeEvery = std::clamp(seconds / 10, 1, 5);
+    set(SOL_SOCKET, SO_KEEPALIVE, 1);
+    set(IPPROTO_TCP, TCP_KEEPIDLE, probeEvery);
+    set(IPPROTO_TCP, TCP_KEEPINTVL, probeEvery);
+    set(IPPROTO_TCP, TCP_USER_TIMEOUT, seconds * 1000);
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,117 @@
+// Compares two runs by the numbers that they compute. See resources/docs/internals/numbers.md.
+#pragma once
+
+#include "replay/protocol/experiment_protocol.h"
+
+namespace stopline::numbers {
+
+/// One executed floating-point operation of one lane. A subtraction is an addition of the negated operand.
+struct Operation {
+    enum class Kind : std::uint8_t { Add, Multiply, Divide, Unary, FromInteger };
+    Kind kind = Kind::Add;
+    bool isSingle = false;
+    double first = 0;
+    double second = 0;
+    double result = 0;
+    auto fields() { return std::tie(kind, isSingle, first, second, result); }
+};
+
+/// An operation, with those before and after it in its thread and lane.
+struct Pattern {
+    static constexpr std::size_t kRadius = 15;
+    std::vector<Operation> operations = {};
+    int line = 0;
+    auto fields() { return std::tie(operations, line); }
+};
+
+/// A number at which an origin query can start.
+struct Held {
+    seek::Mark moment = {};
+    seek::Cell cell = {}; ///< without bytes, there is none
+    auto fields() { return std::tie(moment, cell); }
+};
+
+struct Execution {
+    Operation operation = {};
+    seek::Spot spot = {};
+    Held result = {};
+    auto fields() { return std::tie(operation, spot, result); }
+};
+
+struct Request {
+    static constexpr std::string_view kName = "number";
+    enum class Kind : std::uint8_t {
+        Summary,     ///< of the good run
+        Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
+        Counterpart, ///< a vector of those that fit the pattern's centre, with different results
+        Stores,      ///< a vector of them, in the order of each line's first store
+    };
+    Kind kind = Kind::Summary;
+    std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint
+    std::uint64_t toEvent = 0;   ///< the code before its call; 0: before the last logged call
+    std::uint64_t mostOperations = UINT64_MAX;
+    std::uint64_t mostNumbers = UINT64_MAX; ///< distinct ones in a summary
+    bool isCoarse = false;                  ///< numbers count as equal with fewer equal digits
+    std::string known = {};                 ///< the union of the summaries' numbers
+    double wanted = 0;
+    Pattern pattern = {};
+    auto fields() {
+        return std::tie(kind, fromEvent, toEvent, mostOperations, mostNumbers, isCoarse, known, wanted,
+                        pattern);
+    }
+};
+
+struct Summary {
+    std::string numbers = {}; ///< a NumberSet
+    std::uint64_t operations = 0;
+    std::uint64_t cutAt = 0; ///< the event after which it has reached a limit; 0: it is complete
+    auto fields() { return std::tie(numbers, operations, cutAt); }
+};
+
+/// An operation that makes a foreign number, although this rank has not computed its operands from one.
+struct Root {
+    /// The least telling kind comes first.
+    enum class Kind : std::uint8_t {
+        None,
+        Rounding, ///< its operands cancel, and the good run has nearly the same ones
+        Sum,      ///< it begins a sum of known terms
+        Other,
+    };
+    Kind kind = Kind::None;
+    std::uint64_t depth = 0; ///< of the chain of foreign numbers, without additions
+    bool reachesWanted = false;
+    Execution execution = {};
+    Held foreignOperand = {}; ///< from another rank, an earlier time, a constant or an input
+    Pattern pattern = {};
+    [[nodiscard]] auto weight() const {
+        return std::tuple(kind > Kind::Rounding, reachesWanted, depth, kind);
+    }
+    auto fields() { return std::tie(kind, depth, reachesWanted, execution, foreignOperand, pattern); }
+};
+
+struct Counterpart {
+    int score = 0;
+    Execution execution = {};
+    auto fields() { return std::tie(score, execution); }
+};
+
+/// Of one source line in one function.
+struct Stores {
+    seek::Spot spot = {};
+    std::uint64_t functionBytes = 0; ///< tells most versions of the function apart
+    std::uint64_t bytes = 0;
+    bool isExact = true;
+    auto fields() { return std::tie(spot, functionBytes, bytes, isExact); }
+};
+
+/// Unites two NumberSets. Their sizes are powers of two, and the smaller one repeats.
+inline void unite(std::string& numbers, std::string other) {
+    if (other.size() > numbers.size()) {
+        numbers.swap(other);
+    }
+    for (std::size_t i = 0; !other.empty() && i < numbers.size(); ++i) {
+        numbers[i] = char(numbers[i] | other[i & (other.size() - 1)]);
+    }
+}
+
+} // namespace stopline::numbers

@@ -1,0 +1,117 @@
+// The control flow of one run, for a comparison with another one. Each kind of PathRequest
+// names the type of the answer's result. See
+// resources/docs/internals/comparing.md.
+#pragma once
+
+#include "replay/protocol/seek_protocol.h"
+
+namespace stopline::seek {
+
+/// OriginRequest::term for the operands of the last store alone, with the previous value as one of them.
+inline constexpr std::uint64_t kLastUpdate = UINT64_MAX;
+
+struct SourceFrame {
+    std::string file;
+    int line = 0;
+    std::string function = {};
+    friend auto operator<=>(const SourceFrame&, const SourceFrame&) = default;
+    auto fields() { return std::tie(file, line, function); }
+};
+/// The program's own frames with the inlined ones, outermost first.
+using SourceStack = std::vector<SourceFrame>;
+
+/// The lines of a statement.
+struct LineRange {
+    std::string file;
+    int first = 0;
+    int last = 0;
+    [[nodiscard]] bool holds(const std::string& otherFile, int line) const {
+        return first <= line && line <= last && file == otherFile;
+    }
+    auto fields() { return std::tie(file, first, last); }
+};
+
+/// The part of a run between two events, in terms that another run shares.
+struct Stretch {
+    std::uint64_t event = 0;   ///< after which it begins
+    std::uint64_t thread = 0;  ///< its number in the thread log; 0: the main thread
+    std::uint64_t segment = 0; ///< of another thread: the only one that counts, from 0
+    friend bool operator==(const Stretch&, const Stretch&) = default;
+    auto fields() { return std::tie(event, thread, segment); }
+};
+
+struct PathRequest {
+    static constexpr std::string_view kName = "path";
+    enum class Kind : std::uint8_t {
+        Files,       ///< ProgramFiles
+        Owners,      ///< a SourceFrame for each of `lines`, with its function
+        Calls,       ///< the CallList up to the `call`
+        Place,       ///< the ExecutedPlace at the query's mark, or of the `call`
+        Stop,        ///< the ExecutedPlace of the live rank, which has failed or is paused at that mark
+        Path,        ///< the Path to the statement at the end of `lines`
+        Branch,      ///< the answer's spot is at decision number `index` of that path
+        Counterpart, ///< it is at the `ordinal`-th `instruction` after `index` decisions
+        Throw,       ///< the ExecutedPlace of the last C++ exception shortly before the query's mark
+    };
+    Kind kind = Kind::Files;
+    std::vector<LineRange> lines = {};
+    Stretch stretch = {};
+    std::string instruction = {};
+    bool hasMark = false;    ///< the query's mark lies in the stretch
+    std::uint64_t index = 0; ///< a path ends at the mark if it has so many decisions by then
+    std::uint64_t ordinal = 0;
+    std::uint64_t mostRecords = UINT64_MAX; ///< ends a path that may be endless
+    std::uint64_t call = 0;                 ///< its first event
+    auto fields() {
+        return std::tie(kind, lines, stretch, instruction, hasMark, index, ordinal, mostRecords, call);
+    }
+};
+
+struct ProgramFiles {
+    std::vector<std::string> sources;
+    std::int64_t builtAt = 0; ///< of the newest file with such code, in seconds since the epoch
+    auto fields() { return std::tie(sources, builtAt); }
+};
+
+/// The last calls that start a communication, earliest first.
+struct CallList {
+    std::vector<SourceStack> stacks;
+    std::vector<std::uint64_t> events;
+    std::vector<std::uint64_t> stackNumbers; ///< one for each event
+    auto fields() { return std::tie(stacks, events, stackNumbers); }
+};
+
+/// One execution of an instruction.
+struct ExecutedPlace {
+    Mark moment;
+    Stretch stretch;
+    SourceStack stack;
+    std::string instruction; ///< its name
+    bool hasMoment = true;   ///< false for a paused rank, which may be in an endless loop
+    auto fields() { return std::tie(moment, stretch, stack, instruction, hasMoment); }
+};
+
+/// One way out of a branch.
+struct Decision {
+    SourceFrame branch;
+    int way = 0;      ///< equal in two builds, even if they test opposite conditions
+    int nextLine = 0; ///< at which the program goes on
+    auto fields() { return std::tie(branch, way, nextLine); }
+};
+
+/// The branches that have decided whether a statement runs in one calling context.
+struct Path {
+    std::uint64_t levelsWithCode = 0; ///< of the requested lines; nothing else is set unless all have code
+    SourceStack start;                ///< the call after which the stretch begins
+    std::vector<Decision> decisions;
+    std::string sequence;       ///< 16-bit indices of decisions, compressed by zlib
+    std::uint64_t length = 0;   ///< of that
+    std::uint64_t position = 0; ///< the number of decisions before the mark
+    std::uint64_t ordinal = 0;  ///< the executions of the instruction between the last of them and the mark
+    std::uint64_t records = 0;  ///< of all sites, also under other callers
+    auto fields() {
+        return std::tie(levelsWithCode, start, decisions, sequence, length, position, ordinal, records);
+    }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "replay/protocol/seek_protocol.h"
+
+namespace stopline::seek {
+
+/// Follows a received value that the buffer of a nonblocking send got only after the call. The answer is as
+/// for an OriginRequest. It has no links if the sender has not written that value there in time.
+struct PendingSendRequest {
+    static constexpr std::string_view kName = "pending send";
+    SentElement sent;
+    std::uint64_t completion = 0; ///< the begin of the call that completes the send; 0: none has
+    std::string received = {};
+    std::uint64_t term = 0; ///< as in OriginRequest, like the next one
+    bool compares = false;
+    auto fields() { return std::tie(sent, completion, received, term, compares); }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,70 @@
+// Values that optimised code keeps in registers, or has dropped. The task of a RegisterRequest
+// tells what the answer holds.
+#pragma once
+
+#include "replay/protocol/mark.h"
+#include "replay/protocol/seek_protocol.h"
+
+namespace stopline::seek {
+
+/// A frame as gdb shows it.
+struct StoppedFrame {
+    Address pc = 0; ///< of the machine's frame, as the next one
+    Address sp = 0;
+    int inlineDepth = 0; ///< 0: the function that owns the machine's frame
+    int line = 0;        ///< that is about to begin; 0: the state after all statements that begin at `pc`
+    auto fields() { return std::tie(pc, sp, inlineDepth, line); }
+};
+
+/// A number or pointer that is a local variable, or a part of one.
+struct LocalPart {
+    std::string variable;
+    int line = 0; ///< of the declaration
+    std::uint64_t offset = 0;
+    std::uint64_t size = 0;
+    bool pointer = false;
+    auto fields() { return std::tie(variable, line, offset, size, pointer); }
+};
+
+struct RegisterRequest {
+    static constexpr std::string_view kName = "registers";
+    enum class Task : std::uint8_t {
+        LastValues, ///< the answer's result is a LastValue for each of the `parts`
+        Starts,     ///< the same, but only with values that can be followed
+        Crash,      ///< the data is a CrashCause
+    };
+    Task task = Task::LastValues;
+    StoppedFrame frame = {};
+    std::vector<LocalPart> parts = {};
+
+    auto fields() { return std::tie(task, frame, parts); }
+};
+
+/// In the source file of the frame's function.
+struct SourcePoint {
+    int line = 0;
+    int column = 0; ///< 0: unknown
+    friend auto operator<=>(const SourcePoint&, const SourcePoint&) = default;
+    auto fields() { return std::tie(line, column); }
+};
+
+struct LastValue {
+    std::string whyNone = {}; ///< empty if there is a value
+    HeldValue held = {};
+    std::string shown = {}; ///< the bytes, with a pointer as in the process that the user sees
+    int line = 0;
+    bool earlierIteration = false;
+    bool foreignAddress = false;         ///< a pointer whose block was not found in that process
+    std::vector<SourcePoint> since = {}; ///< the statements that may have run afterwards
+    auto fields() { return std::tie(whyNone, held, shown, line, earlierIteration, foreignAddress, since); }
+};
+
+/// The value that has made an instruction fail.
+struct CrashCause {
+    std::string role; ///< "the pointer of a read at 0x8"
+    bool pointer = true;
+    HeldValue held = {};
+    auto fields() { return std::tie(role, pointer, held); }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,89 @@
+#include "replay/protocol/relay_protocol.h"
+
+#include "replay/protocol/rewind_protocol.h"
+
+#include <tuple>
+#include <utility>
+
+namespace stopline::agent {
+
+void FrameMerger::add(std::uint32_t agent, Channel channel, std::string_view body) {
+    constexpr std::size_t kLongestCompared = 64 << 10;
+    const bool compared = body.size() <= kLongestCompared;
+    std::size_t& firstAllowed = m_firstAllowed[agent];
+    const auto equal = compared ? m_latestByBody.find(body) : m_latestByBody.end();
+    if (equal != m_latestByBody.end() && equal->second >= firstAllowed &&
+        m_entries[equal->second].channel == channel) {
+        m_entries[equal->second].agents.push_back(agent);
+        firstAllowed = equal->second + 1;
+        return;
+    }
+    m_entries.push_back({channel, std::string(body), {agent}});
+    m_bytes += sizeof(FrameHeader) + body.size();
+    firstAllowed = m_entries.size();
+    if (compared) {
+        m_latestByBody[m_entries.back().body] = m_entries.size() - 1;
+    }
+}
+
+std::string FrameMerger::take() {
+    std::string pairs;
+    for (const Entry& entry : m_entries) {
+        pairs += encodeFrame(kRelayChannel, {}, entryBytes<std::uint32_t>(entry.agents));
+        pairs += encodeFrameHeader(entry.channel, {}, std::uint32_t(entry.body.size()));
+        pairs += entry.body;
+    }
+    m_latestByBody.clear();
+    m_firstAllowed.clear();
+    m_entries.clear();
+    m_bytes = 0;
+    return pairs;
+}
+
+std::vector<std::uint32_t> FrameSplitter::agentsOf(const Frame& frame) {
+    if (!m_agents.empty()) {
+        return std::exchange(m_agents, {});
+    }
+    m_broken = m_broken || frame.channel() != kRelayChannel || frame.body.empty() ||
+               frame.body.size() % sizeof(std::uint32_t) != 0;
+    if (!m_broken) {
+        m_agents = decodeEntries<std::uint32_t>(frame.body);
+    }
+    return {};
+}
+
+void ResendLog::keep(Channel channel, std::string_view body) {
+    if (channel != kRelayChannel) {
+        m_unconfirmed.append(encodeFrameHeader(channel, {}, std::uint32_t(body.size()))).append(body);
+    }
+}
+
+bool ResendLog::confirm(std::uint64_t position) {
+    if (position < m_confirmed || position - m_confirmed > m_unconfirmed.size()) {
+        return false;
+    }
+    m_unconfirmed.erase(0, position - m_confirmed);
+    m_confirmed = position;
+    if (m_unconfirmed.size() < m_unconfirmed.capacity() / 4) {
+        m_unconfirmed.shrink_to_fit();
+    }
+    return true;
+}
+
+std::string ResendLog::take(const Frame& frame) {
+    constexpr std::uint64_t kConfirmEveryBytes = 16 << 10;
+    const bool controls = frame.channel() == kRelayChannel;
+    if (controls) {
+        // A wrong position only leaves frames in the log.
+        std::ignore = confirm(unsignedField(decodeFields(frame.body), "received", m_confirmed));
+    } else {
+        m_received += sizeof(FrameHeader) + frame.body.size();
+    }
+    if (controls ? frame.body != kRelayAsk : m_received - m_reported < kConfirmEveryBytes) {
+        return {};
+    }
+    m_reported = m_received;
+    return encodeFields({{"received", std::to_string(m_received)}});
+}
+
+} // namespace stopline::agent

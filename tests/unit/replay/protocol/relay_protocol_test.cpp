@@ -1,0 +1,66 @@
+#include "replay/protocol/relay_protocol.h"
+
+#include <gtest/gtest.h>
+
+namespace stopline::agent {
+namespace {
+
+/// "0,2:a 1:b"
+std::string pairsText(const std::string& pairs) {
+    FrameReader reader;
+    FrameSplitter splitter;
+    reader.append(pairs);
+    std::string text;
+    for (Frame frame; reader.next(frame);) {
+        std::string agents;
+        for (const std::uint32_t agent : splitter.agentsOf(frame)) {
+            agents += (agents.empty() ? "" : ",") + std::to_string(agent);
+        }
+        text += agents.empty() ? "" : (text.empty() ? "" : " ") + agents + ':' + frame.body;
+    }
+    return splitter.broken() ? "broken" : text;
+}
+
+TEST(RelayProtocol, EqualFramesTravelOnceAndInOrder) {
+    FrameMerger merger;
+    merger.add(0, Channel::Data, "a");
+    merger.add(1, Channel::Data, "b");
+    merger.add(2, Channel::Data, "a");
+    merger.add(2, Channel::Data, "b");
+    merger.add(1, Channel::Data, "a"); // it must follow this agent's b
+    merger.add(3, Channel::Mi, "a");
+    EXPECT_EQ(pairsText(merger.take()), "0,2:a 1,2:b 1:a 3:a");
+    EXPECT_EQ(merger.bytes(), 0U);
+    EXPECT_EQ(merger.take(), "");
+}
+
+TEST(RelayProtocol, InvalidListsAreRefused) {
+    const std::string frame = encodeFrame(Channel::Data, {}, "abcd");
+    EXPECT_EQ(pairsText(frame + frame), "broken");
+    EXPECT_EQ(pairsText(encodeFrame(kRelayChannel, {}, "") + frame), "broken");
+    EXPECT_EQ(pairsText(encodeFrame(kRelayChannel, {}, "abc") + frame), "broken");
+}
+
+TEST(RelayProtocol, FramesAreKeptUntilTheyAreConfirmed) {
+    const auto frameOf = [](Channel channel, std::string_view body) {
+        Frame frame{{}, std::string(body)};
+        frame.header.channel = std::uint8_t(channel);
+        return frame;
+    };
+    ResendLog sender;
+    ResendLog receiver;
+    sender.keep(Channel::Output, "one");
+    sender.keep(kRelayChannel, kRelayAsk);
+    sender.keep(Channel::Output, "two");
+    EXPECT_EQ(receiver.take(frameOf(Channel::Output, "one")), "");
+    const std::string answer = receiver.take(frameOf(kRelayChannel, kRelayAsk));
+    EXPECT_EQ(answer, "received 23\n");
+    EXPECT_EQ(sender.take(frameOf(kRelayChannel, answer)), "");
+    EXPECT_EQ(sender.unconfirmed(), encodeFrame(Channel::Output, {}, "two"));
+    EXPECT_FALSE(sender.confirm(22));
+    EXPECT_FALSE(sender.confirm(47));
+    EXPECT_EQ(receiver.take(frameOf(Channel::Output, std::string(20'000, 'x'))), "received 20043\n");
+}
+
+} // namespace
+} // namespace stopline::agent

@@ -1,0 +1,68 @@
+#include "replay/protocol/commands.h"
+#include "replay/protocol/seek_protocol.h"
+#include "replay/protocol/wire.h"
+
+#include <gtest/gtest.h>
+
+#include <random>
+
+namespace stopline::seek {
+
+TEST(SeekProtocol, SurvivesTruncationAndMutation) {
+    Answer answer;
+    answer.doubts.insert("one");
+    answer.doubts.insert(Doubt::Kind::Threads);
+    answer.result = wire::Box::of(Cell{8, "ab"});
+    answer.links = {
+        {Link::Kind::Sent, {Mark::endOf(3), 5, 0, "a.c", 12}, std::string("\0\1", 2), "MPI_Send"}};
+    const std::string bytes = wire::encode(answer);
+    const Answer read = wire::decode<Answer>(bytes).value();
+    EXPECT_EQ(read.links.at(0).spot.moment, Mark::endOf(3));
+    EXPECT_EQ(read.received.peer, -1);
+    EXPECT_EQ(wire::encode(read), bytes);
+    for (std::size_t size = 0; size < bytes.size(); ++size) {
+        EXPECT_FALSE(wire::decode<Answer>(bytes.substr(0, size)));
+    }
+    for (unsigned seed = 0; seed < 5000; ++seed) {
+        std::minstd_rand random(seed);
+        std::string damaged = bytes;
+        damaged[random() % damaged.size()] = static_cast<char>(random());
+        if (const auto accepted = wire::decode<Answer>(damaged)) {
+            EXPECT_EQ(wire::encode(*accepted).size(), bytes.size());
+        }
+    }
+}
+
+TEST(SeekProtocol, GivesAResultOnlyAsItsOwnType) {
+    Answer answer;
+    EXPECT_FALSE(answer.result.as<std::string>());
+    answer.result = wire::Box::of(LogRange{3, 4});
+    const Answer read = wire::decode<Answer>(wire::encode(answer)).value();
+    EXPECT_EQ(read.result.as<LogRange>().value().bytes, 4U);
+    EXPECT_FALSE(read.result.as<agent::commands::Regenerate>()); // it has the same encoding
+}
+
+TEST(SeekProtocol, KeepsTheKindsOfDoubtsAndTellsNothingOfThreads) {
+    Doubts doubts;
+    doubts.insert(Doubt::Kind::Threads);
+    doubts.insert(Doubt::Kind::OtherData, "sends other data");
+    doubts.insert("lists less");
+    doubts.insert("lists less");
+    doubts.reword("sends other data", "sends other data (a.c:3)");
+    doubts.withdraw("");
+    const Doubts read = wire::decode<Doubts>(wire::encode(doubts)).value();
+    EXPECT_TRUE(read.hasThreads() && read.contains(Doubt::Kind::OtherData));
+    EXPECT_EQ(read.texts(), (std::vector<std::string>{"lists less", "sends other data (a.c:3)"}));
+}
+
+TEST(AgentCommand, ArrivesOnlyAsItsOwnType) {
+    using namespace agent::commands;
+    const std::uint64_t withLineBreak = '\n';
+    const auto read = agent::Command::decode(agent::Command(Regenerate{withLineBreak, 0}).encode());
+    EXPECT_EQ(read.as<Regenerate>().value().from, withLineBreak);
+    EXPECT_FALSE(read.as<MarkStop>());
+    EXPECT_TRUE(agent::Command::decode(agent::Command(Kill()).encode()).is<Kill>());
+    EXPECT_FALSE(agent::Command::decode("do threshold\n").as<SetThreshold>());
+}
+
+} // namespace stopline::seek
