@@ -71,7 +71,7 @@ void MessageAccounts::cut(std::uint64_t set) {
 
 /// The totals come first, so that a reader has them when it finds the counts.
 void MessageAccounts::storeCounts() {
-    HandoverTotals totals;
+    HandoverTotalList totals;
     for (const auto& [receiver, records] : m_handoversTo) {
         totals.push_back({.receiver = receiver, .records = records});
     }
@@ -92,7 +92,7 @@ void MessageAccounts::readCounts(OpenCut& open) const {
     const auto take = [&](RecordKind kind, std::int32_t rank, std::string_view payload) {
         if (kind == RecordKind::HandoverTotals) {
             for (const HandoverTotal& total :
-                 wire::decode<HandoverTotals>(payload).value_or(HandoverTotals())) {
+                 wire::decode<HandoverTotalList>(payload).value_or(HandoverTotalList())) {
                 open.handovers += total.receiver == own ? total.records : 0;
             }
             return true;

@@ -32,7 +32,7 @@ struct HandoverTotal {
 };
 
 /// RecordKind::HandoverTotals: the handovers that a rank has written between its start and its cut.
-using HandoverTotals = std::vector<HandoverTotal>;
+using HandoverTotalList = std::vector<HandoverTotal>;
 
 /// A receive whose ordinal is not known yet.
 struct UnsettledReceive {
