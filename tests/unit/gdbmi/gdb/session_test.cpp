@@ -306,6 +306,7 @@ TEST_F(GdbTest, SteppingIsNotEndedByALibraryThatAppears) {
     EXPECT_EQ(stop.cause, StopCause::EndSteppingRange);
     EXPECT_EQ(stop.frame.function, QStringLiteral("plugin"));
     EXPECT_EQ(stop.frame.line, start.frame.line + 1);
+    ASSERT_TRUE(evaluate(QStringLiteral("1")).ok()); // the symbols are loaded before the first request after the stop
     const QVector<Library> libraries = session->libraries();
     EXPECT_TRUE(std::any_of(libraries.begin(), libraries.end(),
                             [&](const Library& l) { return l.path == plugin && l.symbolsLoaded; }));
