@@ -22,7 +22,7 @@ MpiSegments::~MpiSegments() {
 }
 
 std::string MpiSegments::environmentEntry() const {
-    return std::string(trace::kSegmentListVariable) + "=" + descriptorPath(m_list);
+    return std::string(trace::kSegmentListVariable).append("=").append(descriptorPath(m_list));
 }
 
 void MpiSegments::remove() const {

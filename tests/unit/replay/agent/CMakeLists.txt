@@ -40,5 +40,5 @@ add_custom_target(agent_linked_programs DEPENDS ${linked_programs} ${linked}/sta
 
 target_compile_definitions(agent_tests PRIVATE
     AGENT_PROGRAM="$<TARGET_FILE:stopline-agent>" RANK_PROGRAM="${rank_program}"
-    FAKE_LIBRARIES="${CMAKE_CURRENT_BINARY_DIR}/fake" LINKED_PROGRAMS="${linked}")
+    FUZZ_SEEDS="${PROJECT_SOURCE_DIR}/tests/fuzz/seeds" FAKE_LIBRARIES="${CMAKE_CURRENT_BINARY_DIR}/fake" LINKED_PROGRAMS="${linked}")
 add_dependencies(agent_tests stopline-agent agent_rank_program agent_fake_recorder agent_linked_programs)

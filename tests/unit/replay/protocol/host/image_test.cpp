@@ -49,7 +49,7 @@ TEST(CheckpointImage, ItsDataIsTheLogAndTheRuns) {
 
 /// The description of a real rank that crashed after ten barriers.
 TEST(CheckpointImage, AStoredOneOfVersion2IsRead) {
-    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version2", std::ios::binary);
+    std::ifstream file(FUZZ_SEEDS "/image/version2", std::ios::binary);
     std::string problem;
     const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
                                       .value_or(CheckpointImage());
@@ -66,7 +66,7 @@ TEST(CheckpointImage, AStoredOneOfVersion2IsRead) {
 
 /// The same rank at its fatal signal.
 TEST(CheckpointImage, AStoredOneOfVersion3IsRead) {
-    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version3", std::ios::binary);
+    std::ifstream file(FUZZ_SEEDS "/image/version3", std::ios::binary);
     std::string problem;
     const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
                                       .value_or(CheckpointImage());
@@ -77,7 +77,7 @@ TEST(CheckpointImage, AStoredOneOfVersion3IsRead) {
 }
 
 TEST(CheckpointImage, AStoredOneOfVersion4IsRead) {
-    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version4", std::ios::binary);
+    std::ifstream file(FUZZ_SEEDS "/image/version4", std::ios::binary);
     std::string problem;
     const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
                                       .value_or(CheckpointImage());
@@ -88,7 +88,7 @@ TEST(CheckpointImage, AStoredOneOfVersion4IsRead) {
 
 /// Its final state at a fatal signal.
 TEST(CheckpointImage, AStoredOneOfVersion5IsRead) {
-    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version5", std::ios::binary);
+    std::ifstream file(FUZZ_SEEDS "/image/version5", std::ios::binary);
     std::string problem;
     const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
                                       .value_or(CheckpointImage());
