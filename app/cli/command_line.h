@@ -74,9 +74,9 @@ struct CommandLine {
     bool verbose = false;
     bool stopAtStart = false;
     bool runAtOnce = false;
-    quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see Session::setHistoryEvents()
+    quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see JobApi::setHistoryEvents()
     std::optional<quint64> historyBytes;
-    replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
+    replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see JobApi::setReplayBy()
     CheckOptions check;
     ServeOptions serve;
     replay::ExplainRequest explain;

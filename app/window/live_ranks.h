@@ -27,7 +27,7 @@ class LiveRanks : public QObject {
     void tick(); ///< what the timer does; for tests
 
   signals:
-    void changed(); ///< Session::live() of some rank may differ
+    void changed(); ///< RankApi::live() of some rank may differ
 
   private:
     void schedule();

@@ -172,7 +172,7 @@ int runWindow(char* programName, const CommandLine& line) {
         return saved ? kScriptOk : kScriptFailed;
     }
     if (line.runAtOnce) {
-        QTimer::singleShot(0, &owner, &replay::Session::run);
+        QTimer::singleShot(0, session.events(), [session] { session.control().run(); });
     }
     return QApplication::exec();
 }

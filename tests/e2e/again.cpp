@@ -39,8 +39,8 @@ LaunchSpec specOf(const QString& program, const QStringList& arguments, int rank
 class Executions {
   public:
     Executions() {
-        QObject::connect(&session, &Session::jobEnded, &session, [this] { ended = true; });
-        QObject::connect(&session, &Session::message, &session, [this](Severity, const QString& text, const QString& remedy) {
+        QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [this] { ended = true; });
+        QObject::connect(&session.api().events, &SessionEvents::message, &session.api().events, [this](Severity, const QString& text, const QString& remedy) {
             out << "    " << text << " — " << remedy << Qt::endl;
             said << text;
         });
@@ -49,10 +49,10 @@ class Executions {
     Executions(const Executions&) = delete;
     Executions& operator=(const Executions&) = delete;
 
-    bool execute(void (Session::*start)()) {
+    bool execute(void (ControlApi::*start)()) {
         ended = false;
-        (session.*start)();
-        if (!waitFor([this] { return ended || session.departure(); }, kSeconds) || session.departure()) {
+        (session.api().control.*start)();
+        if (!waitFor([this] { return ended || session.api().executions.departure(); }, kSeconds) || session.api().executions.departure()) {
             printStates(session);
             return fails(QStringLiteral("it does not end by itself"));
         }
@@ -60,10 +60,10 @@ class Executions {
     }
     /// Once more, and all of it is the same.
     bool same(const QVector<QByteArray>& printed) {
-        if (!execute(&Session::replay)) {
+        if (!execute(&ControlApi::replay)) {
             return false;
         }
-        const Session::Comparison now = session.comparison();
+        const ReplayComparison now = session.api().executions.comparison();
         if (!now.again || !now.equal || !now.live.isEmpty() || now.compared != lastEvents()) {
             return fails(QStringLiteral("not all of it was compared and equal"));
         }
@@ -77,15 +77,15 @@ class Executions {
     }
     [[nodiscard]] QVector<QByteArray> output() const {
         QVector<QByteArray> result;
-        for (int i = 0; i < session.rankCount(); ++i) {
-            result << session.output(RankId(i));
+        for (int i = 0; i < session.api().ranks.rankCount(); ++i) {
+            result << session.api().job.output(RankId(i));
         }
         return result;
     }
     [[nodiscard]] QVector<EventIndex> lastEvents() const {
         QVector<EventIndex> result;
-        for (int i = 0; i < session.rankCount(); ++i) {
-            result << session.timeline().lastEvent(RankId(i));
+        for (int i = 0; i < session.api().ranks.rankCount(); ++i) {
+            result << session.api().recording.timeline().lastEvent(RankId(i));
         }
         return result;
     }
@@ -98,12 +98,12 @@ class Executions {
 /// Two executions print different things, the replays of the second what the second did.
 bool replays(const LaunchSpec& spec) {
     Executions job;
-    job.session.setLaunch(spec);
-    if (!job.execute(&Session::run)) {
+    job.session.api().job.setLaunch(spec);
+    if (!job.execute(&ControlApi::run)) {
         return false;
     }
     const auto other = job.output();
-    if (!job.execute(&Session::restart)) {
+    if (!job.execute(&ControlApi::restart)) {
         return false;
     }
     const auto printed = job.output();
@@ -116,30 +116,30 @@ bool replays(const LaunchSpec& spec) {
 /// The data are the same, wherever the ranks have been stopped meanwhile.
 bool data(const LaunchSpec& spec) {
     Executions job;
-    job.session.setLaunch(spec);
-    if (!job.execute(&Session::run) || !job.same(job.output())) {
+    job.session.api().job.setLaunch(spec);
+    if (!job.execute(&ControlApi::run) || !job.same(job.output())) {
         return false;
     }
-    job.session.setPoint(Point{{RankId(0), CallIndex(6000)}, false});
-    job.session.setStopline(Frontier::Past);
+    job.session.api().stoplines.setPoint(Point{{RankId(0), CallIndex(6000)}, false});
+    job.session.api().stoplines.setStopline(Frontier::Past);
     bool there = false;
-    QObject::connect(&job.session, &Session::operationFinished, &job.session, [&there](bool ok, const QString&) { there = ok; });
-    job.session.go();
+    QObject::connect(&job.session.api().events, &SessionEvents::operationFinished, &job.session.api().events, [&there](bool ok, const QString&) { there = ok; });
+    job.session.api().travel.go();
     return (waitFor([&there] { return there; }, kSeconds) || fails(QStringLiteral("the stopline is not reached"))) && job.same(QVector<QByteArray>(2));
 }
 
 bool differs(const LaunchSpec& spec, bool looked) {
     Executions job;
-    job.session.setLaunch(spec);
-    if (!job.execute(&Session::run)) {
+    job.session.api().job.setLaunch(spec);
+    if (!job.execute(&ControlApi::run)) {
         return false;
     }
     if (!looked) {
         return job.same(QVector<QByteArray>(2));
     }
     job.said.clear();
-    job.session.replay();
-    if (!waitFor([&] { return job.session.departure() && !job.said.isEmpty(); }, kSeconds)) {
+    job.session.api().control.replay();
+    if (!waitFor([&] { return job.session.api().executions.departure() && !job.said.isEmpty(); }, kSeconds)) {
         return fails(QStringLiteral("nobody has seen it"));
     }
     // The 5001st message is another one; looked at each 4096.
@@ -151,18 +151,18 @@ bool differs(const LaunchSpec& spec, bool looked) {
 /// Killed while rank 0 waits for what rank 1 sends only later: that it cannot come any more is no departure.
 bool killed(const LaunchSpec& spec) {
     Executions job;
-    job.session.setLaunch(spec);
-    if (!job.execute(&Session::run)) {
+    job.session.api().job.setLaunch(spec);
+    if (!job.execute(&ControlApi::run)) {
         return false;
     }
     const QVector<EventIndex> recorded = job.lastEvents();
     const QVector<QByteArray> printed = job.output();
     job.ended = false;
-    job.session.replay();
+    job.session.api().control.replay();
     EventIndex at{0};
     QElapsedTimer since;
     const auto waits = [&] { // for longer than a wait has to last to be taken for one
-        const QVector<EventIndex> compared = job.session.comparison().compared;
+        const QVector<EventIndex> compared = job.session.api().executions.comparison().compared;
         if (const EventIndex now = compared.isEmpty() ? EventIndex(0) : compared.first(); now != at || !since.isValid()) {
             at = now;
             since.start();
@@ -173,13 +173,13 @@ bool killed(const LaunchSpec& spec) {
         printStates(job.session);
         return fails(QStringLiteral("rank 0 does not wait"));
     }
-    job.session.kill();
+    job.session.api().control.kill();
     if (!waitFor([&job] { return job.ended; }, kSeconds)) {
         printStates(job.session);
         return fails(QStringLiteral("the job is not killed"));
     }
     waitFor([] { return false; }, 1); // a departure would be told of now
-    if (job.session.departure() || job.session.executions().size() != 1 || job.lastEvents() != recorded) {
+    if (job.session.api().executions.departure() || job.session.api().executions.executions().size() != 1 || job.lastEvents() != recorded) {
         return fails(QStringLiteral("a kill was taken for a departure"));
     }
     return job.same(printed);
@@ -189,50 +189,50 @@ bool killed(const LaunchSpec& spec) {
 bool shot(const LaunchSpec& spec) {
     Executions job;
     Session& session = job.session;
-    session.setLaunch(spec);
-    const auto phase = [&session](int rank) { return session.rank(RankId(rank)).phase; };
+    session.api().job.setLaunch(spec);
+    const auto phase = [&session](int rank) { return session.api().ranks.rank(RankId(rank)).phase; };
     const auto stands = [&] { return phase(0) == RankPhase::Stopped && phase(1) != RankPhase::Running; };
-    session.run();
-    if (!waitFor([&] { return phase(1) == RankPhase::Running && session.live(RankId(1)).place.event.value() > 10; }, kSeconds)) {
+    session.api().control.run();
+    if (!waitFor([&] { return phase(1) == RankPhase::Running && session.api().ranks.live(RankId(1)).place.event.value() > 10; }, kSeconds)) {
         printStates(session);
         return fails(QStringLiteral("rank 1 does not run"));
     }
-    ::kill(pid_t(session.rank(RankId(1)).pid), SIGKILL);
+    ::kill(pid_t(session.api().ranks.rank(RankId(1)).pid), SIGKILL);
     if (!waitFor([&] { return phase(1) == RankPhase::Exited; }, kSeconds)) {
         printStates(session);
         return fails(QStringLiteral("rank 1 has not been killed"));
     }
-    if (session.rank(RankId(1)).detail != u"killed by SIGKILL (Killed)") {
-        return fails(session.rank(RankId(1)).detail);
+    if (session.api().ranks.rank(RankId(1)).detail != u"killed by SIGKILL (Killed)") {
+        return fails(session.api().ranks.rank(RankId(1)).detail);
     }
-    session.pause();
+    session.api().control.pause();
     if (!waitFor(stands, kSeconds)) {
         printStates(session);
         return fails(QStringLiteral("rank 0 does not stop"));
     }
-    const Place last = session.rank(RankId(1)).place;
+    const Place last = session.api().ranks.rank(RankId(1)).place;
     // A rank that was killed inside a send comes back before it, so its message is not received either.
     // Both ranks number the events of one message alike.
-    const Place receiver = session.rank(RankId(0)).place;
+    const Place receiver = session.api().ranks.rank(RankId(0)).place;
     const Place other = last.inside && receiver.event > last.event ? last : receiver;
     bool done = false;
     bool good = false;
-    QObject::connect(&session, &Session::operationFinished, &session, [&](bool ok, const QString& text) {
+    QObject::connect(&session.api().events, &SessionEvents::operationFinished, &session.api().events, [&](bool ok, const QString& text) {
         done = true;
         good = ok;
         out << "    " << text << Qt::endl;
     });
-    session.continueRun();
+    session.api().control.continueRun();
     waitFor([&] { return phase(0) == RankPhase::Running; }, kSeconds);
-    session.undo();
+    session.api().travel.undo();
     if (!waitFor([&done] { return done; }, kSeconds) || !good) {
         printStates(session);
         return fails(QStringLiteral("not undone"));
     }
     // What cannot be stood inside of is stood before.
-    const Place now = session.rank(RankId(1)).place;
+    const Place now = session.api().ranks.rank(RankId(1)).place;
     if (phase(1) != RankPhase::Stopped || now.event.value() + 1 < last.event.value() || now.event > last.event ||
-        session.rank(RankId(0)).place.event.value() + 1 < other.event.value() || session.rank(RankId(0)).place.event > other.event) {
+        session.api().ranks.rank(RankId(0)).place.event.value() + 1 < other.event.value() || session.api().ranks.rank(RankId(0)).place.event > other.event) {
         printStates(session);
         return fails(QStringLiteral("not where they were: rank 1 had been at event %1, rank 0 at %2").arg(last.event.value()).arg(other.event.value()));
     }
@@ -266,13 +266,13 @@ bool recorded(const LaunchSpec& spec, const QByteArray* input, const QByteArray&
     }
     Executions job;
     bool opened = false;
-    QObject::connect(&job.session, &Session::operationFinished, &job.session, [&opened](bool ok, const QString&) { opened = ok; });
-    job.session.openRecording(file);
-    if (!waitFor([&opened] { return opened; }, kSeconds) || !job.execute(&Session::replay)) {
+    QObject::connect(&job.session.api().events, &SessionEvents::operationFinished, &job.session.api().events, [&opened](bool ok, const QString&) { opened = ok; });
+    job.session.api().job.openRecording(file);
+    if (!waitFor([&opened] { return opened; }, kSeconds) || !job.execute(&ControlApi::replay)) {
         return false;
     }
     const auto printed = job.output();
-    const Session::Comparison now = job.session.comparison();
+    const ReplayComparison now = job.session.api().executions.comparison();
     if (!now.equal || !now.live.isEmpty() || now.compared != job.lastEvents()) {
         return fails(QStringLiteral("not all of it was compared and equal"));
     }

@@ -20,9 +20,9 @@ class Test {
         spec.arguments = {m_directory.filePath(QStringLiteral("starts"))};
         spec.ranks = 4;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
-        QObject::connect(&m_session, &Session::message, &m_session,
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
+        QObject::connect(&m_session.api().events, &SessionEvents::message, &m_session.api().events,
                          [this](Severity severity, const QString& text, const QString& remedy) {
                              out << "    " << text << " — " << remedy << Qt::endl;
                              if (severity == Severity::Warning) {
@@ -37,14 +37,14 @@ class Test {
     Test& operator=(const Test&) = delete;
 
     bool passes() {
-        m_session.run();
+        m_session.api().control.run();
         if (!step("the first run ends", [this] { return m_ended; }) ||
-            !equal("output", QString::fromUtf8(m_session.output(RankId(0))), QStringLiteral("got 50 from rank 2, then 70\n"))) {
+            !equal("output", QString::fromUtf8(m_session.api().job.output(RankId(0))), QStringLiteral("got 50 from rank 2, then 70\n"))) {
             return false;
         }
         m_ended = false;
         m_messages.clear();
-        m_session.replay();
+        m_session.api().control.replay();
         // Rank 2 makes no call: nobody can tell whether it will.
         if (!step("it is said who waits", [this] { return m_warnings.size() >= 3; })) {
             return false;
@@ -62,9 +62,9 @@ class Test {
             return false;
         }
         // By tag the posted receive of rank 0 has been left to MPI, as no other message could reach it.
-        const bool bySource = m_session.orderMarks() == nullptr;
+        const bool bySource = m_session.api().recording.orderMarks() == nullptr;
         const qsizetype messages = bySource ? 5 : 4;
-        if (!letGo(1) || !step("it departs", [this, messages] { return m_session.departure() && m_session.allStopped() && m_messages.size() >= messages; })) {
+        if (!letGo(1) || !step("it departs", [this, messages] { return m_session.api().executions.departure() && m_session.api().ranks.allStopped() && m_messages.size() >= messages; })) {
             return false;
         }
         const QString departed = QStringLiteral("; rank 2 departed at its event 3.");
@@ -82,16 +82,16 @@ class Test {
         }
         // Rank 0 is inside the receive that waited for rank 2; MPI gives it what rank 1 sends.
         if (!letGo(2) || !step("the job ends", [this] { return m_ended; }) ||
-            !equal("output", QString::fromUtf8(m_session.output(RankId(0))), QStringLiteral("got 51 from rank 1, then 70\n"))) {
+            !equal("output", QString::fromUtf8(m_session.api().job.output(RankId(0))), QStringLiteral("got 51 from rank 1, then 70\n"))) {
             return false;
         }
         // What it has done now is what is replayed from here on.
         m_ended = false;
-        m_session.replay();
-        return step("rank 1 receives", [this] { return m_session.live(RankId(1)).place.event.value() == 3; }) && letGo(2) &&
-               step("the replay ends", [this] { return m_ended; }) && !m_session.departure() && m_session.comparison().equal &&
-               m_session.comparison().live.isEmpty() &&
-               equal("output", QString::fromUtf8(m_session.output(RankId(0))), QStringLiteral("got 51 from rank 1, then 70\n"));
+        m_session.api().control.replay();
+        return step("rank 1 receives", [this] { return m_session.api().ranks.live(RankId(1)).place.event.value() == 3; }) && letGo(2) &&
+               step("the replay ends", [this] { return m_ended; }) && !m_session.api().executions.departure() && m_session.api().executions.comparison().equal &&
+               m_session.api().executions.comparison().live.isEmpty() &&
+               equal("output", QString::fromUtf8(m_session.api().job.output(RankId(0))), QStringLiteral("got 51 from rank 1, then 70\n"));
     }
 
   private:
@@ -108,16 +108,16 @@ class Test {
     }
     /// Lets rank 2 out of its loop.
     bool letGo(int go) {
-        m_session.pause();
-        if (!step("all ranks stop", [this] { return m_session.allStopped(); })) {
+        m_session.api().control.pause();
+        if (!step("all ranks stop", [this] { return m_session.api().ranks.allStopped(); })) {
             return false;
         }
         bool set = false;
-        m_session.gdbCommand(RankId(2), QStringLiteral("set var go = %1").arg(go), [&set](const Result<QString>& answer) { set = bool(answer); });
+        m_session.api().inspector.gdbCommand(RankId(2), QStringLiteral("set var go = %1").arg(go), [&set](const Result<QString>& answer) { set = bool(answer); });
         if (!step("go is set", [&set] { return set; })) {
             return false;
         }
-        m_session.continueRun();
+        m_session.api().control.continueRun();
         return true;
     }
     static bool equal(const char* what, const QString& now, const QString& expected) {

@@ -28,8 +28,8 @@ class Test {
         spec.arguments = {m_file};
         spec.ranks = 3;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
     }
     ~Test() { endJob(m_session); }
     Test(const Test&) = delete;
@@ -41,16 +41,16 @@ class Test {
         if (recorded < 0 || recorded > 1) {
             return false;
         }
-        m_session.setReplayBy(ReplayBy::Tag);
-        if (most(FLOOD, "by tag") != MESSAGES || !m_session.orderMarks()->controls.empty()) {
+        m_session.api().job.setReplayBy(ReplayBy::Tag);
+        if (most(FLOOD, "by tag") != MESSAGES || !m_session.api().recording.orderMarks()->controls.empty()) {
             return false;
         }
-        m_session.setReplayBy(ReplayBy::TagBounded);
+        m_session.api().job.setReplayBy(ReplayBy::TagBounded);
         const int bounded = most(SLOW, "by tag, bounded");
         // The control message comes before the program can note what it has received; and the last message of all has
         // no other one that it raced with, so that nothing keeps it back.
-        return bounded >= 0 && bounded <= 3 && m_session.orderMarks()->marked == std::uint64_t(2 * MESSAGES - 1) &&
-               m_session.orderMarks()->controls.size() == std::size_t(2 * MESSAGES - 1);
+        return bounded >= 0 && bounded <= 3 && m_session.api().recording.orderMarks()->marked == std::uint64_t(2 * MESSAGES - 1) &&
+               m_session.api().recording.orderMarks()->controls.size() == std::size_t(2 * MESSAGES - 1);
     }
 
   private:
@@ -65,19 +65,19 @@ class Test {
         file.close();
         m_ended = false;
         if (how == PACED) {
-            m_session.run();
+            m_session.api().control.run();
         } else {
-            m_session.replay();
+            m_session.api().control.replay();
         }
         if (!waitFor([this] { return m_ended; }, 60)) {
             out << "FAILED: " << what << " does not end" << Qt::endl;
             printStates(m_session);
             return -1;
         }
-        const QByteArray output = m_session.output(RankId(0));
+        const QByteArray output = m_session.api().job.output(RankId(0));
         if (how == PACED) {
             m_output = output;
-        } else if (!m_session.comparison().equal || output != m_output) {
+        } else if (!m_session.api().executions.comparison().equal || output != m_output) {
             out << "FAILED: " << what << " is another execution, output " << output << Qt::endl;
             return -1;
         }
@@ -85,7 +85,7 @@ class Test {
             return -1;
         }
         out << what << ": at most " << shared.most << " messages of one rank waited";
-        if (const OrderMarks* marks = m_session.orderMarks()) {
+        if (const OrderMarks* marks = m_session.api().recording.orderMarks()) {
             out << ", " << marks->marked << " of " << marks->messages << " marked, " << marks->controls.size() << " control messages";
         }
         out << Qt::endl;

@@ -110,24 +110,24 @@ bool departs(const QStringList& words, const Case& expected) {
     bool ended = false;
     QStringList texts, remedies;
     Departure departure;
-    QObject::connect(&session, &Session::jobEnded, &session, [&] { ended = true; });
-    QObject::connect(&session, &Session::departed, &session,
+    QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [&] { ended = true; });
+    QObject::connect(&session.api().events, &SessionEvents::departed, &session.api().events,
                      [&](const Departure& found) { departure = found; });
-    QObject::connect(&session, &Session::message, &session,
+    QObject::connect(&session.api().events, &SessionEvents::message, &session.api().events,
                      [&](Severity severity, const QString& text, const QString& remedy) {
                          if (severity == Severity::Error) {
                              texts << text;
                              remedies << remedy;
                          }
                      });
-    session.setLaunch(spec);
+    session.api().job.setLaunch(spec);
     bool good = write(file, expected.recorded);
     if (good) {
-        session.run();
+        session.api().control.run();
         good = waitFor([&] { return ended; }, kSeconds) && write(file, expected.executed);
     }
     if (good) {
-        session.replay();
+        session.api().control.replay();
         good = waitFor([&] { return departure.event.value() != 0; }, kSeconds);
     }
     if (!good) {

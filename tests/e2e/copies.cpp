@@ -27,21 +27,21 @@ class Job {
         if (!launcher.isEmpty()) {
             spec.launcher = launcher;
         }
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
     }
     ~Job() { endJob(m_session); }
     Job(const Job&) = delete;
     Job& operator=(const Job&) = delete;
 
-    bool record(const char* how) { return execute(&Session::run, how); }
+    bool record(const char* how) { return execute(&ControlApi::run, how); }
 
     bool replay(const char* how) {
         const QVector<EventIndex> recorded = lastEvents();
-        if (!execute(&Session::replay, how)) {
+        if (!execute(&ControlApi::replay, how)) {
             return false;
         }
-        const Session::Comparison now = m_session.comparison();
+        const ReplayComparison now = m_session.api().executions.comparison();
         if (now.again && now.equal && now.live.isEmpty() && now.compared == recorded &&
             lastEvents() == recorded) {
             return true;
@@ -54,7 +54,7 @@ class Job {
   private:
     [[nodiscard]] QString file() const { return m_directory.filePath(QStringLiteral("how")); }
 
-    bool execute(void (Session::*start)(), const char* how) {
+    bool execute(void (ControlApi::*start)(), const char* how) {
         out << how << Qt::endl;
         QFile words(file());
         if (!words.open(QIODevice::WriteOnly) || words.write(how) <= 0) {
@@ -63,8 +63,8 @@ class Job {
         }
         words.close();
         m_ended = false;
-        (m_session.*start)();
-        if (waitFor([this] { return m_ended || m_session.departure(); }, kSeconds) && m_ended) {
+        (m_session.api().control.*start)();
+        if (waitFor([this] { return m_ended || m_session.api().executions.departure(); }, kSeconds) && m_ended) {
             return true;
         }
         out << "FAILED: it did not end as it should" << Qt::endl;
@@ -74,8 +74,8 @@ class Job {
 
     [[nodiscard]] QVector<EventIndex> lastEvents() const {
         QVector<EventIndex> result;
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            result << m_session.timeline().lastEvent(RankId(i));
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            result << m_session.api().recording.timeline().lastEvent(RankId(i));
         }
         return result;
     }

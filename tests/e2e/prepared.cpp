@@ -23,8 +23,8 @@ class Test {
         spec.arguments = command.mid(1);
         spec.ranks = 4;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::operationFinished, &m_session,
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::operationFinished, &m_session.api().events,
                          [this](bool ok, const QString& text) {
                              m_ok = ok;
                              m_text = text;
@@ -32,20 +32,20 @@ class Test {
     }
 
     bool passes() {
-        m_session.run();
+        m_session.api().control.run();
         if (!ends("the run")) {
             return false;
         }
         for (const auto& [how, name] :
              {std::pair(ReplayBy::Source, "by source"), std::pair(ReplayBy::Tag, "by tag"),
               std::pair(ReplayBy::TagBounded, "by tag, bounded")}) {
-            m_session.setReplayBy(how);
+            m_session.api().job.setReplayBy(how);
             if (!isCancelled(name) || !isKilled(name) || !isReplayed(name) || !isReplayed(name)) {
                 return false;
             }
         }
-        m_session.setReplayBy(ReplayBy::Source);
-        m_session.replay();
+        m_session.api().job.setReplayBy(ReplayBy::Source);
+        m_session.api().control.replay();
         return begun("at the session's end"); // which follows, with the logs half made
     }
 
@@ -59,48 +59,48 @@ class Test {
     }
     /// There is a job, and none of its ranks: what they follow is being made.
     bool begun(const char* name) {
-        return says(m_session.jobExists() &&
-                        m_session.whyNot(Verb::Replay) ==
+        return says(m_session.api().ranks.jobExists() &&
+                        m_session.api().control.whyNot(Verb::Replay) ==
                             QLatin1StringView("the ranks are being moved; wait or cancel"),
                     name, "it is not being made");
     }
     bool isCancelled(const char* name) {
         m_ok = true;
         m_text.clear();
-        m_session.replay();
+        m_session.api().control.replay();
         if (!begun(name)) {
             return false;
         }
-        m_session.cancel();
+        m_session.api().control.cancel();
         return says(!m_ok && m_text == QLatin1StringView("cancelled; the job has not been started") &&
-                        !m_session.jobExists() && m_session.rank(RankId(0)).phase == RankPhase::NotStarted &&
-                        m_session.whyNot(Verb::Replay).isEmpty(),
+                        !m_session.api().ranks.jobExists() && m_session.api().ranks.rank(RankId(0)).phase == RankPhase::NotStarted &&
+                        m_session.api().control.whyNot(Verb::Replay).isEmpty(),
                     name, "not cancelled");
     }
     bool isKilled(const char* name) {
-        m_session.replay();
+        m_session.api().control.replay();
         if (!begun(name)) {
             return false;
         }
-        m_session.kill();
-        return says(waitFor([this] { return !m_session.jobExists(); }, 20), name, "not killed");
+        m_session.api().control.kill();
+        return says(waitFor([this] { return !m_session.api().ranks.jobExists(); }, 20), name, "not killed");
     }
     bool isReplayed(const char* name) {
-        m_session.replay();
+        m_session.api().control.replay();
         if (!ends(name)) {
             return false;
         }
-        const Session::Comparison now = m_session.comparison();
+        const ReplayComparison now = m_session.api().executions.comparison();
         bool whole =
-            now.again && now.equal && now.compared.size() == m_session.rankCount() && now.live.isEmpty();
-        for (int i = 0; whole && i < m_session.rankCount(); ++i) {
+            now.again && now.equal && now.compared.size() == m_session.api().ranks.rankCount() && now.live.isEmpty();
+        for (int i = 0; whole && i < m_session.api().ranks.rankCount(); ++i) {
             whole =
-                now.compared[i].value() > 0 && now.compared[i] == m_session.timeline().lastEvent(RankId(i));
+                now.compared[i].value() > 0 && now.compared[i] == m_session.api().recording.timeline().lastEvent(RankId(i));
         }
         return says(whole, name, "not as recorded");
     }
     bool ends(const char* name) {
-        return says(waitFor([this] { return !m_session.jobExists(); }, 60), name, "has not ended");
+        return says(waitFor([this] { return !m_session.api().ranks.jobExists(); }, 60), name, "has not ended");
     }
 
     Session m_session;

@@ -45,10 +45,10 @@ class Seed {
         spec.arguments = {QString::number(seed)};
         spec.ranks = ranks;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
-        QObject::connect(&m_session, &Session::racesChanged, &m_session, [this] { m_looked = true; });
-        QObject::connect(&m_session, &Session::operationFinished, &m_session, [this](bool ok, const QString& text) {
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
+        QObject::connect(&m_session.api().events, &SessionEvents::racesChanged, &m_session.api().events, [this] { m_looked = true; });
+        QObject::connect(&m_session.api().events, &SessionEvents::operationFinished, &m_session.api().events, [this](bool ok, const QString& text) {
             m_refusal = ok ? QString() : text;
         });
     }
@@ -59,7 +59,7 @@ class Seed {
     /// True when everything was as it has to be. `chosen` gets how many choices were made.
     bool passes(int choices, int& chosen) {
         m_ended = false;
-        m_session.run();
+        m_session.api().control.run();
         if (!endsWell(QStringLiteral("run"))) {
             return false;
         }
@@ -82,10 +82,10 @@ class Seed {
 
   private:
     bool endsWell(const QString& what) {
-        const bool inTime = waitFor([this] { return m_ended || m_session.departure(); }, kSeconds);
-        bool good = inTime && m_ended && m_session.rankCount() == m_ranks;
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            const RankView view = m_session.rank(RankId(i));
+        const bool inTime = waitFor([this] { return m_ended || m_session.api().executions.departure(); }, kSeconds);
+        bool good = inTime && m_ended && m_session.api().ranks.rankCount() == m_ranks;
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            const RankView view = m_session.api().ranks.rank(RankId(i));
             good = good && view.phase == RankPhase::Exited && view.exitCode == 0 && view.exitSignal == 0;
         }
         if (!good) {
@@ -98,12 +98,12 @@ class Seed {
 
     std::vector<Wanted> wanted() {
         m_looked = false;
-        m_session.lookForRaces();
+        m_session.api().races.lookForRaces();
         waitFor([this] { return m_looked; }, kSeconds);
-        const Timeline& timeline = m_session.timeline();
+        const Timeline& timeline = m_session.api().recording.timeline();
         std::vector<Wanted> all;
         int kept = 0;
-        for (const Race& race : m_session.races().races()) {
+        for (const Race& race : m_session.api().races.analysis().races()) {
             const bool probe = race.kind == RaceKind::Probe || race.kind == RaceKind::FailedProbe;
             const trace::CallClass asked = trace::functionClass(
                 timeline.details(race.call.rank, timeline.call(race.call).beginDetails).function);
@@ -111,7 +111,7 @@ class Seed {
                 continue; // part of a poll that began by asking for something else: refused
             }
             const Call deciding = timeline.call(decidingCall(race));
-            for (const Alternative& one : m_session.races().alternatives(race)) {
+            for (const Alternative& one : m_session.api().races.analysis().alternatives(race)) {
                 const EventIndex send = timeline.call(one.send).begin;
                 // Sent in any case, whatever MPI itself waits for: before the future frontier of what decides the race.
                 const Line free = timeline.futureFrontier({decidingCall(race), false});
@@ -129,13 +129,13 @@ class Seed {
                 }
             }
         }
-        out << "seed " << m_seed << ": " << m_session.races().count() << " races, " << all.size() << " messages to choose, " << kept
+        out << "seed " << m_seed << ": " << m_session.api().races.analysis().count() << " races, " << all.size() << " messages to choose, " << kept
             << " that may be kept back" << Qt::endl;
         return all;
     }
 
     bool choose(const Wanted& want) {
-        const Timeline& timeline = m_session.timeline();
+        const Timeline& timeline = m_session.api().recording.timeline();
         const QString name = QStringLiteral("rank %1 event %2 (%3) gets rank %4's event %5 instead of %6")
                                  .arg(want.receiver.value())
                                  .arg(want.post.value())
@@ -150,20 +150,20 @@ class Seed {
         const auto send = timeline.callAt(want.sender, want.send);
         m_ended = false;
         m_refusal.clear();
-        const int before = m_session.executions().last().number; // of many the older ones go
-        m_session.takeInstead(*race, *send, want.insteadOf);
+        const int before = m_session.api().executions.executions().last().number; // of many the older ones go
+        m_session.api().races.takeInstead(*race, *send, want.insteadOf);
         if (!m_refusal.isEmpty()) {
             out << "seed " << m_seed << ", " << name << ": refused: " << m_refusal << Qt::endl;
             return false;
         }
-        if (!waitFor([&] { return m_session.executions().last().number > before; }, kSeconds)) {
+        if (!waitFor([&] { return m_session.api().executions.executions().last().number > before; }, kSeconds)) {
             out << "seed " << m_seed << ", " << name << ": not begun" << Qt::endl;
             return false;
         }
         if (!endsWell(name)) {
             return false;
         }
-        const Session::Comparison now = m_session.comparison();
+        const ReplayComparison now = m_session.api().executions.comparison();
         const bool good = now.again && now.equal && got(want);
         if (!good) {
             out << "seed " << m_seed << ", " << name << (got(want) ? ": not equal up to there" : ": got something else") << Qt::endl;
@@ -173,14 +173,14 @@ class Seed {
     }
 
     [[nodiscard]] QString callText(RankId rank, EventIndex event) const {
-        const auto call = m_session.timeline().callAt(rank, event);
-        return call ? m_session.callText(*call) : QStringLiteral("no call");
+        const auto call = m_session.api().recording.timeline().callAt(rank, event);
+        return call ? m_session.api().recording.callText(*call) : QStringLiteral("no call");
     }
 
     /// What the receiver did from the race on, and what its messages were.
     void printAround(const Wanted& want) const {
-        const Timeline& timeline = m_session.timeline();
-        out << "    " << m_session.executions().last().text << Qt::endl;
+        const Timeline& timeline = m_session.api().recording.timeline();
+        out << "    " << m_session.api().executions.executions().last().text << Qt::endl;
         for (const MessageIndex index : timeline.messagesOf(*timeline.callAt(want.receiver, want.post))) {
             const Message& message = timeline.messages()[index.value()];
             out << "    message: from rank " << message.sender.value() << " event "
@@ -202,7 +202,7 @@ class Seed {
             out << ' ' << event.value();
         }
         out << Qt::endl;
-        for (const auto& [event, entry] : plannedOrder(m_session.timeline(), want.receiver, want.choice)) {
+        for (const auto& [event, entry] : plannedOrder(m_session.api().recording.timeline(), want.receiver, want.choice)) {
             if (event + 24 > want.post.value() && event < want.post.value() + 24) {
                 out << "    event " << event << ": order kind " << int(entry.kind);
                 for (const std::uint64_t number : entry.numbers) {
@@ -215,7 +215,7 @@ class Seed {
 
     /// The call at the place of the race has got the message of the call at the place of the send.
     [[nodiscard]] bool got(const Wanted& want) const {
-        const Timeline& timeline = m_session.timeline();
+        const Timeline& timeline = m_session.api().recording.timeline();
         const auto race = timeline.callAt(want.receiver, want.post);
         if (!race) {
             return false;
@@ -240,14 +240,14 @@ class Seed {
     /// The first execution again: shown, and replayed identically.
     bool back(const QVector<EventIndex>& events) {
         endJob(m_session);
-        const int first = m_session.executions().first().number;
-        m_session.showExecution(first);
+        const int first = m_session.api().executions.executions().first().number;
+        m_session.api().travel.showExecution(first);
         m_ended = false;
-        m_session.replay();
+        m_session.api().control.replay();
         if (!endsWell(QStringLiteral("replay of the first"))) {
             return false;
         }
-        const Session::Comparison now = m_session.comparison();
+        const ReplayComparison now = m_session.api().executions.comparison();
         const bool good = now.again && now.equal && now.live.isEmpty() && now.compared == events;
         if (!good) {
             out << "seed " << m_seed << ": the first execution is not the same any more" << Qt::endl;
@@ -257,8 +257,8 @@ class Seed {
 
     [[nodiscard]] QVector<EventIndex> lastEvents() const {
         QVector<EventIndex> result;
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            result << m_session.timeline().lastEvent(RankId(i));
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            result << m_session.api().recording.timeline().lastEvent(RankId(i));
         }
         return result;
     }

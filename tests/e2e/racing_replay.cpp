@@ -48,7 +48,7 @@ class Job {
     Job(const Settings& settings, int first, int seeds)
         : m_settings(settings), m_first(first), m_seeds(seeds) {
         printMessages(m_session);
-        m_session.setReplayBy(settings.by);
+        m_session.api().job.setReplayBy(settings.by);
         LaunchSpec spec;
         spec.program = settings.program;
         spec.arguments = {QString::number(first), QString::number(seeds)};
@@ -59,8 +59,8 @@ class Job {
             spec.launcher = settings.launcher;
         }
         spec.environment = {{QStringLiteral("RACING_JITTER"), jitterFile()}};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
     }
     ~Job() { endJob(m_session); }
     Job(const Job&) = delete;
@@ -68,11 +68,11 @@ class Job {
 
     /// True when everything was as it has to be.
     bool passes() {
-        if (!execute(&Session::run, 1)) {
+        if (!execute(&ControlApi::run, 1)) {
             return false;
         }
         const Output other = output();
-        if (!execute(&Session::restart, 2)) {
+        if (!execute(&ControlApi::restart, 2)) {
             return false;
         }
         const Output recorded = output();
@@ -94,7 +94,7 @@ class Job {
     }
     [[nodiscard]] QString jitterFile() const { return m_directory.filePath(QStringLiteral("jitter")); }
 
-    bool execute(void (Session::*start)(), int jitter) {
+    bool execute(void (ControlApi::*start)(), int jitter) {
         QFile file(jitterFile());
         if (!file.open(QIODevice::WriteOnly) ||
             file.write(QByteArray::number(m_first * 1000 + jitter)) <= 0) {
@@ -103,9 +103,9 @@ class Job {
         }
         file.close();
         m_ended = false;
-        (m_session.*start)();
+        (m_session.api().control.*start)();
         const bool inTime =
-            waitFor([this] { return m_ended || m_session.departure() || anyoneStands(); }, kSeconds);
+            waitFor([this] { return m_ended || m_session.api().executions.departure() || anyoneStands(); }, kSeconds);
         if (inTime && m_ended && exitedWell()) {
             return true;
         }
@@ -117,26 +117,26 @@ class Job {
 
     /// Nobody stops it: a signal, MPI_Abort.
     [[nodiscard]] bool anyoneStands() const {
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            if (m_session.rank(RankId(i)).phase == RankPhase::Stopped) {
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            if (m_session.api().ranks.rank(RankId(i)).phase == RankPhase::Stopped) {
                 return true;
             }
         }
         return false;
     }
     [[nodiscard]] bool exitedWell() const {
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            const RankView view = m_session.rank(RankId(i));
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            const RankView view = m_session.api().ranks.rank(RankId(i));
             if (view.phase != RankPhase::Exited || view.exitCode != 0 || view.exitSignal != 0) {
                 return false;
             }
         }
-        return m_session.rankCount() == m_settings.ranks;
+        return m_session.api().ranks.rankCount() == m_settings.ranks;
     }
 
     bool replayed(int replay, const Output& recorded, const QVector<EventIndex>& events) {
-        const bool ended = execute(&Session::replay, 3 + replay);
-        if (const auto departure = m_session.departure()) {
+        const bool ended = execute(&ControlApi::replay, 3 + replay);
+        if (const auto departure = m_session.api().executions.departure()) {
             out << name() << ", replay " << replay + 1 << ": rank " << departure->rank.value()
                 << " departs at event " << departure->event.value() << ": recorded " << departure->recorded
                 << ", executed " << departure->executed << ", " << departure->where.file << ':'
@@ -146,7 +146,7 @@ class Job {
         if (!ended) {
             return false;
         }
-        const OrderMarks* marks = m_session.orderMarks();
+        const OrderMarks* marks = m_session.api().recording.orderMarks();
         if (marks != nullptr && replay == 0) {
             out << name() << ": of " << marks->messages << " messages " << marks->traced << " raced and " << marks->marked
                 << " are marked, of " << marks->windows << " receives and probes of any source " << marks->open
@@ -158,7 +158,7 @@ class Job {
             out << name() << ": nothing is marked or left to MPI, or without control messages" << Qt::endl;
             return false;
         }
-        const Session::Comparison now = m_session.comparison();
+        const ReplayComparison now = m_session.api().executions.comparison();
         bool good =
             now.again && now.equal && now.live.isEmpty() && now.compared == events && lastEvents() == events;
         if (!good) {
@@ -191,16 +191,16 @@ class Job {
 
     [[nodiscard]] Output output() const {
         Output result;
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            result << m_session.output(RankId(i));
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            result << m_session.api().job.output(RankId(i));
         }
         return result;
     }
 
     [[nodiscard]] QVector<EventIndex> lastEvents() const {
         QVector<EventIndex> result;
-        for (int i = 0; i < m_session.rankCount(); ++i) {
-            result << m_session.timeline().lastEvent(RankId(i));
+        for (int i = 0; i < m_session.api().ranks.rankCount(); ++i) {
+            result << m_session.api().recording.timeline().lastEvent(RankId(i));
         }
         return result;
     }

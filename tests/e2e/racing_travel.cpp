@@ -33,9 +33,9 @@ class Travel {
         spec.arguments = {QString::number(kMessages)};
         spec.ranks = kRanks;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        m_session.setLaunch(spec);
-        QObject::connect(&m_session, &Session::jobEnded, &m_session, [this] { m_ended = true; });
-        QObject::connect(&m_session, &Session::operationFinished, &m_session,
+        m_session.api().job.setLaunch(spec);
+        QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
+        QObject::connect(&m_session.api().events, &SessionEvents::operationFinished, &m_session.api().events,
                          [this](bool good, const QString& how) {
                              m_finished = true;
                              m_good = good;
@@ -50,35 +50,35 @@ class Travel {
     [[nodiscard]] int failures() const { return m_failures; }
 
     void perform() {
-        if (!runToEnd(&Session::run) || !findReceives()) {
+        if (!runToEnd(&ControlApi::run) || !findReceives()) {
             ++m_failures;
             return;
         }
         // From the second on, so that there is one to come back to.
         const std::size_t drawn = 1 + m_random() % (kReceives - 1);
-        m_session.setPoint(Point{m_receives[drawn], true});
-        m_session.setStopline(Frontier::Past);
-        const Cut there = m_session.stopline()->cut;
-        operate("go", &Session::go, there, drawn);
-        m_session.setFocus(Focus::of({RankId(0)}));
-        const auto target = m_session.rollbackTarget();
-        operate("roll back", &Session::rollback, target.value_or(Cut{}), drawn - 1);
-        operate("undo", &Session::undo, there, drawn);
+        m_session.api().stoplines.setPoint(Point{m_receives[drawn], true});
+        m_session.api().stoplines.setStopline(Frontier::Past);
+        const Cut there = m_session.api().stoplines.stopline()->cut;
+        operate("go", &TravelApi::go, there, drawn);
+        m_session.api().ranks.setFocus(Focus::of({RankId(0)}));
+        const auto target = m_session.api().travel.rollbackTarget();
+        operate("roll back", &TravelApi::rollback, target.value_or(Cut{}), drawn - 1);
+        operate("undo", &TravelApi::undo, there, drawn);
     }
 
     /// The order in which rank 0 has received, and that of a plain new run; empty if that failed.
     [[nodiscard]] std::pair<QByteArray, QByteArray> orders() {
         const QByteArray recorded = m_order;
-        m_session.setFocus(Focus{});
-        return {recorded, runToEnd(&Session::restart) ? m_session.output(RankId(0)) : QByteArray()};
+        m_session.api().ranks.setFocus(Focus{});
+        return {recorded, runToEnd(&ControlApi::restart) ? m_session.api().job.output(RankId(0)) : QByteArray()};
     }
 
   private:
-    bool runToEnd(void (Session::*start)()) {
+    bool runToEnd(void (ControlApi::*start)()) {
         m_ended = false;
-        (m_session.*start)();
+        (m_session.api().control.*start)();
         if (waitFor([this] { return m_ended; }, kSeconds)) {
-            m_order = m_session.output(RankId(0));
+            m_order = m_session.api().job.output(RankId(0));
             return true;
         }
         out << "the program did not end" << Qt::endl;
@@ -87,7 +87,7 @@ class Travel {
     }
 
     bool findReceives() {
-        const Timeline& timeline = m_session.timeline();
+        const Timeline& timeline = m_session.api().recording.timeline();
         m_receives.clear();
         for (std::uint32_t i = 0; i < timeline.callCount(RankId(0)); ++i) {
             const CallRef ref{RankId(0), CallIndex(i)};
@@ -103,11 +103,11 @@ class Travel {
         return false;
     }
 
-    void operate(const char* name, void (Session::*command)(), const Cut& wanted, std::size_t receive) {
+    void operate(const char* name, void (TravelApi::*command)(), const Cut& wanted, std::size_t receive) {
         m_finished = false;
-        (m_session.*command)();
+        (m_session.api().travel.*command)();
         const bool inTime = waitFor([this] { return m_finished; }, kSeconds);
-        const bool placed = m_session.places() == wanted && m_session.allStopped() && !m_session.departure();
+        const bool placed = m_session.api().ranks.places() == wanted && m_session.api().ranks.allStopped() && !m_session.api().executions.departure();
         const QString is = placed ? values() : QString();
         const QString recorded = valuesOf(receive);
         ++m_operations;
@@ -123,7 +123,7 @@ class Travel {
     /// What the recording says that the variables are after a receive: the source, the tag, and the value,
     /// which is the tag.
     [[nodiscard]] QString valuesOf(std::size_t receive) const {
-        const Timeline& timeline = m_session.timeline();
+        const Timeline& timeline = m_session.api().recording.timeline();
         const Call call = timeline.call(m_receives[receive]);
         const trace::Status& status = timeline.details(RankId(0), call.endDetails).status;
         return QStringLiteral("%1 %2 %2").arg(status.source).arg(status.tag);
@@ -135,7 +135,7 @@ class Travel {
         const QStringList expressions{QStringLiteral("status.MPI_SOURCE"), QStringLiteral("status.MPI_TAG"),
                                       QStringLiteral("value")};
         for (const QString& expression : expressions) {
-            m_session.evaluate(RankId(0), -1, expression, [&found, &answers](const Result<QString>& value) {
+            m_session.api().inspector.print(RankId(0), FrameId(), expression, [&found, &answers](const Result<QString>& value) {
                 found << (value.ok() ? value.value() : QStringLiteral("?"));
                 ++answers;
             });

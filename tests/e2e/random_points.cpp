@@ -36,10 +36,10 @@ int main(int argc, char** argv) {
         spec.arguments = {QString::number(seed)};
         spec.ranks = ranks;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        session.setLaunch(spec);
+        session.api().job.setLaunch(spec);
         bool ended = false;
-        QObject::connect(&session, &Session::jobEnded, &session, [&ended] { ended = true; });
-        session.run();
+        QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [&ended] { ended = true; });
+        session.api().control.run();
         if (!waitFor([&] { return ended; }, 60)) {
             out << "seed " << seed << ": the first run did not end" << Qt::endl;
             printStates(session);
@@ -47,10 +47,10 @@ int main(int argc, char** argv) {
             endJob(session);
             continue;
         }
-        const Timeline& timeline = session.timeline();
+        const Timeline& timeline = session.api().recording.timeline();
         std::mt19937 random{std::uint32_t(seed)};
         for (int n = 0; n < points; ++n) {
-            const RankId rank(std::int32_t(random() % std::uint32_t(session.rankCount()))); // also spawned ones
+            const RankId rank(std::int32_t(random() % std::uint32_t(session.api().ranks.rankCount()))); // also spawned ones
             const std::uint32_t calls = timeline.callCount(rank);
             if (calls < 3) {
                 out << "seed " << seed << ": rank " << rank.value() << " has recorded " << calls << " calls only" << Qt::endl;
@@ -62,42 +62,42 @@ int main(int argc, char** argv) {
             point.call = {rank, CallIndex(1 + std::uint32_t(random() % (calls - 2)))};
             point.after = random() % 2 != 0;
             const Frontier which = random() % 2 != 0 ? Frontier::Past : Frontier::Future;
-            session.setPoint(point);
-            session.setStopline(which);
-            const Line line = *session.stopline();
+            session.api().stoplines.setPoint(point);
+            session.api().stoplines.setStopline(which);
+            const Line line = *session.api().stoplines.stopline();
             bool finished = false;
             bool ok = false;
             QString text;
-            const auto connection = QObject::connect(&session, &Session::operationFinished, &session, [&](bool good, const QString& how) {
+            const auto connection = QObject::connect(&session.api().events, &SessionEvents::operationFinished, &session.api().events, [&](bool good, const QString& how) {
                 finished = true;
                 ok = good;
                 text = how;
             });
-            session.go();
+            session.api().travel.go();
             const bool inTime = waitFor([&] { return finished; }, 60);
-            const Cut places = session.places();
+            const Cut places = session.api().ranks.places();
             const bool same = places == line.cut;
             ++executed;
-            if (!inTime || !ok || !same || !session.allStopped()) {
+            if (!inTime || !ok || !same || !session.api().ranks.allStopped()) {
                 ++failures;
-                out << "seed " << seed << " point " << n << ": rank " << rank.value() << ' ' << session.callText(point.call)
+                out << "seed " << seed << " point " << n << ": rank " << rank.value() << ' ' << session.api().recording.callText(point.call)
                     << (point.after ? " after " : " before ") << (which == Frontier::Past ? "past" : "future")
                     << (inTime ? "" : ", timed out") << ": " << text << Qt::endl;
-                for (int i = 0; i < session.rankCount(); ++i) {
-                    out << "    rank " << i << ": wanted " << QString::fromStdString(session.timeline().describe(RankId(i), line.cut[std::size_t(i)])) << ", is "
-                        << QString::fromStdString(session.timeline().describe(RankId(i), places[std::size_t(i)])) << ", "
-                        << stateText(session.rank(RankId(i))) << Qt::endl;
+                for (int i = 0; i < session.api().ranks.rankCount(); ++i) {
+                    out << "    rank " << i << ": wanted " << QString::fromStdString(session.api().recording.timeline().describe(RankId(i), line.cut[std::size_t(i)])) << ", is "
+                        << QString::fromStdString(session.api().recording.timeline().describe(RankId(i), places[std::size_t(i)])) << ", "
+                        << stateText(session.api().ranks.rank(RankId(i))) << Qt::endl;
                 }
                 for (const Obstacle& obstacle : line.obstacles) {
                     out << "    obstacle: " << QString::fromStdString(obstacle.reason) << Qt::endl;
                 }
                 if (!inTime) {
-                    session.cancel(); // or the next point has no chance
+                    session.api().control.cancel(); // or the next point has no chance
                     waitFor([&] { return finished; }, 30);
                 }
             }
             QObject::disconnect(connection);
-            if (session.departure()) {
+            if (session.api().executions.departure()) {
                 break;
             }
         }

@@ -30,16 +30,16 @@ inline bool waitFor(const std::function<bool()>& done, int seconds) {
 
 /// One line for each rank: its state and its place.
 inline void printStates(const replay::Session& session) {
-    for (int i = 0; i < session.rankCount(); ++i) {
-        const replay::RankView view = session.rank(RankId(i));
+    for (int i = 0; i < session.api().ranks.rankCount(); ++i) {
+        const replay::RankView view = session.api().ranks.rank(RankId(i));
         out << "    rank " << i << ": " << replay::stateText(view) << ", "
-            << QString::fromStdString(session.timeline().describe(RankId(i), view.place)) << Qt::endl;
+            << QString::fromStdString(session.api().recording.timeline().describe(RankId(i), view.place)) << Qt::endl;
     }
 }
 
 /// Prints warnings and errors of the session from here on.
 inline void printMessages(replay::Session& session) {
-    QObject::connect(&session, &replay::Session::message, &session,
+    QObject::connect(&session.api().events, &replay::SessionEvents::message, &session.api().events,
                      [](replay::Severity severity, const QString& text, const QString& remedy) {
                          if (severity != replay::Severity::Info) {
                              out << "    " << text << ' ' << remedy << Qt::endl;
@@ -49,8 +49,8 @@ inline void printMessages(replay::Session& session) {
 
 /// Ends what is left of the job.
 inline void endJob(replay::Session& session) {
-    session.kill();
-    waitFor([&] { return !session.jobExists(); }, 10);
+    session.api().control.kill();
+    waitFor([&] { return !session.api().ranks.jobExists(); }, 10);
 }
 
 } // namespace stopline::test

@@ -34,8 +34,8 @@ class StartTest : public testing::Test {
         spec.arguments = QStringList{QStringLiteral("-c"), script};
         spec.ranks = kRanks;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        session.setLaunch(spec);
-        session.run();
+        session.api().job.setLaunch(spec);
+        session.api().control.run();
     }
     [[nodiscard]] QString waitsForFile() const {
         return QStringLiteral("while [ ! -e %1 ]; do sleep 0.02; done").arg(file());
@@ -47,8 +47,8 @@ class StartTest : public testing::Test {
     }
     [[nodiscard]] int count(const std::function<bool(const RankView&)>& of) const {
         int result = 0;
-        for (int i = 0; i < session.rankCount(); ++i) {
-            result += of(session.rank(RankId(i))) ? 1 : 0;
+        for (int i = 0; i < session.api().ranks.rankCount(); ++i) {
+            result += of(session.api().ranks.rank(RankId(i))) ? 1 : 0;
         }
         return result;
     }
@@ -81,10 +81,10 @@ TEST_F(StartTest, NobodyIsLetGoBeforeTheLastOneCanBe) {
     bool together = false;
     qint64 waited = -1;
     const QObject here; // what is listened to ends with the variables
-    QObject::connect(&session, &Session::rankChanged, &here, [&](RankId rank) {
-        if (session.rank(rank).phase == RankPhase::Running && waited < 0) {
+    QObject::connect(&session.api().events, &SessionEvents::rankChanged, &here, [&](RankId rank) {
+        if (session.api().ranks.rank(rank).phase == RankPhase::Running && waited < 0) {
             waited = sinceReady.elapsed();
-            together = session.rank(RankId(3)).gdbPid > 0;
+            together = session.api().ranks.rank(RankId(3)).gdbPid > 0;
         }
     });
     letRank3Come();
@@ -101,14 +101,14 @@ TEST_F(StartTest, OneThatNeverComesDoesNotKeepTheOthersForEver) {
 TEST_F(StartTest, APauseStopsThoseThatWait) {
     runWith(waitsForFile());
     ASSERT_TRUE(threeAreReady());
-    session.pause();
+    session.api().control.pause();
     ASSERT_TRUE(comes([this] { return inPhase(RankPhase::Stopped) == 3 || inPhase(RankPhase::Stopped) == kRanks; }));
     letRank3Come();
-    ASSERT_TRUE(comes([this] { return session.allStopped(); }));
+    ASSERT_TRUE(comes([this] { return session.api().ranks.allStopped(); }));
     EXPECT_EQ(inPhase(RankPhase::Stopped), kRanks);
-    session.continueRun();
+    session.api().control.continueRun();
     EXPECT_TRUE(comes([this] {
-        session.refreshTimeline();
+        session.api().recording.refreshTimeline();
         return count([](const RankView& view) { return view.phase == RankPhase::Running && view.place.event.value() > 1000; }) == kRanks;
     }));
 }
@@ -116,8 +116,8 @@ TEST_F(StartTest, APauseStopsThoseThatWait) {
 TEST_F(StartTest, KillEndsThoseThatWait) {
     runWith(waitsForFile());
     ASSERT_TRUE(threeAreReady());
-    session.kill();
-    EXPECT_TRUE(comes([this] { return !session.jobExists(); }));
+    session.api().control.kill();
+    EXPECT_TRUE(comes([this] { return !session.api().ranks.jobExists(); }));
 }
 
 } // namespace

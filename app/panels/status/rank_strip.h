@@ -17,7 +17,7 @@ class RankStrip : public QWidget {
     explicit RankStrip(QWidget* parent = nullptr);
 
     struct Content {
-        QVector<replay::RankView> ranks; ///< as Session::live() has them
+        QVector<replay::RankView> ranks; ///< as RankApi::live() has them
         RankId shown{0};
         replay::Focus focus;
         QString place;        ///< of the shown rank: "inside MPI_Recv"

@@ -122,18 +122,18 @@ int measure(int ranks) {
     replay::LaunchSpec launch;
     launch.launcher = launch.program = QCoreApplication::applicationFilePath();
     launch.ranks = ranks;
-    session.setLaunch(launch);
+    session.api().job.setLaunch(launch);
     // No polling: each turn of the event loop looks at every socket.
     QEventLoop loop;
-    QObject::connect(&session, &replay::Session::stopped, &loop, &QEventLoop::quit);
+    QObject::connect(&session.api().events, &replay::SessionEvents::stopped, &loop, &QEventLoop::quit);
     QTimer::singleShot(std::chrono::minutes(3), &loop, [&loop] { loop.exit(1); });
     std::vector<double> seconds;
     for (int stop = 0; stop < kStops; ++stop) {
         const double start = bench::now();
-        stop == 0 ? session.run() : session.continueRun();
+        stop == 0 ? session.api().control.run() : session.api().control.continueRun();
         if (loop.exec() != 0) {
             std::fprintf(stderr, "stop %d did not come; rank 0 is %s\n", stop,
-                         qPrintable(stateText(session.rank(RankId(0)))));
+                         qPrintable(stateText(session.api().ranks.rank(RankId(0)))));
             return 1;
         }
         seconds.push_back(bench::since(start));
@@ -142,8 +142,8 @@ int measure(int ranks) {
     const double megabytes = peakMegabytes() - base;
     std::printf("%d ranks, %d events each: first stop %.2f s of CPU, then %.0f ms per stop (%.3f per rank); "
                 "%.0f MB (%.2f per rank)\n",
-                ranks, int(session.timeline().lastEvent(RankId(0)).value()), seconds[0], perStop,
-                perStop / ranks, megabytes, megabytes / ranks);
+                ranks, int(session.api().recording.timeline().lastEvent(RankId(0)).value()), seconds[0],
+                perStop, perStop / ranks, megabytes, megabytes / ranks);
     return 0;
 }
 

@@ -244,20 +244,21 @@ void stage(const char* name, const std::function<void()>& begin, const std::func
     replay::LaunchSpec launch;
     launch.launcher = launch.program = QCoreApplication::applicationFilePath();
     launch.ranks = ranks;
-    session.setLaunch(launch);
+    session.api().job.setLaunch(launch);
     std::printf("%d simulated ranks on %d simulated hosts\n", ranks, (ranks - 1) / kRanksPerHost + 1);
 
     int waiting = 0;
     stage(
-        "connect", [&] { session.run(); },
+        "connect", [&] { session.api().control.run(); },
         [&] {
-            while (waiting < session.rankCount() && session.live(RankId(waiting)).insideMpi) {
+            while (waiting < session.api().ranks.rankCount() &&
+                   session.api().ranks.live(RankId(waiting)).insideMpi) {
                 ++waiting;
             }
             return waiting == ranks;
         });
     bool told = false;
-    QObject::connect(&api.events, &replay::SessionEvents::findingsChanged, &session,
+    QObject::connect(&api.events, &replay::SessionEvents::findingsChanged, &api.events,
                      [&] { told = !api.findings.findings().empty(); });
     stage(
         "verdict", [&] { api.findings.setWatching(true); }, [&] { return told; });
@@ -266,9 +267,10 @@ void stage(const char* name, const std::function<void()>& begin, const std::func
     api.findings.cancel();
 
     bool stopped = false;
-    QObject::connect(&session, &replay::Session::stopped, &session, [&stopped] { stopped = true; });
+    QObject::connect(&session.api().events, &replay::SessionEvents::stopped, &session.api().events,
+                     [&stopped] { stopped = true; });
     stage(
-        "pause", [&] { session.pause(); }, [&] { return stopped; });
+        "pause", [&] { session.api().control.pause(); }, [&] { return stopped; });
     QStringList tree;
     const auto merge = [&tree](const Result<QVector<replay::ThreadStack>>& stacks) {
         tree = replay::stackTreeLines(replay::mergeStacks(stacks.value()));

@@ -25,20 +25,20 @@ int main(int argc, char** argv) {
     spec.program = words[2];
     spec.arguments = words.mid(3);
     spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-    session.setLaunch(spec);
+    session.api().job.setLaunch(spec);
     bool ended = false;
-    QObject::connect(&session, &Session::jobEnded, &session, [&] { ended = true; });
+    QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [&] { ended = true; });
     QElapsedTimer since;
     since.start();
     double longest = 0;
-    session.run();
+    session.api().control.run();
     const bool done = bench::waitFor([&] { return ended; }, 600, &longest);
     quint64 events = 0;
-    for (int rank = 0; rank < session.rankCount(); ++rank) {
-        events += session.timeline().lastEvent(RankId(rank)).value();
+    for (int rank = 0; rank < session.api().ranks.rankCount(); ++rank) {
+        events += session.api().recording.timeline().lastEvent(RankId(rank)).value();
     }
     std::printf("%llu events in %.1f s; the window waits %.0f ms at most\n",
                 static_cast<unsigned long long>(events), double(since.nsecsElapsed()) * 1e-9, longest);
-    session.kill();
-    return bench::waitFor([&] { return !session.jobExists(); }, 60) && done ? 0 : 1;
+    session.api().control.kill();
+    return bench::waitFor([&] { return !session.api().ranks.jobExists(); }, 60) && done ? 0 : 1;
 }

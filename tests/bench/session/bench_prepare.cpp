@@ -17,12 +17,12 @@ namespace {
 
 bool measure(const QString& file, ReplayBy how, const char* name) {
     Session session;
-    session.setReplayBy(how);
+    session.api().job.setReplayBy(how);
     bool read = false;
-    QObject::connect(&session, &Session::operationFinished, &session,
+    QObject::connect(&session.api().events, &SessionEvents::operationFinished, &session.api().events,
                      [&](bool, const QString&) { read = true; });
-    session.openRecording(file);
-    if (!bench::waitFor([&] { return read; }, 600) || session.rankCount() == 0) {
+    session.api().job.openRecording(file);
+    if (!bench::waitFor([&] { return read; }, 600) || session.api().ranks.rankCount() == 0) {
         std::fprintf(stderr, "bench_prepare: %s cannot be read\n", qPrintable(file));
         return false;
     }
@@ -32,25 +32,25 @@ bool measure(const QString& file, ReplayBy how, const char* name) {
     bench::waitFor([&] { return since.hasExpired(2000); }, 10, &idle); // the races are looked for meanwhile
     double longest = 0;
     QStringList texts;
-    QObject::connect(&session, &Session::operationChanged, &session, [&] {
-        const QString text = session.operation();
+    QObject::connect(&session.api().events, &SessionEvents::operationChanged, &session.api().events, [&] {
+        const QString text = session.api().control.operation();
         if (texts.isEmpty() || texts.last() != text) {
             texts << text;
         }
     });
     since.restart();
-    session.replay();
+    session.api().control.replay();
     const double begun = double(since.nsecsElapsed()) * 1e-6;
     const bool made = bench::waitFor(
-        [&] { return session.whyNot(Verb::Replay).isEmpty() || !session.jobExists(); }, 600, &longest);
+        [&] { return session.api().control.whyNot(Verb::Replay).isEmpty() || !session.api().ranks.jobExists(); }, 600, &longest);
     std::printf("%-16s made in %8.1f ms; the window waits %6.1f ms at most, %6.1f ms in replay() itself, "
                 "%6.1f ms in 2 s before it\n",
                 name, double(since.nsecsElapsed()) * 1e-6, longest, begun, idle);
     for (const QString& text : texts) {
         std::printf("    %s\n", qPrintable(text));
     }
-    session.kill();
-    return bench::waitFor([&] { return !session.jobExists(); }, 60) && made;
+    session.api().control.kill();
+    return bench::waitFor([&] { return !session.api().ranks.jobExists(); }, 60) && made;
 }
 
 } // namespace

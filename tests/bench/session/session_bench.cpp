@@ -53,13 +53,13 @@ struct Driver {
         spec.arguments = arguments;
         spec.ranks = ranks;
         spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-        session.setLaunch(spec);
-        QObject::connect(&session, &Session::operationFinished, &session, [this] { finished = true; });
-        QObject::connect(&session, &Session::jobEnded, &session, [this] { ended = true; });
+        session.api().job.setLaunch(spec);
+        QObject::connect(&session.api().events, &SessionEvents::operationFinished, &session.api().events, [this] { finished = true; });
+        QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [this] { ended = true; });
     }
     ~Driver() {
-        ended = !session.jobExists();
-        session.kill();
+        ended = !session.api().ranks.jobExists();
+        session.api().control.kill();
         waitFor([this] { return ended; }, 10);
     }
 };
@@ -70,11 +70,11 @@ void start(const QString& program, int ranks, int repeats) {
     for (int i = 0; i < repeats; ++i) {
         {
             Driver driver(program, {QStringLiteral("10")}, ranks);
-            driver.session.setStopAtStart(true);
+            driver.session.api().job.setStopAtStart(true);
             QElapsedTimer timer;
             timer.start();
-            driver.session.run();
-            if (waitFor([&] { return driver.session.rankCount() == ranks && driver.session.allStopped() && driver.session.rank(RankId(ranks - 1)).location.known(); }, 120)) {
+            driver.session.api().control.run();
+            if (waitFor([&] { return driver.session.api().ranks.rankCount() == ranks && driver.session.api().ranks.allStopped() && driver.session.api().ranks.rank(RankId(ranks - 1)).location.known(); }, 120)) {
                 ours.push_back(double(timer.nsecsElapsed()) * 1e-9);
             }
         }
@@ -89,24 +89,24 @@ void start(const QString& program, int ranks, int repeats) {
 
 void go(const QString& program, const QString& rounds, int ranks, int repeats) {
     Driver driver(program, {rounds}, ranks);
-    driver.session.run();
+    driver.session.api().control.run();
     if (!waitFor([&] { return driver.ended; }, 300)) {
         out << "go: the first run did not end" << Qt::endl;
         return;
     }
-    const std::uint32_t calls = driver.session.timeline().callCount(RankId(0));
-    driver.session.setPoint(Point{{RankId(0), CallIndex(calls - 2)}, false});
-    driver.session.setStopline(Frontier::Future);
+    const std::uint32_t calls = driver.session.api().recording.timeline().callCount(RankId(0));
+    driver.session.api().stoplines.setPoint(Point{{RankId(0), CallIndex(calls - 2)}, false});
+    driver.session.api().stoplines.setStopline(Frontier::Future);
     std::vector<double> ours;
     std::vector<double> theirs;
     for (int i = 0; i < repeats; ++i) {
-        driver.ended = !driver.session.jobExists(); // a live job at its place would have nowhere to go
-        driver.session.kill();
+        driver.ended = !driver.session.api().ranks.jobExists(); // a live job at its place would have nowhere to go
+        driver.session.api().control.kill();
         waitFor([&] { return driver.ended; }, 20);
         driver.finished = false;
         QElapsedTimer timer;
         timer.start();
-        driver.session.go();
+        driver.session.api().travel.go();
         if (!waitFor([&] { return driver.finished; }, 300)) {
             out << "go: not finished" << Qt::endl;
             return;
@@ -168,14 +168,14 @@ void list(const char* what, std::vector<double> values) {
 void pause(const QString& program, int ranks, int repeats) {
     // Long loops between the messages: what is measured is the stop, not the reading of a million events.
     Driver driver(program, {QStringLiteral("100000000"), QStringLiteral("1000000")}, ranks);
-    driver.session.run();
-    if (!waitFor([&] { return driver.session.rankCount() == ranks && driver.session.rank(RankId(ranks - 1)).phase == RankPhase::Running; }, 60)) {
+    driver.session.api().control.run();
+    if (!waitFor([&] { return driver.session.api().ranks.rankCount() == ranks && driver.session.api().ranks.rank(RankId(ranks - 1)).phase == RankPhase::Running; }, 60)) {
         out << "pause: did not start" << Qt::endl;
         return;
     }
     std::vector<qint64> pids;
     for (int i = 0; i < ranks; ++i) {
-        pids.push_back(driver.session.rank(RankId(i)).pid);
+        pids.push_back(driver.session.api().ranks.rank(RankId(i)).pid);
     }
     std::vector<double> ours;
     std::vector<double> kernel;
@@ -184,14 +184,14 @@ void pause(const QString& program, int ranks, int repeats) {
         QElapsedTimer timer;
         timer.start();
         StopWatch watch(pids);
-        driver.session.pause();
-        if (!waitFor([&] { return driver.session.allStopped(); }, 30)) {
+        driver.session.api().control.pause();
+        if (!waitFor([&] { return driver.session.api().ranks.allStopped(); }, 30)) {
             out << "pause: not stopped" << Qt::endl;
             return;
         }
         ours.push_back(double(timer.nsecsElapsed()) * 1e-6);
         kernel.push_back(watch.stop());
-        driver.session.continueRun();
+        driver.session.api().control.continueRun();
     }
     out << "pause, " << ranks << " ranks, from the command" << Qt::endl;
     list("to all stopped", kernel);

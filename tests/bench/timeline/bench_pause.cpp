@@ -34,12 +34,12 @@ int main(int argc, char** argv) {
     spec.arguments = {QStringLiteral("100000000"), QStringLiteral("1")};
     spec.ranks = kRanks;
     spec.launcherArguments = {QStringLiteral("--oversubscribe")};
-    session.setLaunch(spec);
+    session.api().job.setLaunch(spec);
     bool ended = false;
-    QObject::connect(&session, &Session::jobEnded, &session, [&] { ended = true; });
-    session.run();
+    QObject::connect(&session.api().events, &SessionEvents::jobEnded, &session.api().events, [&] { ended = true; });
+    session.api().control.run();
     const auto running = [&] {
-        return session.rankCount() == kRanks && session.rank(RankId(kRanks - 1)).phase == RankPhase::Running;
+        return session.api().ranks.rankCount() == kRanks && session.api().ranks.rank(RankId(kRanks - 1)).phase == RankPhase::Running;
     };
     std::vector<double> stops;
     std::vector<double> blocks;
@@ -51,20 +51,20 @@ int main(int argc, char** argv) {
         return 1;
     }
     for (int i = 0; i <= repeats; ++i) {
-        const std::uint64_t before = session.timeline().lastEvent(RankId(0)).value();
+        const std::uint64_t before = session.api().recording.timeline().lastEvent(RankId(0)).value();
         QElapsedTimer timer;
         timer.start();
         waitFor([&] { return timer.elapsed() >= milliseconds; }, 600);
-        const std::uint64_t already = session.timeline().lastEvent(RankId(0)).value();
+        const std::uint64_t already = session.api().recording.timeline().lastEvent(RankId(0)).value();
         double longest = 0;
         timer.restart();
-        session.pause();
-        if (!waitFor([&] { return session.allStopped(); }, 60, &longest)) {
+        session.api().control.pause();
+        if (!waitFor([&] { return session.api().ranks.allStopped(); }, 60, &longest)) {
             std::puts("not stopped");
             break;
         }
         const double took = double(timer.nsecsElapsed()) * 1e-6;
-        const std::uint64_t all = session.timeline().lastEvent(RankId(0)).value();
+        const std::uint64_t all = session.api().recording.timeline().lastEvent(RankId(0)).value();
         const auto fresh = double(all - before);
         if (i == 0) { // sets the pace
             milliseconds = std::max(50, int(double(milliseconds) * double(wanted) / std::max(fresh, 1.0)));
@@ -74,13 +74,13 @@ int main(int argc, char** argv) {
             events.push_back(fresh);
             behind.push_back(double(all - already));
         }
-        session.continueRun();
+        session.api().control.continueRun();
         waitFor(running, 10);
     }
     std::printf("pause, %d ranks: %.0f new events a rank, %.0f of them read after the command; %.0f ms until all are shown "
                 "as stopped, the event loop stands still for up to %.0f ms (medians of %zu)\n",
                 kRanks, median(events), median(behind), median(stops), median(blocks), stops.size());
-    session.kill();
+    session.api().control.kill();
     waitFor([&] { return ended; }, 20);
     return 0;
 }

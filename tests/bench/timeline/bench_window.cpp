@@ -51,9 +51,9 @@ int main(int argc, char** argv) {
                     usage.ru_maxrss / 1024);
     };
 
-    const auto loaded = [&] { return session.operation().isEmpty(); };
+    const auto loaded = [&] { return session.api().control.operation().isEmpty(); };
     reach("empty window", loaded);
-    session.openRecording(arguments[1]);
+    session.api().job.openRecording(arguments[1]);
     reach("first picture",
           [&] { return loaded() || (session.api().recording.hasEvents() && !diagram->busy()); });
     if (arguments.size() > 2 && !window.grab().save(arguments[2])) {

@@ -66,7 +66,7 @@ class NoSeekerWindowTest : public QObject {
         Session session;
         MainWindow window(UsesAll(session.api()));
         window.show();
-        session.openRecording(QStringLiteral(CRASHED_RUN));
+        session.api().job.openRecording(QStringLiteral(CRASHED_RUN));
         const auto* text = window.findChild<QWidget*>(u"failureBanner"_s)->findChild<QLabel*>();
         QTRY_VERIFY2_WITH_TIMEOUT(text->text().contains(u"SIGSEGV"), qPrintable(text->text()), 30'000);
         QVERIFY2(text->text().contains(u"without stopline-seeker"), qPrintable(text->text()));

@@ -41,7 +41,7 @@ class ComparingWindowTest : public QObject {
     QTreeWidget* differences() { return named<QTreeWidget>(u"comparisonList"_s); }
     bool standsAt(int rank, int line) {
         return !m_session->api().searches.searching() && !m_session->api().origin.reading() &&
-               m_session->rank(RankId(rank)).location.line == line;
+               m_session->api().ranks.rank(RankId(rank)).location.line == line;
     }
     bool showsSpread() {
         const QImage image = m_window->findChild<viewer::DiagramWidget*>()->grab().toImage();
@@ -76,9 +76,9 @@ class ComparingWindowTest : public QObject {
         auto* reference = named<QLineEdit>(u"comparison-reference"_s);
         reference->setText(m_folder.filePath(u"good run"_s));
         QTest::keyClick(reference, Qt::Key_Return);
-        m_session->run();
+        m_session->api().control.run();
         SOON(differences()->topLevelItemCount() == 1 &&
-             m_session->rank(RankId(0)).phase == RankPhase::Exited);
+             m_session->api().ranks.rank(RankId(0)).phase == RankPhase::Exited);
         QCOMPARE(differences()->topLevelItem(0)->text(3), u"2"_s);
         QVERIFY(showsSpread());
     }
@@ -123,7 +123,7 @@ class ComparingWindowTest : public QObject {
         QTest::mouseClick(plot, Qt::LeftButton, {}, plot->pointOf(visits[4])->toPoint());
         SOON(standsAt(2, kSendLine));
         QCOMPARE(api.values().current, std::pair(RankId(2), std::size_t(4)));
-        QCOMPARE(m_session->rank(RankId(2)).place.event, EventIndex(2 + 6 * 4 + 2));
+        QCOMPARE(m_session->api().ranks.rank(RankId(2)).place.event, EventIndex(2 + 6 * 4 + 2));
     }
 };
 

@@ -90,7 +90,8 @@ class LaptopWindow : public QObject {
     }
     void start(const QString& command) { m_window->actions()->commands()->start(command); }
     bool idle() {
-        return m_session->operation().isEmpty() && !m_window->look()->stale() && !api().origin().reading();
+        return m_session->api().control.operation().isEmpty() && !m_window->look()->stale() &&
+               !api().origin().reading();
     }
     bool says(const QString& banner, const QString& text) {
         return named(banner)->isVisible() && in<QLabel>(banner)->text().contains(text);

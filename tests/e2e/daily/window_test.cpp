@@ -349,7 +349,7 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(m_window->actions()->undo->text(), u"&Undo the search"_s);
         in<QLineEdit>(u"origin"_s)->setFocus();
         QTest::keyClick(m_window->windowHandle(), Qt::Key_Z, Qt::ControlModifier);
-        SOON(m_session->nextRedo().has_value() && isInStep(9));
+        SOON(m_session->api().history.nextRedo().has_value() && isInStep(9));
         SOON(m_window->statusBar()->currentMessage().startsWith(u"Undid the search: "));
     }
 
@@ -507,7 +507,7 @@ class DailyWindowTest : public LaptopWindow {
         SOON(api().saving().isSaved());
 
         openWindow();
-        m_session->openRecording(file);
+        m_session->api().job.openRecording(file);
         SOON(says(u"pastBanner"_s, u"bookmark here"_s) && idle());
         QCOMPARE(in<QPlainTextEdit>(u"output"_s)->toPlainText(), output);
         QVERIFY(!m_window->actions()->commands()->guard()->asksBefore(u"quit"_s));

@@ -32,7 +32,7 @@ class QuestionWindowTest : public QObject {
         app::MainWindow window(replay::UsesAll(session.api()), app::MainWindow::Memory::None);
         app::askInDialogs(window.session(), &window);
         window.show();
-        session.openRecording(folder.filePath(u"run.stopline"_s));
+        session.api().job.openRecording(folder.filePath(u"run.stopline"_s));
         auto* rollback = window.findChild<QAction*>(u"rollback"_s);
         for (const bool consents : {false, true}) {
             QVERIFY(QTest::qWaitFor([&] { return rollback->isEnabled(); }, 30000));
@@ -45,8 +45,9 @@ class QuestionWindowTest : public QObject {
             const auto buttons = box->buttons();
             (consents ? *std::ranges::find(buttons, u"Run"_s, &QAbstractButton::text) : box->defaultButton())
                 ->click();
-            QVERIFY(QTest::qWaitFor([&] { return !box && session.allStopped() == consents; }, 60000));
-            QCOMPARE(session.openedRecording().isEmpty(), consents);
+            QVERIFY(
+                QTest::qWaitFor([&] { return !box && session.api().ranks.allStopped() == consents; }, 60000));
+            QCOMPARE(session.api().recording.openedRecording().isEmpty(), consents);
         }
     }
 
@@ -63,7 +64,7 @@ class QuestionWindowTest : public QObject {
         app::MainWindow window(replay::UsesAll(session.api()), app::MainWindow::Memory::None);
         app::askInDialogs(window.session(), &window);
         window.show();
-        session.openRecording(folder.filePath(u"run.stopline"_s));
+        session.api().job.openRecording(folder.filePath(u"run.stopline"_s));
         auto* rollback = window.findChild<QAction*>(u"rollback"_s);
         QVERIFY(QTest::qWaitFor([&] { return rollback->isEnabled(); }, 30000));
         rollback->trigger();
@@ -72,9 +73,9 @@ class QuestionWindowTest : public QObject {
         QVERIFY2(box->text().contains(u"must start its job again"), qPrintable(box->text()));
         box->defaultButton()->click();
         QVERIFY(QTest::qWaitFor([&] { return !box && rollback->isEnabled(); }, 30000));
-        QVERIFY(!session.openedRecording().isEmpty());
-        session.replay();
-        QVERIFY(QTest::qWaitFor([&] { return session.openedRecording().isEmpty(); }, 60000));
+        QVERIFY(!session.api().recording.openedRecording().isEmpty());
+        session.api().control.replay();
+        QVERIFY(QTest::qWaitFor([&] { return session.api().recording.openedRecording().isEmpty(); }, 60000));
         QVERIFY(window.findChild<QMessageBox*>() == nullptr);
     }
 };

@@ -73,7 +73,7 @@ class FindingsWindowTest : public QObject {
         open(u"tag_wraps"_s);
         auto* banner = m_window->findChild<QFrame*>(u"deadlockBanner"_s);
         QVERIFY(!banner->isVisible());
-        m_session->run();
+        m_session->api().control.run();
         SOON(banner->isVisible());
         QVERIFY(banner->findChild<QLabel*>()->text().startsWith(
             u"Deadlock: rank 1 waits in MPI_Recv (tag_wraps.c:17)"));
@@ -85,62 +85,67 @@ class FindingsWindowTest : public QObject {
         auto* graph = m_dock->findChild<WaitGraphView*>();
         QVERIFY(graph->isVisible());
         QTest::mouseClick(graph, Qt::LeftButton, {}, graph->nodeRect(1).center().toPoint());
-        QCOMPARE(m_session->sourceOf(m_window->look()->call().value_or(CallRef{})).line, 19);
+        QCOMPARE(m_session->api().recording.sourceOf(m_window->look()->call().value_or(CallRef{})).line, 19);
 
         click(m_dock, u"Go to just before this"_s);
-        SOON(m_session->operation().isEmpty() && m_session->allStopped() && !banner->isVisible());
-        QVERIFY(m_session->places() == Cut({{EventIndex(4005), false}, {EventIndex(4003), false}}));
-        QCOMPARE(m_session->shownRank().value(), 1);
+        SOON(m_session->api().control.operation().isEmpty() && m_session->api().ranks.allStopped() &&
+             !banner->isVisible());
+        QVERIFY(m_session->api().ranks.places() ==
+                Cut({{EventIndex(4005), false}, {EventIndex(4003), false}}));
+        QCOMPARE(m_session->api().ranks.shownRank().value(), 1);
         QCOMPARE(m_dock->windowTitle(), u"Findings (2)");
-        m_session->continueRun();
+        m_session->api().control.continueRun();
         SOON(banner->isVisible());
-        m_session->kill();
+        m_session->api().control.kill();
         SOON(!banner->isVisible());
     }
 
     void crashOffersTheMemorySearch() {
         open(u"../memory_check/O0/c_errors"_s, {u"crash"_s});
         auto* banner = m_window->findChild<QFrame*>(u"failureBanner"_s);
-        m_session->run();
-        SOON(banner->isVisible() && m_session->allStopped());
+        m_session->api().control.run();
+        SOON(banner->isVisible() && m_session->api().ranks.allStopped());
         SOON(banner->findChild<QLabel*>()->text().contains(u"href='memory'"));
         emit banner->findChild<QLabel*>()->linkActivated(u"memory"_s);
-        SOON(m_dock->windowTitle() == u"Findings (3)" && m_session->operation().isEmpty());
+        SOON(m_dock->windowTitle() == u"Findings (3)" && m_session->api().control.operation().isEmpty());
         QVERIFY(banner->isVisible() && !banner->findChild<QLabel*>()->text().contains(u"href='memory'"));
         QCOMPARE(m_dock->findChild<QLabel*>(u"memoryCoverage"_s)->text(),
                  u"The memory search has covered the whole history of ranks 0,1 (but its checks of rank 1 "
                  u"are incomplete, as noted).");
         QCOMPARE(m_dock->findChild<QTreeView*>()->currentIndex().data().toString(), u"heap-overrun");
         click(m_dock, u"Go to just before this"_s);
-        SOON(m_session->rank(RankId(1)).past && m_session->operation().isEmpty() && m_session->allStopped());
-        QCOMPARE(m_session->rank(RankId(1)).location.function, u"fill");
+        SOON(m_session->api().ranks.rank(RankId(1)).past && m_session->api().control.operation().isEmpty() &&
+             m_session->api().ranks.allStopped());
+        QCOMPARE(m_session->api().ranks.rank(RankId(1)).location.function, u"fill");
     }
 
     void goesToTheSelectedAccessOfARace() {
         qputenv("OMP_NUM_THREADS", "2");
         open(u"../data_races/tasks"_s);
-        m_session->run();
-        SOON(m_session->rankCount() == 2 && m_session->rank(RankId(0)).phase == RankPhase::Exited &&
-             m_session->rank(RankId(1)).phase == RankPhase::Exited);
+        m_session->api().control.run();
+        SOON(m_session->api().ranks.rankCount() == 2 &&
+             m_session->api().ranks.rank(RankId(0)).phase == RankPhase::Exited &&
+             m_session->api().ranks.rank(RankId(1)).phase == RankPhase::Exited);
         qunsetenv("OMP_NUM_THREADS");
         click(m_dock, u"Check threads"_s);
-        SOON(m_dock->windowTitle() == u"Findings (2)" && m_session->operation().isEmpty());
+        SOON(m_dock->windowTitle() == u"Findings (2)" && m_session->api().control.operation().isEmpty());
         auto* view = m_dock->findChild<QTreeView*>();
         QCOMPARE(view->currentIndex().data().toString(), u"data-race");
         view->setCurrentIndex(view->model()->index(1, 0, view->currentIndex()));
         click(m_dock, u"Go to just before this"_s);
-        SOON(m_session->rank(RankId(0)).past && m_session->operation().isEmpty() && m_session->allStopped());
-        QCOMPARE(m_session->rank(RankId(0)).location.line, 14);
+        SOON(m_session->api().ranks.rank(RankId(0)).past && m_session->api().control.operation().isEmpty() &&
+             m_session->api().ranks.allStopped());
+        QCOMPARE(m_session->api().ranks.rank(RankId(0)).location.line, 14);
     }
 
     void anExitedRankHasNoLine() {
         open(u"isend_buffer_reused"_s);
-        m_session->addBreakpoint(u"isend_buffer_reused.c:18"_s);
-        m_session->run();
+        m_session->api().breakpoints.addAt(u"isend_buffer_reused.c:18"_s);
+        m_session->api().control.run();
         const RankStrip::Content& strip = m_window->rankStrip()->content();
         SOON(strip.ranks.value(0).phase == RankPhase::Stopped && strip.ranks.first().location.line == 18);
-        m_session->removeBreakpoint(1);
-        m_session->continueRun();
+        m_session->api().breakpoints.remove(1);
+        m_session->api().control.continueRun();
         SOON(std::ranges::count(strip.ranks, RankPhase::Exited, &RankView::phase) == 2);
         QCOMPARE(strip.ranks.first().location.line, 0);
         QCOMPARE(diagramRows(UsesAll(m_session->api())).at(0).label, QString());
@@ -150,7 +155,7 @@ class FindingsWindowTest : public QObject {
     void switchAndSuppress() {
         open(u"isend_buffer_reused"_s);
         click(m_dock, u"Check buffers and types"_s);
-        m_session->run();
+        m_session->api().control.run();
         SOON(m_dock->windowTitle() == u"Findings (1)");
         QCOMPARE(m_dock->findChild<QTreeView*>()->currentIndex().data().toString(), u"buffer-modified");
         click(m_dock, u"Suppress"_s);

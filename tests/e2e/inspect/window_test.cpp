@@ -176,7 +176,7 @@ class InspectWindowTest : public QObject {
             m_window->findChild<QWidget*>(u"valuePopup"_s)->findChild<QTreeWidget*>()->topLevelItem(0);
         QCOMPARE(value->text(0) + u'=' + value->text(1), u"cell.mass=8.5"_s);
 
-        const QString edited = QString::number(m_session->shownRank().value());
+        const QString edited = QString::number(m_session->api().ranks.shownRank().value());
         enter(choose(u"across"_s), u"energy"_s);
         SOON(cell(dock(u"across"_s)->findChild<QTreeView*>(), edited, 1) == u"3.25");
         enter(choose(u"console"_s), u"p cell.id"_s);
@@ -193,8 +193,8 @@ class InspectWindowTest : public QObject {
         QTest::mouseClick(heat, Qt::LeftButton, {}, {heat->width() - 10, heat->height() / 2});
         QCOMPARE(table->currentIndex(), table->model()->index(3, 1));
         table->actions().first()->trigger();
-        SOON(!m_session->breakpoints().last().pending);
-        QCOMPARE(m_session->breakpoints().last().kind, BreakpointKind::Watch);
+        SOON(!m_session->api().breakpoints.list().last().pending);
+        QCOMPARE(m_session->api().breakpoints.list().last().kind, BreakpointKind::Watch);
         array->findChild<QPushButton*>()->click();
         QFile csv(m_folder.filePath(u"values.csv"_s));
         enter(array->findChild<QFileDialog*>(), csv.fileName());
@@ -202,18 +202,18 @@ class InspectWindowTest : public QObject {
         QVERIFY(csv.open(QIODevice::ReadOnly) && csv.readAll().endsWith("1,2,2.5\n1,3,4\n"));
 
         enter(dock(u"breakpoints"_s), u"catch MPI_Barrier"_s);
-        SOON(m_session->breakpointSettled(3));
+        SOON(m_session->api().breakpoints.settled(3));
         perform(u"c\nwait"_s);
         auto* stacks = choose(u"stacks"_s)->findChild<QTreeView*>();
         SOON(cell(stacks, u"edge"_s, 3) == u"0");
         click(stacks, u"main"_s);
-        QCOMPARE(m_session->focus().rank, RankId(0));
+        QCOMPARE(m_session->api().ranks.focus().rank, RankId(0));
         SOON(dock(u"variables"_s)->windowTitle().endsWith(u"rank 0, main"));
         stacks->setCurrentIndex(row(stacks, u"edge"_s));
         stacks->actions().last()->trigger();
         enter(QApplication::activeModalWidget(), u"first"_s);
         click(choose(u"threads"_s)->findChild<QTreeView*>(), u"2"_s);
-        SOON(m_session->rank(RankId(0)).thread == 2);
+        SOON(m_session->api().ranks.rank(RankId(0)).thread == 2);
 
         open(u"cells"_s, 2);
         QCOMPARE(perform(u"breakpoints\ngroups"_s), u"1 catch MPI_Barrier pending\nfirst: 0"_s);
@@ -253,7 +253,7 @@ class InspectWindowTest : public QObject {
         SOON(slider->maximum() == 6);
         slider->setValue(4);
         SOON(picture->scan() != nullptr && picture->scan()->range().low == 3000 &&
-             m_session->operation().isEmpty());
+             m_session->api().control.operation().isEmpty());
         QCOMPARE(picture->cellAt(centreOf(6, 2)).value, 3122.0);
         QTest::mouseClick(picture, Qt::LeftButton, {}, centreOf(6, 2));
         auto* links = m_window->findChild<QTreeWidget*>(u"originLinks"_s);
@@ -266,9 +266,9 @@ class InspectWindowTest : public QObject {
         click(operands, u"base"_s);
         SOON(cell(operands, u"step"_s, 1) == u"3");
         click(links, u"2"_s);
-        SOON(cell(operands, u"base"_s, 1) == u"3000" && m_session->operation().isEmpty());
+        SOON(cell(operands, u"base"_s, 1) == u"3000" && m_session->api().control.operation().isEmpty());
         click(operands, u"cell"_s);
-        SOON(cell(links, u"3"_s, 3) == u"122" && m_session->operation().isEmpty());
+        SOON(cell(links, u"3"_s, 3) == u"122" && m_session->api().control.operation().isEmpty());
         QCOMPARE(links->topLevelItemCount(), 3);
 
         auto* notice = choose(u"across"_s)->findChild<QWidget*>(u"momentNotice"_s);
@@ -327,7 +327,7 @@ class InspectWindowTest : public QObject {
         dialog = m_window->findChild<ExternalDialog*>();
         dialog->findChild<QLineEdit*>(u"externalWords"_s)->setText(QString::number(job.processId()));
         dialog->accept();
-        SOON(m_session->rankCount() == 2 && m_session->allStopped());
+        SOON(m_session->api().ranks.rankCount() == 2 && m_session->api().ranks.allStopped());
         SOON(row(dock(u"stacks"_s)->findChild<QTreeView*>(), u"main"_s).isValid());
         QCOMPARE(perform(u"across numbers[1]"_s), u"[0,1] 10"_s);
     }

@@ -51,7 +51,7 @@ class RegistersWindowTest : public QObject {
         launch.ranks = 1;
         m_window->setLaunch(launch);
         m_window->show();
-        m_session->run();
+        m_session->api().control.run();
         SOON(shownValue(u"factor"_s) == u"<optimized out>" &&
              m_session->api().searches.whyNotSearch().isEmpty());
     }
@@ -73,7 +73,7 @@ class RegistersWindowTest : public QObject {
     }
 
     void buttonShowsTheDebugBuild() {
-        m_session->undo();
+        m_session->api().travel.undo();
         SOON(m_session->api().searches.whyNotSearch().isEmpty() &&
              visibleButton(u"Show in debug build"_s) != nullptr);
         QTest::mouseClick(visibleButton(u"Show in debug build"_s), Qt::LeftButton);
@@ -85,15 +85,15 @@ class RegistersWindowTest : public QObject {
             return label->isVisible() && label->text().contains(u"in the debug build, dropped_fortran_O0");
         }));
         QVERIFY(visibleButton(u"Show in debug build"_s) == nullptr);
-        m_session->undo();
+        m_session->api().travel.undo();
         SOON(visibleButton(u"Show in debug build"_s) != nullptr);
     }
 
     void bannerExplainsTheCrash() {
-        m_session->kill();
-        SOON(!m_session->jobExists());
-        m_session->restart();
-        SOON(m_session->jobExists() && shownValue(u"factor"_s) == u"<optimized out>" &&
+        m_session->api().control.kill();
+        SOON(!m_session->api().ranks.jobExists());
+        m_session->api().control.restart();
+        SOON(m_session->api().ranks.jobExists() && shownValue(u"factor"_s) == u"<optimized out>" &&
              m_session->api().searches.whyNotSearch().isEmpty());
         auto* button =
             m_window->findChild<QWidget*>(u"failureBanner"_s)->findChild<QPushButton*>(u"explainButton"_s);
@@ -104,8 +104,8 @@ class RegistersWindowTest : public QObject {
     }
 
     void cleanupTestCase() {
-        m_session->kill();
-        SOON(!m_session->jobExists());
+        m_session->api().control.kill();
+        SOON(!m_session->api().ranks.jobExists());
     }
 };
 

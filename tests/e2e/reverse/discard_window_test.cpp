@@ -37,9 +37,10 @@ class DiscardWindowTest : public QObject {
     QList<QRect> m_placesBeforeRun;
 
     Actions& actions() { return *m_window->actions(); }
-    bool idle() { return m_session->whyNot(Verb::Replay).isEmpty(); }
+    bool idle() { return m_session->api().control.whyNot(Verb::Replay).isEmpty(); }
     bool atBreakpoint() {
-        return idle() && m_session->allStopped() && m_session->rank(RankId(0)).location.line == kPrintLine;
+        return idle() && m_session->api().ranks.allStopped() &&
+               m_session->api().ranks.rank(RankId(0)).location.line == kPrintLine;
     }
     bool exitedWithCheckpoints() {
         return idle() && m_session->api().ranks.retired() && !m_session->api().ranks.jobExists();
@@ -98,14 +99,14 @@ class DiscardWindowTest : public QObject {
         m_window->show();
         QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
         m_placesBeforeRun = buttonPlaces();
-        m_session->addBreakpoint(u"tally.c:%1"_s.arg(kPrintLine));
+        m_session->api().breakpoints.addAt(u"tally.c:%1"_s.arg(kPrintLine));
         press(Qt::Key_F5);
         SOON(atBreakpoint());
     }
 
     void buttonsStayForEveryFocus() {
         for (const Focus& focus : {Focus::of({RankId(1)}), Focus::of({RankId(0), RankId(2)}), Focus()}) {
-            m_session->setFocus(focus);
+            m_session->api().ranks.setFocus(focus);
             QCOMPARE(buttonPlaces(), m_placesBeforeRun);
         }
     }

@@ -39,8 +39,9 @@ class ReverseWindowTest : public QObject {
         return m_window->findChild<QDockWidget*>(name)->findChild<Widget*>();
     }
     bool standsAt(int line) {
-        return m_session->whyNot(Verb::Replay).isEmpty() && !m_session->api().origin.reading() &&
-               m_session->allStopped() && m_session->rank(RankId(0)).location.line == line;
+        return m_session->api().control.whyNot(Verb::Replay).isEmpty() &&
+               !m_session->api().origin.reading() && m_session->api().ranks.allStopped() &&
+               m_session->api().ranks.rank(RankId(0)).location.line == line;
     }
     static void askOrigin(const QWidget& menu) {
         const QList<QAction*> actions = menu.actions();
@@ -65,8 +66,8 @@ class ReverseWindowTest : public QObject {
         m_window->show();
         QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
         QVERIFY(!m_window->findChild<QAction*>(u"reverse-next"_s)->isEnabled());
-        m_session->addBreakpoint(u"nan_through_halo.c:%1"_s.arg(kPrintLine + 1));
-        m_session->run();
+        m_session->api().breakpoints.addAt(u"nan_through_halo.c:%1"_s.arg(kPrintLine + 1));
+        m_session->api().control.run();
         SOON(standsAt(kPrintLine + 1));
     }
 
@@ -120,7 +121,7 @@ class ReverseWindowTest : public QObject {
         SOON(table->model()->rowCount() == 6);
         table->setCurrentIndex(table->model()->index(5, 0));
         askOrigin(*table);
-        SOON(m_session->shownRank() == RankId(1) && standsAt(kPrintLine));
+        SOON(m_session->api().ranks.shownRank() == RankId(1) && standsAt(kPrintLine));
         QCOMPARE(m_session->api().origin.chain().links.last().what.section(u':', 0, 0),
                  u"assigned to u[1]"_s);
     }
@@ -128,7 +129,7 @@ class ReverseWindowTest : public QObject {
     void selectedMessageShowsItsData() {
         auto* preview = m_window->findChild<QLabel*>(u"payload"_s);
         m_window->findChild<QDockWidget*>(u"call"_s)->raise();
-        m_window->look()->selectCall(m_session->timeline().callAt(RankId(0), EventIndex(3)));
+        m_window->look()->selectCall(m_session->api().recording.timeline().callAt(RankId(0), EventIndex(3)));
         SOON(preview->text().contains(u"rank 1 to rank 0, tag 0: 1 x double<br><code>  1</code>"));
         emit preview->linkActivated(u"array"_s);
         const QAbstractItemModel* table = inDock<QTableView>(u"array"_s)->model();
@@ -163,7 +164,7 @@ class ReverseWindowTest : public QObject {
         const QObject receiver;
         QTimer eachTurn;
         connect(&eachTurn, &QTimer::timeout, [&] {
-            if (m_session->operation().endsWith(u"looking around")) {
+            if (m_session->api().control.operation().endsWith(u"looking around")) {
                 cancelIf(u"arriving"_s);
             }
         });
@@ -175,13 +176,13 @@ class ReverseWindowTest : public QObject {
         QVERIFY(cancelled);
         QCOMPARE(api.origin().chain().links.size(), links + 1);
         QVERIFY(api.origin().chain().likelyChoice());
-        QCOMPARE(m_session->operation(), QString());
+        QCOMPARE(m_session->api().control.operation(), QString());
     }
 
     void firstNanSaysThatAConstantIsNoOperation() {
         QString said;
         const QObject receiver;
-        connect(m_session.get(), &Session::operationFinished, &receiver,
+        connect(&m_session->api().events, &SessionEvents::operationFinished, &receiver,
                 [&said](bool, const QString& text) { said = text; });
         m_window->findChild<QAction*>(u"firstNan"_s)->trigger();
         SOON(said.startsWith(u"no operation was found that made a NaN"));
@@ -189,8 +190,8 @@ class ReverseWindowTest : public QObject {
     }
 
     void cleanupTestCase() {
-        m_session->kill();
-        SOON(!m_session->jobExists());
+        m_session->api().control.kill();
+        SOON(!m_session->api().ranks.jobExists());
     }
 };
 

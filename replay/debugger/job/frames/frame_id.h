@@ -21,7 +21,7 @@ struct FrameId {
     FrameId(const mi::Frame& frame);
 
     [[nodiscard]] bool interpreted() const { return language == LanguageId::Python; }
-    /// The released form: the `level` that scripts, editors and the users of Session see. It grows outwards.
+    /// The released form: the `level` that scripts and editors see. It grows outwards.
     [[nodiscard]] int number() const;
     [[nodiscard]] static FrameId fromNumber(int number);
     [[nodiscard]] bool operator==(const FrameId& other) const { return number() == other.number(); }

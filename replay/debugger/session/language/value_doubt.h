@@ -1,13 +1,10 @@
 // In optimised code, a value can be followed by the reason why it may not be the variable's yet:
-// "5 <the assignment at line 7 may still be pending>". Scripts and Session's callers get the value without
-// it.
+// "5 <the assignment at line 7 may still be pending>". Scripts get the value without it.
 #pragma once
 
 #include "gdbmi/base/tasks/result.h"
 
 #include <QRegularExpression>
-
-#include <ranges>
 
 namespace stopline::replay {
 
@@ -24,25 +21,6 @@ inline QString takeDoubt(QString& value) {
     const QRegularExpressionMatch match = suffix.match(value);
     value.chop(match.capturedLength());
     return match.captured(1);
-}
-
-/// Wraps a handler for a text, for something with a `value`, or for a list of those.
-template <typename Handler>
-[[nodiscard]] Handler withoutDoubts(const Handler& handler) {
-    return [handler]<typename T>(Result<T> result) {
-        if (result) {
-            if constexpr (std::is_same_v<T, QString>) {
-                takeDoubt(result.value());
-            } else if constexpr (std::ranges::range<T>) {
-                for (auto& one : result.value()) {
-                    takeDoubt(one.value);
-                }
-            } else {
-                takeDoubt(result.value().value);
-            }
-        }
-        handler(result);
-    };
 }
 
 /// A logpoint's message ends with a line "    EXPRESSION: REASON" for each doubt. This removes and returns
