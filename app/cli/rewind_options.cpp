@@ -1,7 +1,7 @@
 #include "app/cli/rewind_options.h"
 
 #include "app/cli/launch_options.h"
-#include "replay/debugger/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/debug_build_api.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>

@@ -1,8 +1,8 @@
 #include "app/cli/session_setup.h"
 
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/job/launch/run_consent.h"
-#include "replay/debugger/session/api/comparison_api.h"
 
 namespace stopline::app {
 

@@ -6,11 +6,12 @@
 #include "app/commands/race_trials.h"
 #include "replay/analyses/checks/findings/evidence/unchecked.h"
 #include "replay/analyses/checks/report/report.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
 #include "replay/debugger/job/recorder/private_contents.h"
 #include "replay/debugger/job/recorder/recording_files.h"
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
 #include "replay/model/output/output_file.h"
 
 #include <QCoreApplication>

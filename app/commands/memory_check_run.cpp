@@ -1,8 +1,9 @@
 #include "app/commands/memory_check_run.h"
 
 #include "app/commands/record_main.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/job/launch/signal_relay.h"
-#include "replay/debugger/session/api/memory_api.h"
 #include "replay/model/describe/signals.h"
 
 #include <QEventLoop>

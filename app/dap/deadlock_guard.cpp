@@ -1,5 +1,7 @@
 #include "app/dap/deadlock_guard.h"
 
+#include "replay/analyses/session/api/finding_api.h"
+
 namespace stopline::app::dap {
 
 using namespace replay;

@@ -2,6 +2,7 @@
 
 #include "app/cli/session_setup.h"
 #include "app/dap/rank_threads.h"
+#include "replay/analyses/session/api/finding_api.h"
 
 #include <QCoreApplication>
 #include <QScopeGuard>

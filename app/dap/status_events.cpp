@@ -2,6 +2,7 @@
 
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/job/verdicts.h"
 
 namespace stopline::app::dap {

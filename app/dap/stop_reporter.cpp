@@ -2,6 +2,7 @@
 
 #include "app/dap/rank_threads.h"
 #include "app/script/text.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/session/inspect/rank_values.h"
 
 namespace stopline::app::dap {

@@ -1,7 +1,8 @@
 #include "app/prompt/job_reporter.h"
 
 #include "app/script/text.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/session/inspect/rank_values.h"
 #include "replay/model/symbols/function_label.h"
 

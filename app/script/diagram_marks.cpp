@@ -2,6 +2,7 @@
 
 #include "app/script/rank_icon.h"
 #include "app/script/text.h"
+#include "replay/analyses/session/api/finding_api.h"
 
 namespace stopline::app {
 

@@ -3,6 +3,7 @@
 #include "app/script/program_path.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/tasks/task.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/timeline/waits/rank_end.h"
 

@@ -8,6 +8,7 @@
 #include "app/serve/run_state.h"
 #include "app/serve/verb_rules.h"
 #include "gdbmi/gdb/effect_ban.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/session/api/past_values_api.h"
 #include "replay/debugger/session/api/scan_api.h"
 

@@ -1,6 +1,7 @@
 #include "app/views/block_dialog.h"
 
 #include "app/widgets/look.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/chains/pointer_target.h"
 #include "replay/model/describe/words.h"
 

@@ -4,7 +4,7 @@
 #include "app/widgets/search_control.h"
 #include "app/widgets/theme.h"
 #include "replay/analyses/explain/explainer.h"
-#include "replay/debugger/session/api/section_api.h"
+#include "replay/analyses/session/api/section_api.h"
 
 #include <QBoxLayout>
 #include <QFileDialog>

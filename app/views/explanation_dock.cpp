@@ -7,7 +7,8 @@
 #include "replay/analyses/explain/answer/presentation.h"
 #include "replay/analyses/explain/explainer.h"
 #include "replay/analyses/explain/results/printed_numbers.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "replay/model/describe/words.h"
 

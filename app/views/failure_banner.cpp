@@ -5,7 +5,8 @@
 #include "app/widgets/search_control.h"
 #include "replay/analyses/checks/findings/memory/memory_findings.h"
 #include "replay/analyses/explain/results/printed_numbers.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/model/describe/words.h"
 
 #include <QByteArrayList>

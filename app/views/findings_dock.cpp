@@ -6,8 +6,9 @@
 #include "app/widgets/search_control.h"
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/analyses/checks/findings/suppressions.h"
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/model/symbols/function_label.h"
 
 #include <QHeaderView>

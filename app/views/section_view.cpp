@@ -1,7 +1,7 @@
 #include "app/views/section_view.h"
 
-#include "replay/debugger/session/api/comparison_api.h"
-#include "replay/debugger/session/api/section_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
+#include "replay/analyses/session/api/section_api.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>

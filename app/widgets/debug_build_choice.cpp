@@ -1,7 +1,7 @@
 #include "app/widgets/debug_build_choice.h"
 
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 
 #include <QFileDialog>
 

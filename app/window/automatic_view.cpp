@@ -6,6 +6,7 @@
 #include "app/widgets/command_launcher.h"
 #include "app/window/main_window.h"
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QApplication>

@@ -3,7 +3,7 @@
 #include "app/script/good_run.h"
 #include "app/widgets/command_launcher.h"
 #include "replay/analyses/explain/explainer.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 
 #include <QAction>
 #include <QFileInfo>

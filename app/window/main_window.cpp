@@ -50,8 +50,9 @@
 #include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
 #include "replay/model/describe/words.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "viewer/widget/diagram_widget.h"
+#include "replay/analyses/session/api/finding_api.h"
 
 #include <QAbstractSpinBox>
 #include <QApplication>

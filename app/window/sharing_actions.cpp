@@ -6,6 +6,7 @@
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "replay/model/describe/words.h"
 

@@ -13,7 +13,7 @@
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
 #include "replay/model/output/output_file.h"
-#include "replay/debugger/session/session.h"
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QApplication>

@@ -10,6 +10,7 @@ stopline_component(stopline_words describe QT core USES stopline_races stopline_
 stopline_component(stopline_coverage coverage QT core USES stopline_words)
 stopline_component(stopline_recordings recording QT core USES stopline_order stopline_words stopline_source_lines)
 stopline_component(stopline_output output QT core USES stopline_mi stopline_scanner)
+stopline_component(stopline_source_versions source_versions QT core USES stopline_protocol stopline_scanner)
 stopline_component(stopline_export recording/export QT core USES stopline_recordings stopline_output)
 
 option(STOPLINE_OTF2 "Export to OTF2 where libopen-trace-format2-dev is there" ON)

@@ -24,15 +24,7 @@ REPLAY_ORDER = ["protocol", "agent", "seeker", "model", "debugger", "analyses"]
 # Only their own files may include the headers of these programs.
 SEPARATE_PROGRAMS = ["agent", "seeker"]
 SESSION = Path("replay/debugger/session")
-# These files of the session still use the analyses. The list may only shrink.
-ANALYSING_FILES = [SESSION / name for name in """
-    analysis/execution_evidence.cpp analysis/execution_evidence.h analysis/finding_monitor.cpp
-    analysis/finding_monitor.h api/comparison_api.h api/debug_build_api.h api/finding_api.h api/good_replays.h
-    api/memory_api.h api/memory_coverage.h api/section_api.h inspect/array_placement.cpp
-    search/good_run/chain_comparison.cpp search/good_run/good_iteration.cpp search/good_run/good_iteration.h
-    search/good_run/good_places.cpp search/good_run/live_run.h search/good_run/reference_comparison.cpp
-    search/good_run/section_search.cpp search/good_run/section_search.h search/values/background_reader.cpp
-    stops/line_anchor.cpp""".split()]
+ANALYSES_SESSION = Path("replay/analyses/session")
 PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
 SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
@@ -43,7 +35,8 @@ PROCESS_HEADERS = ["replay/debugger/job/rank_table.h", "replay/debugger/job/rank
 
 
 def is_private_to_session(header):
-    return header.is_relative_to(SESSION) and header.relative_to(SESSION).parts[0] not in SESSION_PUBLIC
+    return any(header.is_relative_to(folder) and header.relative_to(folder).parts[0] not in SESSION_PUBLIC
+               for folder in (SESSION, ANALYSES_SESSION))
 
 
 def keeps_replay_order(source, header):
@@ -51,7 +44,7 @@ def keeps_replay_order(source, header):
         return True
     if header.parts[1] in SEPARATE_PROGRAMS:
         return False
-    if source.parts[0] != "replay" or (source in ANALYSING_FILES and header.parts[1] == "analyses"):
+    if source.parts[0] != "replay":
         return True
     return REPLAY_ORDER.index(header.parts[1]) < REPLAY_ORDER.index(source.parts[1])
 
@@ -145,13 +138,13 @@ class Layering(unittest.TestCase):
 
     def test_front_ends_see_only_the_interfaces(self):
         self.assertTrue(allowed("app/panels/a.cpp", "replay/debugger/session/api/b.h"))
-        self.assertTrue(allowed("app/main.cpp", "replay/debugger/session/session.h"))
-        for header in ("replay/debugger/session/session.h", "replay/debugger/session/stops/b.h"):
+        self.assertTrue(allowed("app/main.cpp", "replay/analyses/session/session.h"))
+        for header in ("replay/analyses/session/session.h", "replay/debugger/session/stops/b.h"):
             self.assertFalse(allowed("app/panels/a.cpp", header), header)
 
     def test_explain_sees_only_the_interfaces(self):
         self.assertTrue(allowed("replay/analyses/explain/plans/a.cpp", "replay/debugger/session/api/b.h"))
-        for header in ("replay/debugger/session/session.h", "replay/debugger/session/search/b.h", *PROCESS_HEADERS):
+        for header in ("replay/analyses/session/session.h", "replay/debugger/session/search/b.h", *PROCESS_HEADERS):
             self.assertFalse(allowed("replay/analyses/explain/plans/a.cpp", header), header)
         used = {folder.name for folder in map(Path, reachable("replay/analyses/explain"))
                 if folder.is_relative_to(SESSION)}
@@ -169,10 +162,8 @@ class Layering(unittest.TestCase):
         self.assertFalse(keeps("replay/model", "replay/debugger"))
         self.assertFalse(keeps("app/cli", "replay/agent"))
 
-    def test_each_exception_is_needed(self):
-        users = {source for source, header in includes()
-                 if source.is_relative_to(SESSION) and header.startswith("replay/analyses/")}
-        self.assertEqual(users, set(ANALYSING_FILES))
+    def test_debugger_links_no_analysis(self):
+        self.assertEqual([folder for folder in reachable(str(SESSION)) if folder.startswith("replay/analyses")], [])
 
     def test_every_replay_folder_is_a_component(self):
         sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]
@@ -213,8 +204,7 @@ class Layering(unittest.TestCase):
         self.assertEqual(folders_in_cycle(pairs), {"replay/a", "replay/b", "replay/c"})
 
     def test_folders_form_no_cycle(self):
-        pairs = [(source, header) for source, header in includes() if source not in ANALYSING_FILES]
-        self.assertEqual(folders_in_cycle(pairs), set())
+        self.assertEqual(folders_in_cycle(includes()), set())
 
     def test_includes(self):
         pairs = includes()

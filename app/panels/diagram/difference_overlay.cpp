@@ -1,6 +1,6 @@
 #include "app/panels/diagram/difference_overlay.h"
 
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "viewer/widget/diagram_widget.h"
 
 namespace stopline::app {

@@ -10,6 +10,7 @@
 #include "replay/model/describe/completion_words.h"
 #include "replay/model/describe/words.h"
 #include "tracelib/format/poll_time.h"
+#include "replay/analyses/session/api/finding_api.h"
 
 #include <QStringList>
 

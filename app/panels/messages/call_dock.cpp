@@ -4,7 +4,7 @@
 #include "app/panels/messages/payload_preview.h"
 #include "app/widgets/look.h"
 #include "replay/model/describe/call_words.h"
-#include "replay/debugger/session/inspect/call_stack_reader.h"
+#include "replay/analyses/session/api/call_stack_reader.h"
 
 #include <QEvent>
 #include <QPointer>

@@ -2,9 +2,9 @@
 
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/job/verdicts.h"
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "replay/debugger/session/api/uses.h"
 #include "replay/debugger/session/steps/time_steps.h"

@@ -2,8 +2,8 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 
 namespace stopline::app {
 

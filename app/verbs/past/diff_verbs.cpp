@@ -5,8 +5,8 @@
 #include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/debugger/session/api/comparison_api.h"
-#include "replay/debugger/session/api/section_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
+#include "replay/analyses/session/api/section_api.h"
 
 #include <QRegularExpression>
 

@@ -5,7 +5,7 @@
 #include "replay/analyses/explain/answer/presentation.h"
 #include "replay/analyses/explain/explain_budget.h"
 #include "replay/analyses/explain/explainer.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 
 #include <QRegularExpression>
 

@@ -4,8 +4,8 @@
 #include "app/dispatch/invocation.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
-#include "replay/debugger/session/api/comparison_api.h"
-#include "replay/debugger/session/api/good_run_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
+#include "replay/analyses/session/api/good_run_api.h"
 
 #include <QScopeGuard>
 

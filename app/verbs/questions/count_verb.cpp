@@ -3,7 +3,7 @@
 #include "app/verbs/questions/run_counts.h"
 #include "app/verbs/state/source_library.h"
 #include "app/verbs/verbs.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 
 namespace stopline::app {

@@ -3,9 +3,9 @@
 #include "app/script/text.h"
 #include "app/verbs/past/good_verb.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/analyses/comparison/differences/source_versions.h"
 #include "replay/debugger/session/api/recording_api.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/source_versions/source_versions.h"
 
 #include <QJsonArray>
 #include <algorithm>

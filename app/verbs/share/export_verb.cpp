@@ -7,6 +7,7 @@
 #include "replay/analyses/checks/report/html_parts.h"
 #include "replay/analyses/explain/answer/presentation.h"
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/files/own_output.h"
 #include "replay/debugger/job/recorder/private_contents.h"
 #include "replay/model/describe/words.h"

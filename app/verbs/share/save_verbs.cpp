@@ -3,7 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "replay/model/describe/words.h"
 

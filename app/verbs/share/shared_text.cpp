@@ -1,5 +1,7 @@
 #include "app/verbs/share/shared_text.h"
 
+#include "replay/analyses/session/api/finding_api.h"
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;

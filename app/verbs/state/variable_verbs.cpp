@@ -9,6 +9,7 @@
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/chains/pointer_target.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/session/language/value_doubt.h"

@@ -1,10 +1,10 @@
 #include "app/verbs/trace/communicators.h"
 
 #include "app/verbs/json_values.h"
-#include "replay/analyses/checks/findings/evidence/communicator_log.h"
 #include "replay/debugger/session/language/language.h"
 #include "replay/model/describe/argument_words.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/recording/communicator_log.h"
 
 #include <QRegularExpression>
 
@@ -163,7 +163,7 @@ Task<ShownCommunicator> communicatorIn(Context& c, RankId rank, QString expressi
     if (rank.value() >= timeline.rankCount() || timeline.lastEvent(rank).value() < 2) {
         co_return ShownCommunicator();
     }
-    const CommunicatorLog& log = c.session.findings().communicators(rank);
+    const CommunicatorLog& log = c.session.recording().communicators(rank);
     auto made = log.creationOf(handle->number, handle->fortran, event);
     // A word of a Python object has a handle of MPICH in its lower half.
     made =

@@ -5,9 +5,10 @@
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/analyses/checks/findings/evidence/communicator_log.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/model/describe/call_words.h"
 #include "replay/model/describe/completion_words.h"
+#include "replay/model/recording/communicator_log.h"
 
 namespace stopline::app {
 
@@ -128,7 +129,7 @@ Task<> eventsVerb(Context& c) {
     names.maker = [&makers](EventIndex at, trace::RequestRef request) { return makers.maker(at, request); };
     c.reply.set(u"rank", toJson(rank));
     QJsonArray& list = c.reply.list(u"events");
-    const CommunicatorLog& log = c.session.findings().communicators(rank);
+    const CommunicatorLog& log = c.session.recording().communicators(rank);
     for (quint64 number = from; number <= to; ++number) {
         const EventIndex event{number};
         const auto call = timeline.callAt(rank, event);

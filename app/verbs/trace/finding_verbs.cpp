@@ -9,11 +9,12 @@
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
+#include "replay/analyses/session/api/call_stack_reader.h"
+#include "replay/analyses/session/api/debug_build_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
+#include "replay/analyses/session/api/memory_coverage.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
-#include "replay/debugger/session/api/debug_build_api.h"
-#include "replay/debugger/session/api/memory_api.h"
-#include "replay/debugger/session/api/memory_coverage.h"
-#include "replay/debugger/session/inspect/call_stack_reader.h"
 
 #include <QScopeGuard>
 

@@ -1,7 +1,7 @@
 #include "replay/analyses/explain/explainer.h"
 
 #include "replay/analyses/explain/plans/plans.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 
 namespace stopline::replay {
 
@@ -96,7 +96,7 @@ Status Explainer::goTo(qsizetype step) {
     }
     const explain::Step& chosen = steps[step];
     if (chosen.access) {
-        return m_session.memory.goTo(*chosen.access);
+        return m_session.memory->goTo(*chosen.access);
     }
     if (chosen.target) {
         return m_session.queries.goTo(chosen.rank, *chosen.target);

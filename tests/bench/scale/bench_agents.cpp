@@ -1,7 +1,7 @@
 // The front end's time and memory per stop, with simulated agents: bench_agents RANKS.
 // The program is also its own launcher, and then plays all agents and their gdbs.
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/link/agent_link_impl.h"
-#include "replay/debugger/session/session.h"
 #include "replay/protocol/staging_transfer.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/timeline/halo.h"

@@ -8,11 +8,12 @@
 #include "replay/protocol/commands.h"
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/link/agent_link_impl.h"
 #include "replay/debugger/session/api/uses.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
-#include "replay/debugger/session/session.h"
 #include "replay/protocol/peek_protocol.h"
 #include "replay/protocol/staging_transfer.h"
 #include "replay/protocol/tracer_protocol.h"
@@ -259,12 +260,12 @@ void stage(const char* name, const std::function<void()>& begin, const std::func
         });
     bool told = false;
     QObject::connect(&api.events, &replay::SessionEvents::findingsChanged, &api.events,
-                     [&] { told = !api.findings.findings().empty(); });
+                     [&] { told = !api.findings->findings().empty(); });
     stage(
-        "verdict", [&] { api.findings.setWatching(true); }, [&] { return told; });
-    const QString verdict = api.findings.findings().front().text;
-    api.findings.setWatching(false);
-    api.findings.cancel();
+        "verdict", [&] { api.findings->setWatching(true); }, [&] { return told; });
+    const QString verdict = api.findings->findings().front().text;
+    api.findings->setWatching(false);
+    api.findings->cancel();
 
     bool stopped = false;
     QObject::connect(&session.api().events, &replay::SessionEvents::stopped, &session.api().events,

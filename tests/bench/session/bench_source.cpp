@@ -6,7 +6,7 @@
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/debugger/session/session.h"
+#include "replay/analyses/session/session.h"
 
 #include <QApplication>
 #include <QDir>

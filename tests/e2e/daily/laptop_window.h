@@ -21,8 +21,8 @@
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/session/api/saving_api.h"
-#include "replay/debugger/session/session.h"
 #include "viewer/geometry/geometry.h"
 #include "viewer/widget/diagram_widget.h"
 

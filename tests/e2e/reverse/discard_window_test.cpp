@@ -1,8 +1,8 @@
 // A slip of the mouse or a key must not discard the past of a real job.
 #include "app/widgets/actions.h"
 #include "app/window/main_window.h"
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/session/api/saving_api.h"
-#include "replay/debugger/session/session.h"
 
 #include <QAbstractButton>
 #include <QCheckBox>

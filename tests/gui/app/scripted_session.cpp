@@ -30,8 +30,9 @@ void answer(const Scripted& s, const std::function<void(Result<T>)>& handler, Re
 ScriptedSession::ScriptedSession()
     : m_api{*this, *this, *this, m_idle.api().groups, *this, *this, *this, *this, *this, *this, m_idle.api().threads,
             *this, *this, *this, *this, m_idle.api().checkpoints, m_idle.api().searches, m_idle.api().origin, *this,
-            m_idle.api().findings, m_idle.api().comparison, m_idle.api().pastValues, m_idle.api().memory,
-            m_idle.api().queries, m_idle.api().run, m_idle.api().saving} {}
+            m_idle.api().pastValues,
+            m_idle.api().queries, m_idle.api().run, m_idle.api().saving,
+            m_idle.api().findings, m_idle.api().comparison, m_idle.api().memory} {}
 
 void ScriptedSession::setLaunch(const LaunchSpec& spec) {
     m_script.launch = spec;

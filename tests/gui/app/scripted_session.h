@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/debugger/session/api/uses.h"
-#include "replay/debugger/session/session.h"
+#include "replay/analyses/session/session.h"
 
 #include <QMap>
 #include <QStringList>
@@ -197,6 +197,7 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) override { gdbCommand(rank, command, handler); }
     bool hasEvents() const override { return m_script.timeline->rankCount() > 0; }
     bool hasChecks() const override { return false; }
+    const CommunicatorLog& communicators(RankId rank) const override { return m_idle.api().recording.communicators(rank); }
     const OrderMarks* orderMarks() const override { return nullptr; }
     QString raceText(const Race& race) const override { return QStringLiteral("race of rank %1").arg(race.call.rank.value()); }
 

@@ -1,8 +1,8 @@
 // The window's entries for saving, bookmarks and findings, on a real session with a saved run.
 #include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
+#include "replay/analyses/session/session.h"
 #include "replay/debugger/session/api/saving_api.h"
-#include "replay/debugger/session/session.h"
 #include "tests/gui/suite.h"
 
 #include <QClipboard>
@@ -100,4 +100,5 @@ class SharingTest : public QObject {
 };
 
 STOPLINE_SUITE(SharingTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
+#include "replay/analyses/session/api/finding_api.h"
 #include "sharing_test.moc"

@@ -17,7 +17,7 @@ set_property(SOURCE debugger/session/language/language_test.cpp PROPERTY COMPILE
 
 stopline_unit_tests(compare_tests FOLDERS analyses/comparison LIBRARIES stopline_compare stopline_expression)
 
-stopline_unit_tests(parting_tests FOLDERS analyses/comparison/differences analyses/explain LIBRARIES stopline_explain stopline_timeline_testing)
+stopline_unit_tests(parting_tests FOLDERS model/source_versions analyses/comparison/differences analyses/explain LIBRARIES stopline_explain stopline_timeline_testing)
 stopline_unit_tests(files_tests FOLDERS debugger/files LIBRARIES stopline_file_protection)
 add_executable(file_actor debugger/files/file_actor.c)
 add_dependencies(files_tests stopline_mpi_openmpi file_actor)

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/analyses/comparison/differences/source_versions.h"
 #include "replay/analyses/comparison/run_source.h"
+#include "replay/model/source_versions/source_versions.h"
 #include "replay/protocol/wire.h"
 
 namespace stopline::parting {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/analyses/comparison/differences/source_versions.h"
 #include "replay/analyses/explain/inquest/inquest.h"
+#include "replay/model/source_versions/source_versions.h"
 
 namespace stopline::replay {
 

@@ -4,8 +4,8 @@
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/analyses/explain/plans/written_values.h"
 #include "replay/analyses/explain/results/output_files.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/files/file_check.h"
-#include "replay/debugger/session/api/comparison_api.h"
 #include "tracelib/files/journal.h"
 #include "tracelib/format/control/varied_replay.h"
 
@@ -128,7 +128,7 @@ ResultComparison::ResultComparison(Inquest& inquest, compare::Report messages, c
       m_tolerance(tolerance), m_rules{{}, std::bind_front(&compare::Tolerance::isExceeded, tolerance)} {}
 
 Task<> ResultComparison::open() {
-    co_await m_good.open(m_inquest.session.comparison.options().reference);
+    co_await m_good.open(m_inquest.session.comparison->options().reference);
     m_hasSameProgram = hasSameExecutable(m_inquest, m_good.file());
     bool sameThreads = true;
     for (int rank = 0; rank < std::min(m_good.file().rankCount(), m_inquest.timeline().rankCount()); ++rank) {

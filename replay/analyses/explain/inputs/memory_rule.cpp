@@ -1,7 +1,8 @@
 // An allocation fails, or a rank is killed while its memory grows.
 #include "replay/analyses/explain/inputs/input_rules.h"
 #include "replay/analyses/explain/plans/suspicions.h"
-#include "replay/debugger/session/api/memory_api.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
 #include "replay/protocol/input_protocol.h"
 
 #include <csignal>
@@ -45,9 +46,9 @@ Task<std::uint64_t> addFootprints(Inquest& inquest, RankId rank) {
 }
 
 Task<> addGrowthFinding(Inquest& inquest, RankId rank) {
-    const Command start = [&inquest] { return inquest.session.memory.start(memory::Subject::Memory); };
+    const Command start = [&inquest] { return inquest.session.memory->start(memory::Subject::Memory); };
     const Status searched = co_await attempt(inquest.command(start));
-    for (const Finding& finding : inquest.session.findings.findings()) { // the fastest growth is the first
+    for (const Finding& finding : inquest.session.findings->findings()) { // the fastest growth is the first
         if (finding.kind == FindingKind::MemoryGrowth && finding.ranks.contains(rank)) {
             addFinding(inquest, finding);
             co_return Unit{};

@@ -1,6 +1,7 @@
 #include "replay/analyses/explain/inquest/callers.h"
 
 #include "replay/analyses/explain/inquest/guards.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/protocol/search_requests.h"
 
 #include <ranges>
@@ -25,14 +26,14 @@ Task<CallStack> stackOfStep(Inquest& inquest, const explain::Step& step) {
     const auto call = step.event.value() != 0 && step.event <= timeline.lastEvent(step.rank)
                           ? timeline.callAt(step.rank, step.event)
                           : std::nullopt;
-    const CallStack recorded = call ? inquest.session.findings.factsOf(*call).stack : CallStack();
+    const CallStack recorded = call ? inquest.session.findings->factsOf(*call).stack : CallStack();
     if (!call || !recorded.empty()) {
         co_return recorded;
     }
     seek::CallStackRequest query;
     query.event = timeline.call(*call).begin.value();
     const seek::Answer answer = co_await inquest.ask(step.rank, query);
-    co_return inquest.session.findings.stackAt(step.rank, answer.stack);
+    co_return inquest.session.findings->stackAt(step.rank, answer.stack);
 }
 
 Task<> readCallers(Inquest& inquest) {

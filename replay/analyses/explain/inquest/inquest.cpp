@@ -3,7 +3,7 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/analyses/comparison/short_list.h"
 #include "replay/analyses/explain/plans/plans.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/session/api/past_values_api.h"
 #include "replay/debugger/session/api/scan_api.h"
 
@@ -208,7 +208,7 @@ Task<> Inquest::command(const Command& begin) {
     const Status begun = why.isEmpty() ? begin() : failure(why);
     co_await begun;
     const Condition isOver = [this] {
-        return !session.searches.searching() && !session.origin.reading() && !session.comparison.percent();
+        return !session.searches.searching() && !session.origin.reading() && !session.comparison->percent();
     };
     co_await until(isOver);
     session.queries.setProgress(m_activity);

@@ -1,14 +1,14 @@
 #pragma once
 
 #include "gdbmi/base/tasks/task_group.h"
-#include "replay/analyses/comparison/differences/source_versions.h"
 #include "replay/analyses/explain/explain_request.h"
 #include "replay/analyses/explain/inquest/ending.h"
+#include "replay/analyses/session/api/good_replays.h"
 #include "replay/debugger/queries/rank_sentence.h"
-#include "replay/debugger/session/api/good_replays.h"
 #include "replay/debugger/session/api/query_api.h"
 #include "replay/debugger/session/api/run_api.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/source_versions/source_versions.h"
 #include "replay/model/timeline/background_tasks.h"
 
 #include <QDeadlineTimer>
@@ -43,7 +43,7 @@ class Inquest {
 
     Inquest(const Implementations& all, ExplainRequest asked, std::function<void()> onFact)
         : session(all), request(std::move(asked)), deadline(request.budget),
-          goodRun(all.queries.newGoodReplays()), m_onFact(std::move(onFact)) {}
+          goodRun(all.comparison->newGoodReplays()), m_onFact(std::move(onFact)) {}
 
     const Implementations& session;
     const ExplainRequest request;

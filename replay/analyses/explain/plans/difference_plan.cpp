@@ -5,7 +5,7 @@
 #include "replay/analyses/explain/plans/suspicions.h"
 #include "replay/analyses/explain/plans/written_values.h"
 #include "replay/analyses/explain/results/printed_numbers.h"
-#include "replay/debugger/session/api/section_api.h"
+#include "replay/analyses/session/api/section_api.h"
 
 #include <QFileInfo>
 
@@ -807,10 +807,10 @@ class DifferencePlan {
 } // namespace
 
 Task<> explainDifference(Inquest& inquest) {
-    if (inquest.session.comparison.options().reference.isEmpty()) {
+    if (inquest.session.comparison->options().reference.isEmpty()) {
         co_return Unit{};
     }
-    if (QFileInfo(inquest.session.comparison.options().reference).isDir()) {
+    if (QFileInfo(inquest.session.comparison->options().reference).isDir()) {
         co_return co_await explainAgainstFolder(inquest);
     }
     DifferencePlan plan(inquest);

@@ -6,7 +6,7 @@
 #include "replay/analyses/explain/plans/suspicions.h"
 #include "replay/analyses/explain/plans/written_values.h"
 #include "replay/analyses/explain/results/printed_numbers.h"
-#include "replay/debugger/session/api/comparison_api.h"
+#include "replay/analyses/session/api/comparison_api.h"
 
 #include <QDir>
 #include <QDirIterator>
@@ -195,7 +195,7 @@ void noteUnpaired(Inquest& inquest, const QStringList& names, const QString& rea
 } // namespace
 
 Task<> explainAgainstFolder(Inquest& inquest) {
-    const compare::Options options = inquest.session.comparison.options();
+    const compare::Options options = inquest.session.comparison->options();
     if (!inquest.request.values.isEmpty()) {
         co_return failure(
             u"a section can be compared only with a recording, but the reference is a folder"_s);

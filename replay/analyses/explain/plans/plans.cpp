@@ -6,8 +6,9 @@
 #include "replay/analyses/explain/inquest/facts.h"
 #include "replay/analyses/explain/inquest/replay_judge.h"
 #include "replay/analyses/explain/inquest/step_names.h"
+#include "replay/analyses/session/api/comparison_api.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/job/stored/recorded_build.h"
-#include "replay/debugger/session/api/comparison_api.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 
 #include <QFileInfo>
@@ -35,8 +36,8 @@ Task<> pauseJob(const Implementations& session) {
 /// The plans start from a job that stands still in the present, and from its findings.
 Task<> settleJob(Inquest& inquest) {
     const Implementations& session = inquest.session;
-    const Inquest::Condition isAnalysed = [&session] { return !session.findings.busy(); };
-    if (session.findings.deadlock() == nullptr) { // ranks that poll are deadlocked only while they run
+    const Inquest::Condition isAnalysed = [&session] { return !session.findings->busy(); };
+    if (session.findings->deadlock() == nullptr) { // ranks that poll are deadlocked only while they run
         co_await pauseJob(session);
     }
     if (session.control.whyNot(Verb::Present).isEmpty()) {
@@ -49,9 +50,9 @@ Task<> settleJob(Inquest& inquest) {
         co_await arrived;
     }
     if (!inquest.request.onlyEndless) {
-        session.findings.update();
+        session.findings->update();
         co_await Inquest::until(isAnalysed);
-        inquest.findings = session.findings.findings();
+        inquest.findings = session.findings->findings();
         inquest.ending = Ending::of(session, inquest.findings);
         co_await pauseJob(session);
     }
@@ -75,7 +76,7 @@ Task<> noteLostHistory(Inquest& inquest) {
 
 /// If the good run's program has been rebuilt, the plans would blame values that they cannot compare.
 Task<> requireGoodBuild(Inquest& inquest) {
-    const QString path = inquest.session.comparison.options().reference;
+    const QString path = inquest.session.comparison->options().reference;
     if (path.isEmpty() || QFileInfo(path).isDir() || inquest.request.onlyEndless) {
         co_return Unit{};
     }
@@ -130,7 +131,7 @@ Task<> followPlans(Inquest& inquest) {
     SavedRankApi* saved = SavedRankApi::of(inquest.session.events);
     const std::shared_ptr<const RankId> kept = saved != nullptr ? saved->keep(subject) : nullptr;
     // The user's own question goes before the ending, and any other symptom before an unfinished job.
-    if (inquest.request.output.isEmpty() && inquest.session.comparison.options().reference.isEmpty() &&
+    if (inquest.request.output.isEmpty() && inquest.session.comparison->options().reference.isEmpty() &&
         inquest.ending.kind != explain::Symptom::Unfinished) {
         inquest.setSymptom(inquest.ending.kind, inquest.ending.text);
     }

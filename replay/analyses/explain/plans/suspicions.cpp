@@ -3,8 +3,9 @@
 #include "replay/analyses/explain/inputs/input_rules.h"
 #include "replay/analyses/explain/inquest/callers.h"
 #include "replay/analyses/explain/inquest/dependence_graph.h"
-#include "replay/debugger/session/api/memory_api.h"
-#include "replay/debugger/session/api/memory_coverage.h"
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/analyses/session/api/memory_api.h"
+#include "replay/analyses/session/api/memory_coverage.h"
 
 #include <QDir>
 
@@ -69,7 +70,7 @@ bool damagesHeapOfFailedRank(const Inquest& inquest, const Finding& finding) {
     };
     // A finding of several ranks has the sighting of only one.
     return finding.ranks.contains(inquest.ending.failed->rank) &&
-           std::ranges::any_of(inquest.session.memory.ranks(), [&isDamage](const RankMemory& one) {
+           std::ranges::any_of(inquest.session.memory->ranks(), [&isDamage](const RankMemory& one) {
                return std::ranges::any_of(one.problems, isDamage);
            });
 }
@@ -87,7 +88,7 @@ Coverage coverageOfMemorySearch(const Inquest& inquest, const Status& status) {
     if (!status) {
         return Coverage::none(Coverage::Limit::Unfinished, status.error().text);
     }
-    return coverageOfCheck(inquest.session.memory.ranks(), inquest.history());
+    return coverageOfCheck(inquest.session.memory->ranks(), inquest.history());
 }
 
 Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed) {
@@ -110,10 +111,10 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
     QTimer::singleShot(
         int(double(inquest.deadline.remainingTime()) * (races ? 0.5 : 0.9)), &scope,
         [&inquest] { inquest.session.queries.abortSearch(u"its part of the time budget is used up"_s); });
-    const Command start = [&] { return inquest.session.memory.start(subject); };
+    const Command start = [&] { return inquest.session.memory->start(subject); };
     const Status status = co_await attempt(inquest.command(start));
 
-    std::vector<Finding> found = inquest.session.findings.findings();
+    std::vector<Finding> found = inquest.session.findings->findings();
     std::erase_if(found, [races](const Finding& one) {
         return one.kind > FindingKind::UninitialisedValue || (one.kind == FindingKind::DataRace) != races ||
                one.level == FindingLevel::Note;

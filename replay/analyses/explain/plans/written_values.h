@@ -1,10 +1,10 @@
 // From a number in a file to the statement that has written it.
 #pragma once
 
-#include "replay/analyses/comparison/differences/source_versions.h"
 #include "replay/analyses/explain/inquest/trail.h"
 #include "replay/analyses/explain/results/written_numbers.h"
 #include "replay/debugger/files/file_check.h"
+#include "replay/model/source_versions/source_versions.h"
 
 namespace stopline::replay {
 

@@ -7,8 +7,8 @@
 #include "replay/analyses/explain/reruns/input_changes.h"
 #include "replay/analyses/explain/reruns/private_jobs.h"
 #include "replay/analyses/explain/reruns/result_distance.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/files/store_setup.h"
-#include "replay/debugger/session/api/comparison_api.h"
 #include "replay/protocol/input_protocol.h"
 
 #include <QDir>
@@ -299,7 +299,7 @@ void addChangesFact(Inquest& inquest, const InputChanges& changes, const QString
 
 Task<bool> explainChangedInput(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.7;
-    const QString path = inquest.session.comparison.options().reference;
+    const QString path = inquest.session.comparison->options().reference;
     if (path.isEmpty() || QFileInfo(path).isDir()) {
         co_return false;
     }

@@ -10,8 +10,6 @@
 
 namespace stopline::replay {
 
-class GoodReplays;
-
 /// The searches behind the verbs, for a client that asks many questions in a row. They move no rank, and
 /// never re-execute the job. The questions need hold().
 class QueryApi : public QObject {
@@ -49,8 +47,6 @@ class QueryApi : public QObject {
     virtual Task<RankAnswer> writerOfLine(QString file, qsizetype number, QString text) = 0;
     /// An experiment that cannot be made has lost outcomes.
     virtual Task<experiment::Trial> test(RankId rank, experiment::Request request) = 0;
-    /// For the recording that ComparisonApi names. It must not outlive the session.
-    [[nodiscard]] virtual std::unique_ptr<GoodReplays> newGoodReplays() = 0;
 
     /// Where the rank's live process stands.
     virtual Task<Mark> presentMark(RankId rank) = 0;

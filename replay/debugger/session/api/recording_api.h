@@ -5,6 +5,7 @@
 
 namespace stopline::replay {
 
+class CommunicatorLog;
 struct OrderMarks;
 
 /// The recording of the execution on show.
@@ -22,6 +23,8 @@ class RecordingApi : public Interface {
     [[nodiscard]] virtual SourceLocation sourceOf(CallRef call) const = 0;
     /// "MPI_Send to 3 tag 5 comm world 4 KiB"
     [[nodiscard]] virtual QString callText(CallRef call) const = 0;
+    /// The reference is valid until the next call.
+    [[nodiscard]] virtual const CommunicatorLog& communicators(RankId rank) const = 0;
 
     /// Reads the traces without stopping the ranks. Calls `done` when their events so far are in the
     /// timeline.

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/session/api/breakpoint_api.h"
 #include "replay/debugger/session/api/checkpoint_api.h"
 #include "replay/debugger/session/api/control_api.h"
 #include "replay/debugger/session/api/execution_api.h"
-#include "replay/debugger/session/api/finding_api.h"
 #include "replay/debugger/session/api/inspector_api.h"
 #include "replay/debugger/session/api/job_api.h"
 #include "replay/debugger/session/api/message_api.h"
@@ -25,9 +25,12 @@
 
 namespace stopline::replay {
 
-// Few files need these, so those include the headers themselves.
+// These belong to the analyses.
 class ComparisonApi;
+class FindingApi;
 class MemoryApi;
+
+// Few files need these, so those include the headers themselves.
 class PastValuesApi;
 class QueryApi;
 class RunApi;
@@ -54,13 +57,15 @@ struct Implementations {
     SearchApi& searches;
     OriginApi& origin;
     RaceApi& races;
-    FindingApi& findings;
-    ComparisonApi& comparison;
     PastValuesApi& pastValues;
-    MemoryApi& memory;
     QueryApi& queries;
     RunApi& run;
     SavingApi& saving;
+
+    // These are null in a debugger without the analyses.
+    FindingApi* findings = nullptr;
+    ComparisonApi* comparison = nullptr;
+    MemoryApi* memory = nullptr;
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -115,6 +120,11 @@ class Uses {
     static Api& granted(Api& api) {
         static_assert(kGrants<Api>, "add the interface to this Uses<> list");
         return api;
+    }
+    template <typename Api>
+    static Api& granted(Api* analysis) {
+        STOPLINE_ASSERT(analysis != nullptr, "the session has its analyses");
+        return granted(*analysis);
     }
 
     const Implementations* m_all;

@@ -1,11 +1,11 @@
 #include "replay/debugger/session/inspect/array_placement.h"
 
-#include "replay/analyses/checks/findings/evidence/communicator_log.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/session/inspect/placement_search.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 #include "replay/debugger/session/language/language.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/recording/communicator_log.h"
 
 #include <QRegularExpression>
 
@@ -296,7 +296,7 @@ Result<WholeArrayPtr> placeArrays(const Arrays& arrays, const PlacementRequest& 
     return WholeArrayPtr(std::make_shared<WholeArray>(std::move(whole)));
 }
 
-void assembleArray(Uses<RankApi, InspectorApi, RecordingApi, FindingApi> session, const Arrays& arrays,
+void assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, const Arrays& arrays,
                    const QVector<RankId>& ranks, const QString& function, const PlacementRequest& request,
                    const ResultHandler<WholeArrayPtr>& handler) {
     const auto facts = std::make_shared<PlacementFacts>(PlacementFacts{ranks});
@@ -307,7 +307,7 @@ void assembleArray(Uses<RankApi, InspectorApi, RecordingApi, FindingApi> session
     }
     if (!present.isEmpty() && !session.ranks().isExternal()) {
         facts->cartesian =
-            cartesianGrid(session.recording().timeline(), session.findings().communicators(present.first()),
+            cartesianGrid(session.recording().timeline(), session.recording().communicators(present.first()),
                           present.first(), ranks);
     }
     const Countdown evaluated(

@@ -31,7 +31,7 @@ using WholeArrayPtr = std::shared_ptr<const WholeArray>;
                                                 const PlacementFacts& facts);
 
 /// Gathers the facts, and calls fitArrays(). `function` selects each rank's frame, as for evaluateAcross().
-void assembleArray(Uses<RankApi, InspectorApi, RecordingApi, FindingApi> session, const Arrays& arrays,
+void assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, const Arrays& arrays,
                    const QVector<RankId>& ranks, const QString& function, const PlacementRequest& request,
                    const ResultHandler<WholeArrayPtr>& handler);
 

@@ -16,6 +16,7 @@
 #include "replay/debugger/session/record/trace_follower.h"
 #include "replay/debugger/session/record/trace_intake.h"
 #include "replay/debugger/session/record/undo_stack.h"
+#include "replay/debugger/session/record/value_logs.h"
 
 namespace stopline::replay {
 
@@ -36,6 +37,7 @@ class RecordSystem {
     CurrentRecording recording;
     RecordingOpener opener;
     SourceLocator sources;
+    ValueLogs valueLogs;
     ProgramIo io;
     LaunchFiles launchFiles;
     UndoStack history;

@@ -6,15 +6,17 @@
 #include "replay/debugger/session/record/replay_order.h"
 #include "replay/debugger/session/record/source_locator.h"
 #include "replay/debugger/session/record/trace_follower.h"
+#include "replay/debugger/session/record/value_logs.h"
 
 namespace stopline::replay {
 
 class RecordingService final : public RecordingApi {
   public:
     RecordingService(const CurrentRecording& recording, const RecordingOpener& opener,
-                     const SourceLocator& sources, const ReplayOrder& order, TraceFollower& follower)
-        : m_recording(recording), m_opener(opener), m_sources(sources), m_order(order), m_follower(follower) {
-    }
+                     const SourceLocator& sources, ValueLogs& valueLogs, const ReplayOrder& order,
+                     TraceFollower& follower)
+        : m_recording(recording), m_opener(opener), m_sources(sources), m_valueLogs(valueLogs),
+          m_order(order), m_follower(follower) {}
 
     const Timeline& timeline() const override { return m_recording.timeline(); }
     bool hasEvents() const override { return m_recording.hasEvents(); }
@@ -27,6 +29,9 @@ class RecordingService final : public RecordingApi {
     const OrderMarks* orderMarks() const override { return m_order.marks(); }
     SourceLocation sourceOf(CallRef call) const override { return m_sources.sourceOf(call); }
     QString callText(CallRef call) const override { return m_recording.callText(call); }
+    const CommunicatorLog& communicators(RankId rank) const override {
+        return m_valueLogs.communicators(rank);
+    }
     void refreshTimeline(std::function<void()> done) override {
         m_follower.refresh(done ? std::move(done) : [] {});
     }
@@ -37,6 +42,7 @@ class RecordingService final : public RecordingApi {
     const CurrentRecording& m_recording;
     const RecordingOpener& m_opener;
     const SourceLocator& m_sources;
+    ValueLogs& m_valueLogs;
     const ReplayOrder& m_order;
     TraceFollower& m_follower;
 };

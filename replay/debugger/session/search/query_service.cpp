@@ -2,7 +2,7 @@
 
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/record_system.h"
-#include "replay/debugger/session/search/good_run/good_replay_set.h"
+#include "replay/debugger/session/search/operation/trials.h"
 #include "replay/debugger/session/search/origin/input_search.h"
 #include "replay/debugger/session/stops/stop_system.h"
 
@@ -17,10 +17,9 @@ Task<Destinations> stayDuring(Task<> task) {
 
 } // namespace
 
-QueryService::QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches,
-                           GoodChain::SessionFactory sessions)
+QueryService::QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches)
     : m_ranks(core.ranks), m_inspector(stops.inspector), m_searches(searches), m_search(searches.operation()),
-      m_sessions(std::move(sessions)), m_nans(core.ranks, record.recording, m_search) {
+      m_nans(core.ranks, record.recording, m_search) {
     connect(&m_search, &SearchOperation::cancelling, this, &QueryApi::cancelling);
     connect(&core.job, &JobScope::renewed, this, &QueryApi::jobReplaced);
 }
@@ -75,10 +74,6 @@ Task<QueryApi::RankAnswer> QueryService::writerOfLine(QString file, qsizetype nu
 
 Task<experiment::Trial> QueryService::test(RankId rank, experiment::Request request) {
     co_return co_await runTrial(m_search, rank, request);
-}
-
-std::unique_ptr<GoodReplays> QueryService::newGoodReplays() {
-    return std::make_unique<GoodReplaySet>(m_searches, m_sessions);
 }
 
 Task<Mark> QueryService::presentMark(RankId rank) {

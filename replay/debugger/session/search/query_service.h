@@ -7,8 +7,7 @@ namespace stopline::replay {
 
 class QueryService final : public QueryApi {
   public:
-    QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches,
-                 GoodChain::SessionFactory sessions);
+    QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches);
 
     Status hold(Task<> task) override;
     void setProgress(const QString& text) override;
@@ -23,7 +22,6 @@ class QueryService final : public QueryApi {
     [[nodiscard]] const OutputLog& output() const override { return m_searches.output(); }
     Task<RankAnswer> writerOfLine(QString file, qsizetype number, QString text) override;
     Task<experiment::Trial> test(RankId rank, experiment::Request request) override;
-    [[nodiscard]] std::unique_ptr<GoodReplays> newGoodReplays() override;
 
     Task<Mark> presentMark(RankId rank) override;
     [[nodiscard]] Target targetOf(const seek::Spot& spot) const override {
@@ -37,7 +35,6 @@ class QueryService final : public QueryApi {
     VariableInspector& m_inspector;
     SearchSystem& m_searches;
     SearchOperation& m_search;
-    GoodChain::SessionFactory m_sessions;
     NanScan m_nans;
 };
 

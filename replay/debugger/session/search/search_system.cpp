@@ -1,18 +1,12 @@
 #include "replay/debugger/session/search/search_system.h"
 
-#include "replay/debugger/session/search/values/background_reader.h"
-
 namespace stopline::replay {
 
-SearchSystem::SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
-                           GoodChain::SessionFactory sessions)
+SearchSystem::SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
     : m_search(core, record, stops, control), m_reverse(core, stops, control, m_search),
-      m_origin(core, record, stops, m_search, sessions), m_output(core, m_search),
-      m_verifier(core, stops, m_search), m_service(core.ranks, m_search, m_reverse, m_output, m_verifier),
-      m_comparison(core, record, m_search, m_origin, sessions),
-      m_pastValues(core, record, stops, m_search, [this, &core, sessions = std::move(sessions)] {
-          return std::make_shared<BackgroundReader>(core.ranks, m_search, m_comparison, sessions);
-      }) {
+      m_origin(core, record, stops, m_search), m_output(core, m_search), m_verifier(core, stops, m_search),
+      m_service(core.ranks, m_search, m_reverse, m_output, m_verifier),
+      m_pastValues(core, record, stops, m_search) {
     QObject::connect(&core.job, &JobScope::renewed, &m_origin, &OriginCommands::clear);
     QObject::connect(&m_origin, &OriginCommands::changed, &core.events, &SessionEvents::originChanged);
 }

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "replay/debugger/session/control/control_system.h"
-#include "replay/debugger/session/search/good_run/reference_comparison.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/search/origin/origin_commands.h"
 #include "replay/debugger/session/search/reverse/output_moments.h"
@@ -14,13 +13,11 @@ namespace stopline::replay {
 /// Searches of the past: reverse execution, the origin of a value, and the statement that printed a line.
 class SearchSystem {
   public:
-    SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
-                 GoodChain::SessionFactory sessions);
+    SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
 
     [[nodiscard]] SearchApi& searchApi() { return m_service; }
     [[nodiscard]] OriginApi& originApi() { return m_origin; }
-    [[nodiscard]] ComparisonApi& comparisonApi() { return m_comparison; }
-    [[nodiscard]] PastValuesApi& pastValuesApi() { return m_pastValues; }
+    [[nodiscard]] PastValueSearch& pastValues() { return m_pastValues; }
     [[nodiscard]] const OutputMoments& output() const { return m_output; }
     [[nodiscard]] OriginCommands& originCommands() { return m_origin; }
     [[nodiscard]] SearchOperation& operation() { return m_search; }
@@ -33,7 +30,6 @@ class SearchSystem {
     OutputMoments m_output;
     ReplayVerifier m_verifier;
     SearchService m_service;
-    ReferenceComparison m_comparison;
     PastValueSearch m_pastValues;
 };
 

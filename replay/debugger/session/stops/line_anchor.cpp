@@ -2,7 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/source_file.h"
-#include "replay/analyses/comparison/differences/source_versions.h"
+#include "replay/model/source_versions/source_versions.h"
 
 #include <QFile>
 #include <QIODevice>

@@ -1,20 +1,11 @@
 #include "replay/debugger/session/search/origin/file_passage.h"
 
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/session/api/comparison_api.h"
-#include "replay/debugger/session/search/good_run/good_chain.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/search/origin/input_search.h"
 #include "replay/model/describe/words.h"
 
-#include <QFileInfo>
-
 namespace stopline::replay {
-
-void FilePassage::useGoodRun(const ComparisonApi& comparison, GoodChain& good) {
-    m_comparison = &comparison;
-    m_good = &good;
-}
 
 Task<FilePassage::Outcome> FilePassage::extend(Task<Outcome> search) {
     constexpr int kMostFiles = 100; // equal data of two ranks can lead in a circle
@@ -30,8 +21,11 @@ Task<FilePassage::Outcome> FilePassage::extend(Task<Outcome> search) {
             Task<std::optional<Writer>> finding = findInThisRun(outcome.chain.links.last(), source->number);
             writer = co_await finding;
         }
+        if (!writer && !m_continuation) {
+            break;
+        }
         if (!writer) {
-            Task<Outcome> passing = passIntoGoodRun(outcome, *source);
+            Task<Outcome> passing = m_continuation(outcome, *source);
             co_return co_await passing;
         }
         const std::optional<OriginChoice> number = addWrite(outcome.chain, *source, *writer);
@@ -74,18 +68,6 @@ Task<std::optional<FilePassage::Writer>> FilePassage::findInThisRun(OriginLink r
     co_return best;
 }
 
-Task<std::optional<FilePassage::Writer>> FilePassage::findInGoodRun(inputs::ReadNumber number) {
-    const seek::Query query = number;
-    const QString recording = m_comparison->options().reference;
-    std::optional<Writer> writer;
-    for (int rank = 0; !writer && (rank == 0 || rank < m_good->recording().timeline().rankCount()); ++rank) {
-        Task<seek::Answer> asking = m_good->require(recording, RankId(rank), query);
-        const seek::Answer answer = co_await asking;
-        writer = writerIn(RankId(rank), answer);
-    }
-    co_return writer;
-}
-
 std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inputs::Source& source,
                                                   const Writer& writer) {
     OriginLink& read = chain.links.last();
@@ -120,51 +102,6 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
     return OriginChoice{.rank = writer.rank,
                         .scalar = number,
                         .query = {seek::OriginRequest::Kind::Operand, numbers.front().moment, number.cell}};
-}
-
-Task<FilePassage::Outcome> FilePassage::passIntoGoodRun(Outcome outcome, inputs::Source source) {
-    const QString recording = m_comparison != nullptr ? m_comparison->options().reference : QString();
-    if (!QFileInfo(recording).isFile()) {
-        co_return outcome;
-    }
-    OriginChain& chain = outcome.chain;
-    Task<std::optional<Writer>> finding = findInGoodRun(source.number);
-    const Result<std::optional<Writer>> found = co_await attempt(std::move(finding));
-    if (!found) {
-        chain.notes
-            << tr("the good run was not searched for a write of that file: %1").arg(found.error().text);
-    }
-    if (!found || !found.value()) {
-        co_return outcome;
-    }
-    const Writer& writer = *found.value();
-    const qsizetype first = chain.links.size();
-    const std::optional<OriginChoice> number = addWrite(chain, source, writer);
-    outcome.lastQuery.reset();
-    if (number) {
-        Future<Result<OriginChain>> followed;
-        m_good->startAlone(recording, *number);
-        m_good->whenReady(followed.handler());
-        const Result<OriginChain> good = co_await followed;
-        co_await nextTurn();
-        if (good) {
-            chain.links << good.value().links;
-            chain.notes << good.value().notes;
-            chain.summary = good.value().summary;
-        } else {
-            chain.notes << tr("the number is not followed in the good run: %1").arg(good.error().text);
-        }
-    }
-    for (qsizetype i = first; i < chain.links.size(); ++i) {
-        chain.links[i].target.reset();
-        chain.links[i].what.prepend(tr("in the good run, "));
-    }
-    if (number) {
-        chain.notes
-            << tr("`good chain rank %1` lists the operands of the last link, and `good operand` goes on")
-                   .arg(rankText(m_good->rank()));
-    }
-    co_return outcome;
 }
 
 } // namespace stopline::replay

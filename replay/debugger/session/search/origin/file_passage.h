@@ -7,8 +7,6 @@
 
 namespace stopline::replay {
 
-class ComparisonApi;
-class GoodChain;
 class RankTable;
 
 class FilePassage {
@@ -16,35 +14,34 @@ class FilePassage {
 
   public:
     using Outcome = ChainSearch::Outcome;
-
-    FilePassage(const RankTable& ranks, const SearchOperation& search, const ChainSearch& extension)
-        : m_ranks(ranks), m_search(search), m_extension(extension) {}
-
-    /// `good` is the replay in which `good operand` goes on.
-    void useGoodRun(const ComparisonApi& comparison, GoodChain& good);
-    /// Goes on for as long as the chain ends at a file that this run has written, and once into the good run.
-    Task<Outcome> extend(Task<Outcome> search);
-
-  private:
+    /// Extends a chain that ends at a file which this run has not written.
+    using Continuation = std::function<Task<Outcome>(Outcome, inputs::Source)>;
     struct Writer {
         RankId rank;
         seek::Answer answer;
         experiment::LineWrites writes;
     };
 
+    FilePassage(const RankTable& ranks, const SearchOperation& search, const ChainSearch& extension)
+        : m_ranks(ranks), m_search(search), m_extension(extension) {}
+
+    void setContinuation(Continuation continuation) { m_continuation = std::move(continuation); }
+    /// Goes on for as long as the chain ends at a file that this run has written, and then once through the
+    /// continuation.
+    Task<Outcome> extend(Task<Outcome> search);
+
     [[nodiscard]] static std::optional<Writer> writerIn(RankId rank, const seek::Answer& answer);
-    Task<std::optional<Writer>> findInThisRun(OriginLink read, inputs::ReadNumber number) const;
-    Task<std::optional<Writer>> findInGoodRun(inputs::ReadNumber number);
-    /// Returns the written number, if it is known.
+    /// Adds the link of the write. Returns the written number, if it is known.
     static std::optional<OriginChoice> addWrite(OriginChain& chain, const inputs::Source& source,
                                                 const Writer& writer);
-    Task<Outcome> passIntoGoodRun(Outcome outcome, inputs::Source source);
+
+  private:
+    Task<std::optional<Writer>> findInThisRun(OriginLink read, inputs::ReadNumber number) const;
 
     const RankTable& m_ranks;
     const SearchOperation& m_search;
     const ChainSearch& m_extension;
-    const ComparisonApi* m_comparison = nullptr;
-    GoodChain* m_good = nullptr;
+    Continuation m_continuation;
 };
 
 } // namespace stopline::replay

@@ -1,7 +1,6 @@
 #include "replay/debugger/session/search/origin/origin_commands.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/debugger/chains/good_operands.h"
 #include "replay/debugger/chains/operand_choices.h"
 #include "replay/debugger/chains/python_operands.h"
 #include "replay/debugger/job/frames/user_frames.h"
@@ -34,14 +33,17 @@ bool continuesChain(const OriginChain& chain, const Scalar& value) {
 
 } // namespace
 
-OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
-                               GoodChain::SessionFactory sessions)
+OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
     : m_ranks(core.ranks), m_targets(stops.targets), m_inspector(stops.inspector), m_search(search),
       m_extension(record.recording, search), m_calls(core.ranks, search, stops.inspector),
-      m_locator(core.ranks, search, stops.inspector), m_nans(core.ranks, record.recording, search),
-      m_goodChain(std::move(sessions)) {
+      m_locator(core.ranks, search, stops.inspector), m_nans(core.ranks, record.recording, search) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
     connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
+}
+
+void OriginCommands::setCompanion(ChainCompanion* companion) {
+    m_reading.cancel();
+    m_companion = companion != nullptr ? companion : &m_noCompanion;
 }
 
 void OriginCommands::clear() {
@@ -50,8 +52,7 @@ void OriginCommands::clear() {
     m_current.reset();
     m_lastQuery.reset();
     m_reading.cancel();
-    m_comparison.cancel();
-    m_goodChain.close();
+    m_companion->close();
     setRepeats(false);
     emit changed();
 }
@@ -119,17 +120,19 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     return m_search.begin(Verb::Origin, followSent(senders, scalar, good, {}));
 }
 
-Status OriginCommands::startAtDifference(const compare::Difference& difference, const Scalar& scalar,
-                                         const GoodRun& good) {
-    STOPLINE_ASSERT(!difference.senders.empty(), "a value that is followed has a sender");
-    return m_search.begin(Verb::Origin, followSent(difference.senders, scalar, good, difference));
+Status OriginCommands::startAtDifference(const std::vector<Sender>& senders, const Scalar& scalar,
+                                         const GoodRun& good, const std::function<void()>& onBegun) {
+    STOPLINE_ASSERT(!senders.empty(), "a value that is followed has a sender");
+    return m_search.begin(Verb::Origin, followSent(senders, scalar, good, onBegun));
 }
 
 Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
-                                              std::optional<compare::Difference> difference) {
+                                              std::function<void()> onBegun) {
     setRepeats(false);
-    adoptGoodRun(good);
-    m_test.begin(good, difference);
+    m_companion->begin(good, m_findSource);
+    if (onBegun) {
+        onBegun();
+    }
     const Sender& first = senders.front();
     const EventIndex call(first.element.event);
     OriginChain chain;
@@ -141,7 +144,7 @@ Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scala
                         tr("value of %1").arg(scalar.expression),
                         Target{{call, false}, {}}});
     if (senders.size() > 1) {
-        m_goodChain.stop();
+        m_companion->stop();
         Task<Destinations> listing = adopt(m_extension.offer(chain, scalar, senders, good));
         co_return co_await listing;
     }
@@ -157,14 +160,8 @@ Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
     choice.query.sent = call.element;
     choice.query.compares = true;
     choice.goodSender = good.senders.at(0);
-    adoptGoodRun(good);
+    m_companion->begin(good, m_findSource);
     return startWith(choice);
-}
-
-void OriginCommands::adoptGoodRun(const GoodRun& good) {
-    m_goodRun = good;
-    m_comparison.begin(good, m_findSource);
-    m_test.begin(good, {});
 }
 
 Status OriginCommands::startWith(const OriginChoice& choice) {
@@ -218,8 +215,8 @@ Status OriginCommands::startWithCounterpart(const OriginChoice& choice, const Or
 Task<Destinations> OriginCommands::followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good) {
     setRepeats(false);
     m_reading.cancel();
-    adoptGoodRun(good);
-    m_goodChain.start(good.recording, theirs);
+    m_companion->begin(good, m_findSource);
+    m_companion->startAt(theirs);
     OriginChain chain;
     chain.compares = true;
     co_return co_await adopt(m_extension.extend(chain, choice));
@@ -233,7 +230,7 @@ Task<Destinations> OriginCommands::followStop(RankId rank, EventIndex call, Even
                                               GoodRun good) {
     setRepeats(false);
     m_reading.cancel();
-    adoptGoodRun(good);
+    m_companion->begin(good, m_findSource);
     const Result<Mark> found = co_await m_search.markOf(m_ranks.live(rank));
     const Mark stop = co_await found;
     const RankView view = m_ranks.live(rank)->view();
@@ -321,7 +318,7 @@ Status OriginCommands::showTerm(quint64 term) {
     // In a comparison, only the other run may have that term.
     const bool mayLack = m_lastQuery && m_chain.compares &&
                          (term <= terms + 1 || term == seek::kLastUpdate) &&
-                         (reading() || !m_goodChain.active());
+                         (reading() || !m_companion->active());
     if (term == 0 || (term > terms && !mayLack)) {
         return Error{ErrorCode::Unavailable, terms == 0 ? tr("the last link is no sum")
                                                         : tr("choose a term from 1 to %1").arg(terms)};
@@ -338,10 +335,7 @@ Task<Destinations> OriginCommands::followTerm(quint64 term) {
         co_return failure(tr("the last link is no sum"));
     }
     m_reading.cancel();
-    m_comparison.cancel();
-    if (m_goodChain.active()) {
-        m_goodChain.showTerm(term);
-    }
+    m_companion->showTerm(term);
     Task<Destinations> search = adopt(m_extension.repeat(m_chain, *m_lastQuery, term));
     co_return co_await search;
 }
@@ -378,8 +372,7 @@ Status OriginCommands::returnTo(qsizetype link) {
     }
     if (link + 1 < m_chain.links.size()) {
         m_reading.cancel();
-        m_comparison.cancel();
-        m_goodChain.stop();
+        m_companion->stop();
         Fork fork = std::move(m_forks.extract(link).mapped());
         fork.chain.links = m_chain.links.first(link + 1);
         m_chain = std::move(fork.chain);
@@ -397,20 +390,7 @@ Task<Destinations> OriginCommands::visitLink(qsizetype number, OriginLink link) 
 
 Task<Destinations> OriginCommands::extend(OriginChain chain, OriginChoice choice) {
     m_reading.cancel();
-    m_comparison.cancel();
-    if (OriginChoice theirs = choice; choice.goodSender) {
-        theirs.rank = choice.goodSender->rank;
-        theirs.query.sent = choice.goodSender->element;
-        m_goodChain.start(m_goodRun.recording, theirs);
-    } else if (choice.good && choice.good->query && m_goodChain.active()) {
-        theirs.rank = m_goodChain.rank();
-        theirs.query = *choice.good->query;
-        m_goodChain.start(m_goodRun.recording, theirs);
-    } else if (choice.good && m_goodChain.active()) {
-        choice.good->stays ? void() : m_goodChain.follow(choice.good->choice);
-    } else {
-        m_goodChain.stop();
-    }
+    m_companion->follow(choice);
     Task<ChainSearch::Outcome> search = m_extension.extend(chain, choice);
     // A chain without links repeats one that `explain` or a comparison has found.
     Task<Destinations> adopting =
@@ -436,7 +416,7 @@ void OriginCommands::onFinished(bool ok) {
         setRepeats(false);
     }
     if (!ok && outcome) { // neither the good run's chain nor the last query fits the chain now
-        m_goodChain.stop();
+        m_companion->stop();
         m_chain.partialSums.clear();
     }
     if (!ok || (!outcome && !visited)) {
@@ -458,12 +438,11 @@ void OriginCommands::onFinished(bool ok) {
 }
 
 void OriginCommands::onCancelling() {
-    const bool compares = reading() && m_goodChain.active();
+    const bool compares = reading() && m_companion->active();
     const bool betweenSearches = (m_repeats || compares) && !m_search.active();
     setRepeats(false);
     if (compares) {
-        m_comparison.cancel();
-        m_goodChain.stop();
+        m_companion->stop();
         m_reading.cancel();
         emit changed();
     }
@@ -507,7 +486,7 @@ Task<bool> OriginCommands::completeLastLink() {
     } else if (last.kind == Kind::Called) {
         addOperands(m_chain, answer, {}, m_chain.kind);
     }
-    if (!m_goodChain.active()) {
+    if (!m_companion->active()) {
         co_return true;
     }
     co_return co_await compareWithGoodRun();
@@ -560,67 +539,25 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     co_return Unit{};
 }
 
-Future<Result<OriginChain>> OriginCommands::awaitGoodRun() {
-    m_search.setSeriesProgress(tr("%1: following the value in the good run").arg(verbName(Verb::Origin)));
-    Future<Result<OriginChain>> good;
-    m_goodChain.whenReady(good.handler());
-    return good;
-}
-
 Task<bool> OriginCommands::compareStop(seek::Mark stop, EventIndex call, EventIndex goodCall) {
-    m_goodChain.prepare(m_goodRun.recording, m_chain.links.last().rank);
-    const Result<OriginChain> good = co_await awaitGoodRun();
-    if (good) {
-        m_chain = co_await m_comparison.compareStop(m_chain, stop, call, goodCall);
-    } else {
-        m_chain.notes << tr("the good run cannot be replayed: %1").arg(good.error().text);
-    }
+    co_await m_companion->compareStop(m_chain, stop, call, goodCall);
     co_return true;
 }
 
 Task<bool> OriginCommands::compareWithGoodRun() {
-    Result<OriginChain> good = co_await awaitGoodRun();
-    // Runs of different layouts copy a value at different places.
-    // In a steady state, the good run's updates only look like copies.
-    const auto isSameUpdate = [this](const OriginChain& theirs) {
-        return !m_chain.copiedChoice() && theirs.links.last().placeText() == m_chain.links.last().placeText();
-    };
-    while (good && !m_goodRun.sameLayout && good.value().copiedChoice() && !isSameUpdate(good.value())) {
-        m_goodChain.follow(*good.value().copiedChoice());
-        good = co_await awaitGoodRun();
+    std::optional<OriginChoice> choice;
+    if (m_lastQuery) {
+        choice = m_lastQuery->choice;
     }
-    if (!good) {
-        m_chain.notes << tr("the operands of link %1 are not compared with the good run: %2")
-                             .arg(m_chain.links.size())
-                             .arg(good.error().text);
+    const ChainCompanion::Comparison comparison = co_await m_companion->compare(m_chain, choice);
+    if (comparison.hasFailed) {
         m_repeats = false;
-        co_return true;
     }
-    const quint64 term = m_chain.term == 0 ? termToCompare(good.value()) : 0;
-    if (term != 0) {
+    if (comparison.termFirst != 0) {
         co_await nextTurn();
-        co_return !m_goodChain.active() || !showTerm(term);
+        co_return !m_companion->active() || !showTerm(comparison.termFirst);
     }
-    m_chain = co_await m_comparison.compare(m_chain, good.value());
-    if (m_lastQuery) {
-        m_chain = co_await m_test.chooseOperand(m_chain, good.value(), m_lastQuery->choice);
-    }
-    if (m_lastQuery) {
-        m_test.addLink(m_chain, good.value(), m_lastQuery->choice);
-    }
-    m_chain = co_await m_test.judge(m_chain, good.value());
     co_return true;
-}
-
-quint64 OriginCommands::termToCompare(const OriginChain& good) const {
-    // A series of updates ends at an MPI call, which one of the layouts may not need.
-    if (!m_goodRun.sameLayout && m_chain.partialSums.empty() != good.partialSums.empty()) {
-        return seek::kLastUpdate;
-    }
-    // The largest terms of two runs need not be the same ones.
-    const bool hasTerms =
-        !endInOtherFunctions(m_chain, good) && (m_goodRun.sameLayout || !good.partialSums.empty());
-    return hasTerms ? firstDifferingTerm(m_chain, good, m_goodRun.differs) : 0;
 }
 
 } // namespace stopline::replay

@@ -1,14 +1,14 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
+#include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/chains/origin_chain.h"
 #include "replay/debugger/session/api/origin_api.h"
-#include "replay/debugger/session/search/good_run/chain_comparison.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
+#include "replay/debugger/session/search/origin/chain_companion.h"
 #include "replay/debugger/session/search/origin/chain_search.h"
 #include "replay/debugger/session/search/origin/file_passage.h"
 #include "replay/debugger/session/search/origin/nan_scan.h"
-#include "replay/debugger/session/search/origin/verdict_test.h"
 #include "replay/debugger/session/search/values/call_evaluator.h"
 #include "replay/debugger/session/search/values/value_locator.h"
 #endif
@@ -25,8 +25,11 @@ class VariableInspector;
 class OriginCommands final : public QObject, public OriginApi {
     Q_OBJECT
   public:
-    OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
-                   GoodChain::SessionFactory sessions);
+    OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);
+
+    /// With null, chains are compared with no other run. The companion must be removed before it is
+    /// destroyed.
+    void setCompanion(ChainCompanion* companion);
 
     Status start(RankId rank, const QString& expression) override;
     Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
@@ -34,9 +37,9 @@ class OriginCommands final : public QObject, public OriginApi {
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
     Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) override;
-    /// As startAtSent(), for a value that a comparison has found.
-    Status startAtDifference(const compare::Difference& difference, const Scalar& scalar,
-                             const GoodRun& good);
+    /// As startAtSent(). `onBegun` is called once the companion has begun the new chain.
+    Status startAtDifference(const std::vector<Sender>& senders, const Scalar& scalar, const GoodRun& good,
+                             const std::function<void()>& onBegun);
     /// Follows a value together with its counterpart in a run of another layout.
     Status startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs, const GoodRun& good);
     /// Starts where a live rank has failed or is paused. `call` is its last one with a counterpart.
@@ -52,11 +55,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Status findTarget(RankId rank, const QString& expression, const TargetHandler& handler) override;
 
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
-    /// Only while the chain is compared with one.
-    [[nodiscard]] const OriginChain& goodChain() const { return m_goodChain.chain(); }
-    void shareGoodReplay(const GoodChain& other) { m_goodChain.shareReplayOf(other); }
     [[nodiscard]] FilePassage& files() { return m_files; }
-    [[nodiscard]] const VerdictTest& verdictTest() const { return m_test; }
     [[nodiscard]] const ChainSearch& extension() const { return m_extension; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] std::optional<qsizetype> current() const override { return m_current; }
@@ -74,7 +73,7 @@ class OriginCommands final : public QObject, public OriginApi {
     // The tasks of the operations.
     Task<Destinations> followExpression(RankId rank, QString expression);
     Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
-                                  std::optional<compare::Difference> difference);
+                                  std::function<void()> onBegun);
     Task<Destinations> followAfresh(OriginChoice choice);
     Task<Destinations> followInPart(QVector<OriginLink> links, OriginChoice choice);
     Task<Destinations> followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good);
@@ -97,14 +96,10 @@ class OriginCommands final : public QObject, public OriginApi {
     Task<bool> compareStop(seek::Mark stop, EventIndex call, EventIndex goodCall);
     Task<bool> followLikelyChoice();
     Task<> nameOperands(const seek::Answer& answer);
-    Future<Result<OriginChain>> awaitGoodRun();
-    /// The term of a sum that both runs must show before they are compared, or 0.
-    [[nodiscard]] quint64 termToCompare(const OriginChain& good) const;
 
     void onFinished(bool ok);
     void onCancelling();
     void setRepeats(bool repeats);
-    void adoptGoodRun(const GoodRun& good);
 
     const RankTable& m_ranks;
     const RankTargets& m_targets;
@@ -115,10 +110,8 @@ class OriginCommands final : public QObject, public OriginApi {
     CallEvaluator m_calls;
     ValueLocator m_locator;
     NanScan m_nans;
-    GoodChain m_goodChain;
-    ChainComparison m_comparison{m_ranks, m_goodChain};
-    GoodRun m_goodRun;
-    VerdictTest m_test{m_search, m_goodChain};
+    ChainCompanion m_noCompanion;
+    ChainCompanion* m_companion = &m_noCompanion;
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;
     /// What was known when a link was the last one. Its chain is stored without the links.

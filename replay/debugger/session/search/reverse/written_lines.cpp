@@ -1,12 +1,13 @@
 #include "replay/debugger/session/search/reverse/written_lines.h"
 
 #include "replay/debugger/session/core/core.h"
-#include "replay/debugger/session/search/good_run/comparison_worker.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/experiment_protocol.h"
 #include "replay/protocol/written_line.h"
 
 #include <QDir>
+
+#include <thread>
 
 namespace stopline::replay {
 
@@ -14,7 +15,7 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, MainThreadCalls& calls) {
+Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, const std::stop_token& stop) {
     constexpr qint64 kContext = experiment::WrittenLine::kContextBytes;
     QFile file(wanted.file);
     if (!QFileInfo(file).isFile() || !file.open(QIODevice::ReadOnly)) {
@@ -24,7 +25,9 @@ Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, MainThr
     int count = 0;
     qsizetype number = 0;
     for (QByteArray line = file.readLine(); !line.isEmpty(); line = file.readLine()) {
-        calls.throwIfCancelled();
+        if (stop.stop_requested()) {
+            return Error{ErrorCode::Cancelled, u"cancelled"_s};
+        }
         ++number;
         if (line.contains(text) && (wanted.number != 0 ? number == wanted.number : ++count == wanted.nth)) {
             const qint64 begin = file.pos() - line.size();
@@ -43,15 +46,12 @@ Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, MainThr
 
 Task<experiment::WrittenLine> readLineInBackground(LineOfFile wanted) {
     QObject context;
-    ComparisonWorker worker(context);
     Future<Result<experiment::WrittenLine>> read;
-    const auto done = read.handler();
-    worker.renew();
-    worker.run(
-        [wanted, done, calls = worker.calls()](const ComparisonWorker::Post& post) {
-            post([done, line = readLineOfFile(wanted, *calls)] { done(line); });
-        },
-        [done](const QString& why) { done(failure(why)); });
+    // If the task is cancelled, the thread ends first, and then the context drops its answer.
+    const std::jthread reader([&context, &wanted, done = read.handler()](const std::stop_token& stop) {
+        QMetaObject::invokeMethod(
+            &context, [done, line = readLineOfFile(wanted, stop)] { done(line); }, Qt::QueuedConnection);
+    });
     const Result<experiment::WrittenLine> line = co_await read;
     co_await nextTurn(); // the context has called back
     co_return line;

@@ -1,29 +1,18 @@
 #include "replay/debugger/session/search/values/background_reader.h"
 
 #include "gdbmi/source/kept_sources.h"
-#include "replay/analyses/comparison/differences/run_pair.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/debugger/session/search/values/scans.h"
 #include "replay/debugger/session/steps/python_outline.h"
 #include "replay/protocol/background_protocol.h"
-#include "replay/protocol/experiment_protocol.h"
 
 #include <QDir>
-#include <QFileInfo>
 #include <QScopeGuard>
 
 namespace stopline::replay {
 
 namespace {
-
-template <typename Data>
-Result<Data> dataOfAnswer(const seek::Answer& answer) {
-    if (std::optional<Data> data = answer.result.as<Data>()) {
-        return *std::move(data);
-    }
-    return failure(QObject::tr("a rank sent an answer that cannot be read"));
-}
 
 QStringList doubtsOfAnswer(RankId rank, const seek::Answer& answer) {
     QStringList doubts;
@@ -55,25 +44,6 @@ std::vector<int> unvisitedStatements(const std::vector<PythonStatement>& outline
     }
     return lines;
 }
-
-/// Lines of one file, with those of the good run's version; 0 where that has none.
-struct MatchedLines {
-    std::string file;
-    std::map<int, int> lines = {};
-    std::string goodFile = {};
-
-    void match(parting::RunPair& runs) try {
-        for (auto& [own, good] : lines) {
-            const parting::Statement found = runs.sources().at(parting::Run::Bad, file, own);
-            if (found.state != parting::Statement::State::Alone) {
-                good = std::min(found.other().first + own - found.own().first, found.other().last);
-                goodFile = found.other().file;
-            }
-        }
-    } catch (const compare::CompareError&) {
-        goodFile.clear();
-    }
-};
 
 } // namespace
 
@@ -107,98 +77,23 @@ Task<CallNotes> BackgroundReader::readCall(CallQuestion question) {
     query.mark = co_await m_search.currentMark(question.rank);
     const seek::Answer answer = co_await ask(question.rank, query);
     const auto reading = dataOfAnswer<seek::CallReading>(answer);
-    m_reading = co_await reading;
-    m_question = std::move(question);
-    m_notes = notesOf(m_question, m_reading);
-    m_notes.doubts = doubtsOfAnswer(m_question.rank, answer);
-    co_return m_notes;
+    m_last.reading = co_await reading;
+    m_last.question = std::move(question);
+    m_last.notes = notesOf(m_last.question, m_last.reading);
+    m_last.notes.doubts = doubtsOfAnswer(m_last.question.rank, answer);
+    co_return m_last.notes;
 }
 
-bool BackgroundReader::hasGoodRun() const {
-    return QFileInfo(m_comparison.options().reference).isFile();
-}
-
-Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank, bool inBackground) {
-    if (!hasGoodRun()) {
-        co_return failure(QObject::tr("no recording of a good run has been chosen"));
-    }
-    const QString recording = m_comparison.options().reference;
-    const std::tuple wanted(recording, QFileInfo(recording).lastModified(), rank);
-    if (std::exchange(m_replayed, wanted) != wanted) {
-        m_good.emplace(m_ranks, m_search, m_comparison, m_sessions);
-        if (inBackground) {
-            m_good->paths().stayInBackground();
-        }
-        m_good->chain().prepare(recording, rank);
-    }
-    co_await m_good->awaitReplay();
-    const auto endWorker = qScopeGuard([this] { m_good->paths().cancel(); });
-    const seek::Spot own = co_await m_good->ownPlace(rank);
-    co_return co_await m_good->counterpartOf(rank, own);
+Error BackgroundReader::noGoodRun() {
+    return failure(QObject::tr("no recording of a good run has been chosen"));
 }
 
 Task<CallNotes> BackgroundReader::compareCall() {
-    const RankId rank = m_question.rank;
-    const seek::Spot place = co_await findGoodPlace(rank, true);
-    const auto endWorker = qScopeGuard([this] { m_good->paths().cancel(); });
-    const QString recording = m_comparison.options().reference;
-    seek::Mark moment = place.moment;
-    if (place.pc == 0) { // in an MPI call
-        const Mark own = co_await m_search.currentMark(rank);
-        moment = own.hops.empty() ? Mark{own.calls} : Mark::endOf(own.calls);
-        const seek::Query spot = experiment::Request{experiment::Request::Kind::Spot, {}, {moment}};
-        const seek::Query goodSpot = seek::inBackground(spot);
-        const seek::Answer here = co_await ask(rank, spot);
-        const seek::Answer there = co_await m_good->chain().require(recording, rank, goodSpot);
-        if (here.spot.event != there.spot.event) {
-            co_return failure(
-                QObject::tr("it has made other library calls up to this MPI call; step to a line"));
-        }
-    }
-    seek::ReadingRequest request = requestFor(m_question);
-    request.frame = m_reading.frame;
-    request.onlyRecent = false;
-    request.loops = m_reading.loops;
-    std::erase_if(request.loops, [](const seek::ReadLoop& loop) { return loop.count == 0; });
-    m_reading.loops = request.loops;
-
-    const auto matched = std::make_shared<MatchedLines>();
-    matched->file = QDir::cleanPath(m_question.frames.last().fullName).toStdString();
-    std::map<int, int>& lines = matched->lines;
-    lines[request.line] = 0;
-    for (const auto& [line, note] : m_notes.lines) {
-        lines[line] = 0;
-    }
-    for (const seek::ReadLoop& loop : request.loops) {
-        lines[loop.last] = 0;
-    }
-    const std::function<void(parting::RunPair&)> work = std::bind_front(&MatchedLines::match, matched);
-    co_await m_good->paths().examine(work);
-    request.fileName = QFileInfo(QString::fromStdString(matched->goodFile)).fileName().toStdString();
-    request.line = lines.at(request.line);
-    for (seek::ReadLoop& loop : request.loops) {
-        loop = {lines.at(loop.head), lines.at(loop.head) + loop.body - loop.head, lines.at(loop.last),
-                loop.shown};
-    }
-    const seek::Query query = seek::inBackground({request, moment});
-    const seek::Answer answer = co_await m_good->chain().require(recording, rank, query);
-    const auto reading = dataOfAnswer<seek::CallReading>(answer);
-    const seek::CallReading good = co_await reading;
-    if (matched->goodFile.empty() || good.loops.size() != request.loops.size() ||
-        good.isBlurred != m_reading.isBlurred) {
-        co_return failure(
-            QObject::tr("its version of this function has other loops or another optimisation"));
-    }
-    CallNotes notes = m_notes;
-    addGoodValues(notes, m_reading, good, lines);
-    co_return notes;
+    co_return noGoodRun();
 }
 
-Task<std::shared_ptr<const Implementations>> BackgroundReader::visitGoodRun(RankId rank) {
-    const seek::Spot place = co_await findGoodPlace(rank, false); // the user has asked for it
-    m_good->chain().goTo(place);
-    co_await m_good->awaitReplay();
-    co_return m_good->session();
+Task<std::shared_ptr<const Implementations>> BackgroundReader::visitGoodRun(RankId /*rank*/) {
+    co_return noGoodRun();
 }
 
 Task<seek::Answer> BackgroundReader::countIn(RankId rank, seek::CountRequest request) const {

@@ -1,43 +1,52 @@
 #pragma once
 
 #include "replay/debugger/session/reading/call_notes.h"
-#include "replay/debugger/session/search/good_run/good_places.h"
-
-#include <QDateTime>
+#include "replay/debugger/session/search/operation/search_operation.h"
 
 namespace stopline::replay {
 
-/// It has its own replay of the good run, so that it disturbs no command.
-class BackgroundReader final : public RunReader {
+/// Reads the past of the session's own ranks with queries that give way to all others. The view that has
+/// asked ScanApi for it owns it, and must destroy it before the session.
+class BackgroundReader : public RunReader {
   public:
-    BackgroundReader(const RankTable& ranks, SearchOperation& search, const ComparisonApi& comparison,
-                     GoodChain::SessionFactory sessions)
-        : m_ranks(ranks), m_search(search), m_comparison(comparison), m_sessions(std::move(sessions)) {}
+    BackgroundReader(const RankTable& ranks, const SearchOperation& search)
+        : m_ranks(ranks), m_search(search) {}
 
     Task<CallNotes> readCall(CallQuestion question) override;
-    [[nodiscard]] bool hasGoodRun() const override;
-    Task<CallNotes> compareCall() override;
     Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks,
                                 std::map<RankId, seek::ScanRange> ranges) override;
+
+    // The analyses override these.
+    [[nodiscard]] bool hasGoodRun() const override { return false; }
+    Task<CallNotes> compareCall() override;
     Task<std::shared_ptr<const Implementations>> visitGoodRun(RankId rank) override;
 
-  private:
+  protected:
+    /// The question and the results of one readCall().
+    struct ReadCall {
+        CallQuestion question;
+        seek::CallReading reading;
+        CallNotes notes;
+    };
+
+    [[nodiscard]] const ReadCall& lastCall() const { return m_last; }
     /// The answer's error ends the task.
     Task<seek::Answer> ask(RankId rank, seek::Query query) const;
+    [[nodiscard]] static Error noGoodRun();
+    template <typename Data>
+    static Result<Data> dataOfAnswer(const seek::Answer& answer) {
+        if (std::optional<Data> data = answer.result.as<Data>()) {
+            return *std::move(data);
+        }
+        return failure(QObject::tr("a rank sent an answer that cannot be read"));
+    }
+
+  private:
     Task<seek::Answer> countIn(RankId rank, seek::CountRequest request) const;
-    /// A reader keeps the priority of its first use.
-    Task<seek::Spot> findGoodPlace(RankId rank, bool inBackground);
 
     const RankTable& m_ranks;
-    SearchOperation& m_search;
-    const ComparisonApi& m_comparison;
-    GoodChain::SessionFactory m_sessions;
-    std::optional<GoodPlaces> m_good;
-    std::tuple<QString, QDateTime, RankId> m_replayed{{}, {}, RankId(0)}; ///< by `m_good`
-    // Of the last readCall().
-    CallQuestion m_question;
-    seek::CallReading m_reading;
-    CallNotes m_notes;
+    const SearchOperation& m_search;
+    ReadCall m_last;
 };
 
 } // namespace stopline::replay

@@ -6,11 +6,10 @@
 
 namespace stopline::replay {
 
-PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
-                                 Scans::ReaderFactory readers)
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
     : m_signals(core.events), m_recording(record.recording), m_search(search),
       m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search),
-      m_scans(core, record.recording, stops, search, std::move(readers)) {
+      m_scans(core, record.recording, stops, search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_scan.cancel();
         m_values = {};

@@ -10,14 +10,13 @@ namespace stopline::replay {
 /// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
 class PastValueSearch final : public QObject, public PastValuesApi {
   public:
-    PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
-                    Scans::ReaderFactory readers);
+    PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);
 
     Status start(const VisitQuery& query) override;
     Status scan(const VisitQuery& query) override;
     [[nodiscard]] const Status& result() const override { return m_result; }
     void adopt(PastValues rows) override;
-    [[nodiscard]] ScanApi& scans() override { return m_scans; }
+    [[nodiscard]] Scans& scans() override { return m_scans; }
     Status goTo(RankId rank, std::size_t index) override;
     [[nodiscard]] const PastValues& values() const override { return m_values; }
     [[nodiscard]] bool searching() const override { return m_searching || m_scan.active(); }

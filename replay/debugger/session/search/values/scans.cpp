@@ -3,6 +3,7 @@
 #include "gdbmi/source/kept_sources.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/search/operation/past_coverage.h"
+#include "replay/debugger/session/search/values/background_reader.h"
 #include "replay/debugger/session/stops/stop_system.h"
 
 #include <QScopeGuard>
@@ -21,10 +22,10 @@ seek::ScanRange rangeOnHost(seek::ScanRange range, const RankTable& table, RankI
     return range;
 }
 
-Scans::Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search,
-             ReaderFactory readers)
+Scans::Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search)
     : m_events(core.events), m_ranks(core.ranks), m_recording(recording), m_targets(stops.targets),
-      m_search(search), m_locator(core.ranks, search, stops.inspector), m_readers(std::move(readers)) {}
+      m_search(search), m_locator(core.ranks, search, stops.inspector),
+      m_readers([this] { return std::make_shared<BackgroundReader>(m_ranks, m_search); }) {}
 
 seek::ScanRange Scans::wholePast(RankId rank, const QVector<RankId>& ranks) const {
     return rangeOnHost({}, m_ranks, rank, ranks);

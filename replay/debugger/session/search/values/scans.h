@@ -12,8 +12,7 @@ class Scans final : public ScanApi {
   public:
     using ReaderFactory = std::function<std::shared_ptr<RunReader>()>;
 
-    Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search,
-          ReaderFactory readers);
+    Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search);
 
     [[nodiscard]] seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const override;
     [[nodiscard]] Coverage coverage(const std::map<RankId, seek::ScanRange>& ranges) const override;
@@ -22,6 +21,8 @@ class Scans final : public ScanApi {
     [[nodiscard]] QString progress() const override { return m_progress; }
     [[nodiscard]] std::shared_ptr<RunReader> newReader() const override { return m_readers(); }
 
+    /// Replaces the readers, which by default know no good run.
+    void setReaders(ReaderFactory readers) { m_readers = std::move(readers); }
     /// Runs work that asks the seekers, as the one scan that is under way.
     Task<> supervise(Task<> work);
 

@@ -1,7 +1,7 @@
 #include "tests/bench/timeline/halo.h"
 
 #include "replay/debugger/rewind/cuts.h"
-#include "replay/debugger/session/subsystems.h"
+#include "replay/debugger/session/debugger.h"
 #include "replay/protocol/agent_frames.h"
 #include "tests/unit/replay/debugger/rewind/fake_rewinder.h"
 #include "tests/unit/replay/debugger/session/session_fixture.h"

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/analyses/session/api/finding_api.h"
+#include "replay/debugger/session/api/uses.h"
+
+namespace stopline::replay {
+
+/// The stack of a recorded call: at once from the check records, or else from a replay up to the call.
+void readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call,
+                   const ResultHandler<CallStack>& handler);
+
+} // namespace stopline::replay
