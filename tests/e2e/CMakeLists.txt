@@ -175,6 +175,13 @@ add_test(NAME e2e.settings COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_
     $<TARGET_FILE:stopline>)
 set_tests_properties(e2e.app_run e2e.settings PROPERTIES TIMEOUT 300 LABELS e2e)
 
+# The linker gets no library of the analyses.
+add_executable(debugger_alone debugger_alone.cpp)
+target_link_libraries(debugger_alone PRIVATE stopline_debugger)
+stopline_precompile(debugger_alone gtest)
+add_test(NAME e2e.debugger_alone COMMAND debugger_alone ${demo}/rows)
+set_tests_properties(e2e.debugger_alone PROPERTIES TIMEOUT 300 LABELS e2e)
+
 # What a script cannot do: commands given before the last one has begun.
 stopline_session_driver(session_test)
 stopline_session_driver(start_test)
