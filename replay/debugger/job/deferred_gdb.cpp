@@ -22,10 +22,6 @@ void DeferredGdb::expect(const QVector<mi::Library>& libraries) {
     });
 }
 
-DeferredGdb* DeferredGdb::of(const mi::GdbSession& gdb) {
-    return gdb.findChild<DeferredGdb*>(QString(), Qt::FindDirectChildrenOnly);
-}
-
 bool DeferredGdb::runOn() {
     if (m_stopAddress == 0 || std::exchange(m_ranOn, true)) {
         return false;

@@ -14,9 +14,6 @@ class DeferredGdb : public QObject {
     /// `join` is called once gdb is wanted, and has the agent start it.
     DeferredGdb(mi::GdbSession& gdb, const QVector<mi::Library>& libraries, std::function<void()> join);
 
-    /// Null unless the gdb is deferred.
-    [[nodiscard]] static DeferredGdb* of(const mi::GdbSession& gdb);
-
     /// The libraries that the process has now.
     void expect(const QVector<mi::Library>& libraries);
 

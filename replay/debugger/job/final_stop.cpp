@@ -26,11 +26,6 @@ FinalStop::FinalStop(RankProcess& process) : QObject(&process), m_process(proces
             });
 }
 
-FinalStop* FinalStop::of(const RankProcess& process) {
-    auto* found = process.findChild<FinalStop*>(QString(), Qt::FindDirectChildrenOnly);
-    return found != nullptr && found->m_stop ? found : nullptr;
-}
-
 bool FinalStop::answerResume(const std::function<void(const mi::StopEvent&)>& report) {
     if (!m_stop) {
         return false;

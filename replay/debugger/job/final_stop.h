@@ -19,8 +19,8 @@ class FinalStop : public QObject {
   public:
     /// Awaits the agent's word that the process is a final state.
     explicit FinalStop(RankProcess& process);
-    /// Null unless the process is a final state that has not run on.
-    [[nodiscard]] static FinalStop* of(const RankProcess& process);
+    /// True if the process is a final state that has not run on.
+    [[nodiscard]] bool stands() const { return m_stop.has_value(); }
 
     /// Takes the place of resuming the process, and then calls `report` with its stop. Returns false if the
     /// process is really to run, which ends its final state.

@@ -17,6 +17,9 @@
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/job/overdue_gdb.h"
 #include "replay/debugger/job/verdicts.h"
+#include "replay/debugger/job/own_breakpoints.h"
+#include "replay/debugger/job/rank_pause.h"
+#include "replay/debugger/job/rank_stepper.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -80,6 +83,12 @@ QString seriousDifference(const QString& difference, const RankView& view) {
 
 RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankConfig& config, QObject* parent)
     : QObject(parent), m_rank(rank), m_link(link) {
+    m_pause = std::make_unique<RankPause>(*this, std::bind_front(&RankProcess::reportSilence, this));
+    m_stepper = std::make_unique<RankStepper>(*this, RankStepper::Driver{.resume = std::bind_front(&RankProcess::resume, this),
+                                                                         .stopAgain = [this] { stopHere(m_lastStop); },
+                                                                         .handleStop = std::bind_front(&RankProcess::onStopped, this),
+                                                                         .useThread = [this](int thread) { m_thread = thread; }});
+    m_breakpoints = std::make_unique<OwnBreakpoints>(*this);
     link->setParent(this);
     qCDebug(logRank) << "rank" << rank.value() << "connected";
     m_view.rank = rank;
@@ -122,7 +131,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
         }
     });
     if (config.data.use == agent::DataUse::Restored) {
-        new FinalStop(*this);
+        m_finalStop = new FinalStop(*this);
     }
     if (config.deferGdb) {
         useTracer();
@@ -137,7 +146,7 @@ void RankProcess::useTracer() {
         finishJoining();
     });
     connect(m_tracer, &AgentTracer::stopped, this, [this](const mi::StopEvent& event) {
-        m_stopsSent = 0;
+        m_pause->forgetSignals();
         onStopped(event);
     });
     connect(m_tracer, &AgentTracer::librariesChanged, this, [this] {
@@ -147,7 +156,7 @@ void RankProcess::useTracer() {
     });
     connect(m_tracer, &AgentTracer::gdbNeeded, this, [this] { awaitGdb([] {}); });
     connect(m_tracer, &AgentTracer::released, this, [this] {
-        m_stopsSent = 0;
+        m_pause->forgetSignals();
         m_takeover = {QString(), m_tracer->runs()};
         tryJoin();
     });
@@ -157,6 +166,14 @@ void RankProcess::useTracer() {
         }
     };
     connect(this, &RankProcess::ended_, this, failRequests, Qt::QueuedConnection);
+}
+
+bool RankProcess::isFinalState() const {
+    return m_finalStop != nullptr && m_finalStop->stands();
+}
+
+StatementFrames& RankProcess::statements() const {
+    return m_stepper->statements();
 }
 
 bool RankProcess::lacksGdb() const {
@@ -170,7 +187,7 @@ bool RankProcess::tracedByAgent() const {
 void RankProcess::finishHandover() {
     m_tracer->finish();
     endDeferral();
-    if (m_tracer->takeOwedPause() && (m_pauseWanted || m_quietWanted)) {
+    if (m_tracer->takeOwedPause() && m_pause->isWanted()) {
         stopByAgent();
     }
     if (m_tracer->runs()) {
@@ -188,7 +205,7 @@ void RankProcess::startGdb(const QString& name) {
     m_gdb = new mi::GdbSession(m_link->gdb(), this);
     m_gdb->setObjectName(name);
     m_overdue->watch(*m_gdb);
-    StatementFrames::of(*this).follow(*m_gdb);
+    statements().follow(*m_gdb);
     if (m_link->hello().remote) {
         m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
     }
@@ -209,7 +226,7 @@ void RankProcess::startGdb(const QString& name) {
             return;
         }
         if (!status) {
-            if (!ended() && !m_killing && m_link->connected()) {
+            if (!leaving()) {
                 emit fault(QStringLiteral("gdb of rank %1 could not be started: %2").arg(rankText(m_rank)).arg(
                                status.error().text),
                            QStringLiteral("Install gdb, or name one in STOPLINE_GDB."));
@@ -262,7 +279,7 @@ void RankProcess::onGdbDied(const QString& why) {
     }
     // When the launcher ends the job, gdbs go just before their agents: only a gdb that dies alone is a failure.
     QTimer::singleShot(kAloneMs, this, [this, why] {
-        if (ended() || m_killing || !m_link->connected()) {
+        if (leaving()) {
             return;
         }
         setPhase(RankPhase::Failed, StopWhy::None, QStringLiteral("its gdb has died (%1)").arg(why));
@@ -293,15 +310,18 @@ void RankProcess::replaceGdb() {
     } else if (!m_takeover) {
         m_takeover = {status.gdbLoss, m_gdbRuns};
         // Only a plain Continue can be repeated: a step, and a run to some place, depend on the dead gdb's state.
-        const bool toMain = m_startBreakpoint != 0 && m_stopAddress == 0;
-        const bool plain = m_lastResume == mi::Resume::Continue && m_runToBreakpoint == 0 && !toMain;
-        m_pauseWanted = m_pauseWanted || (m_gdbRuns && (!plain || m_gdbLosses > 1));
+        const bool toMain = m_breakpoints->hasStart() && m_stopAddress == 0;
+        const bool plain = m_lastResume == mi::Resume::Continue && !m_breakpoints->hasDestination() && !toMain;
+        if (m_gdbRuns && (!plain || m_gdbLosses > 1)) {
+            m_pause->wantForUser();
+        }
     }
     m_lastStop.breakpoints.clear();
     emit gdbLost();
     m_deferred.reset();
     m_gdbReady = m_attaching = m_attached = m_gdbRuns = false;
-    m_stopBreakpoint = m_pythonBreakpoint = m_startBreakpoint = m_runToBreakpoint = m_stopsSent = 0;
+    m_breakpoints->forget();
+    m_pause->forgetSignals();
     const QVector<mi::Library> libraries = m_gdb->libraries();
     startGdb(m_gdb->objectName());
     m_link->restartGdb(!keepsPlace);
@@ -309,8 +329,8 @@ void RankProcess::replaceGdb() {
         deferGdb(libraries); // the user's requests wait until the new gdb has attached
         m_deferred->want();
     } else {
-        m_waiting = m_rejoinWanted = m_quietWanted = false;
-        m_work.clear();
+        m_waiting = m_rejoinWanted = false;
+        m_pause->dropWork();
         m_stopAddress = 0;
         m_thread = 1;
         m_view.phase = RankPhase::Starting;
@@ -336,8 +356,8 @@ void RankProcess::takeOver() {
 /// `stoppedThread` is 0 if no thread is at the rank's last stop.
 void RankProcess::finishTakeover(int stoppedThread) {
     const Takeover takeover = *std::exchange(m_takeover, std::nullopt);
-    const bool moved = stopped() && !m_working && m_stopAddress != 0 && stoppedThread == 0;
-    const bool stops = takeover.wasRunning && (m_pauseWanted || m_quietWanted);
+    const bool moved = stopped() && !m_pause->isWorking() && m_stopAddress != 0 && stoppedThread == 0;
+    const bool stops = takeover.wasRunning && m_pause->isWanted();
     m_view.thread = m_thread = std::max(stoppedThread, 1);
     if (tracedByAgent()) {
         finishHandover();
@@ -346,7 +366,7 @@ void RankProcess::finishTakeover(int stoppedThread) {
     m_gdbLosses = takeover.wasRunning ? m_gdbLosses : 0;
     const QString outcome = moved                 ? QStringLiteral("is no longer at its stop")
                             : stopped()           ? QStringLiteral("is still stopped at the same place")
-                            : stops && m_pauseWanted ? QStringLiteral("has been paused")
+                            : stops && pausing() ? QStringLiteral("has been paused")
                                                   : QStringLiteral("runs on");
     emit warning(QStringLiteral("The gdb of rank %1 ended with %2 and has been replaced. The rank %3.")
                      .arg(rankText(m_rank), takeover.loss, outcome),
@@ -354,16 +374,18 @@ void RankProcess::finishTakeover(int stoppedThread) {
                        : QString());
     endDeferral();
     if (moved || stops) {
-        m_pauseWanted = m_pauseWanted || moved;
+        if (moved) {
+            m_pause->wantForUser();
+        }
         m_view.phase = RankPhase::Running;
-        ++m_stopsSent; // the agent's stop counts as the one that was wanted
+        m_pause->expectSignal(); // the agent's stop counts as the one that was wanted
         mi::StopEvent event;
         event.cause = mi::StopCause::SignalReceived;
         event.signalName = QStringLiteral("SIGSTOP");
         awaitGdb([this, event] { stopHere(event); });
     } else if (takeover.wasRunning) {
         awaitGdb([this] { continueAfterTakeover(); });
-    } else if (!stopped() && (m_pauseWanted || m_quietWanted) && m_stopsSent == 0) {
+    } else if (!stopped() && m_pause->isWanted() && !m_pause->hasSignal()) {
         stopByAgent(); // the takeover has discarded the earlier signal
     }
 }
@@ -426,7 +448,7 @@ void RankProcess::tryJoin() {
             return;
         }
         m_attaching = false;
-        if (ended() || m_killing || !m_link->connected()) {
+        if (leaving()) {
             return;
         }
         if (!result) {
@@ -487,15 +509,13 @@ void RankProcess::onAttached() {
     m_gdb->console(QStringLiteral("with language c -- info line *_QQmain"), {});
     m_gdb->console(QStringLiteral("maintenance flush symbol-cache"), {});
     if (runsPython(*m_gdb) || !m_link->status().mpiLinked || linksPython(*m_gdb)) {
-        watchPython(*m_gdb, [this](const Result<mi::Breakpoint>& bp) {
-            m_pythonBreakpoint = bp ? bp.value().number : 0;
-        });
+        m_breakpoints->watchPythonExceptions();
     }
     if (tracedByAgent() && m_rejoinWanted) { // the new program has no stop function yet
         takeOver();
         return;
     }
-    watchStopFunction([this] {
+    m_breakpoints->watchStopFunction([this] {
         if (m_takeover) {
             takeOver();
             return;
@@ -530,46 +550,6 @@ void RankProcess::finishJoining() {
         return;
     }
     emit joined();
-}
-
-/// By name, as gdb forgets where a name was when the program is replaced by exec. A breakpoint at an address stays, cannot be
-/// inserted into the new program, and gdb then hangs before it has told of the exec. The address is for a library without
-/// any symbols.
-void RankProcess::watchStopFunction(std::function<void()> done) {
-    const quint64 address = m_link->status().stopFunction;
-    // A rank that was joined in an earlier library's constructor has not told the address yet, but has the name.
-    auto watched = [this, address, done, gdb = m_gdb](const Result<mi::Breakpoint>& bp) {
-        if (gdb != m_gdb) {
-            return;
-        }
-        if (bp) {
-            m_stopBreakpoint = bp.value().number;
-        } else if (ended() || m_killing || !m_link->connected()) {
-            return;
-        } else if (address != 0) {
-            emit fault(QStringLiteral("Rank %1: the stop function could not be watched: %2").arg(rankText(m_rank)).arg(
-                           bp.error().text),
-                       QStringLiteral("Stoplines will not stop this rank; Pause does."));
-        }
-        done();
-    };
-    m_gdb->loadSymbols(QStringLiteral("libstopline-mpi-"), [](Status) {});
-    m_gdb->insertBreakpoint(QStringLiteral("stopline_stop_here"), {}, false, [this, address, watched](Result<mi::Breakpoint> bp) {
-        if (!bp || !bp.value().pending) {
-            watched(bp);
-            return;
-        }
-        m_gdb->deleteBreakpoint(bp.value().number, [this, address, watched](Status deleted) {
-            if (!deleted && deleted.error().code == ErrorCode::GdbDied) {
-                return;
-            }
-            if (address == 0) {
-                watched(Error{ErrorCode::Cancelled, QStringLiteral("the library is not loaded yet")});
-                return;
-            }
-            m_gdb->insertBreakpoint(QStringLiteral("*0x%1").arg(address, 0, 16), {}, false, watched);
-        });
-    });
 }
 
 void RankProcess::onStatus(const agent::RankStatus& before, const agent::RankStatus& now) {

@@ -23,6 +23,11 @@ namespace stopline::replay {
 class AgentTracer;
 class OverdueGdb;
 class DeferredGdb;
+class FinalStop;
+class OwnBreakpoints;
+class RankPause;
+class RankStepper;
+class StatementFrames;
 
 using seek::Mark;
 
@@ -62,6 +67,8 @@ class RankProcess : public QObject {
     /// Also if gdb is deferred, because it then joins for the first request.
     [[nodiscard]] bool attached() const { return m_attached || gdbDeferred(); }
     [[nodiscard]] bool gdbDeferred() const { return m_deferred != nullptr; }
+    /// Null unless its gdb is deferred.
+    [[nodiscard]] DeferredGdb* deferredGdb() const { return m_deferred.get(); }
     /// Its gdb is deferred, and nobody has asked for it.
     [[nodiscard]] bool lacksGdb() const;
     /// Null unless this is a live process that was started without gdb.
@@ -72,6 +79,11 @@ class RankProcess : public QObject {
     /// It is over, and what it did last is being read: it has not ended() yet, and will have in seconds at most.
     [[nodiscard]] bool settling() const { return m_settling > 0; }
     [[nodiscard]] bool stopped() const { return m_view.phase == RankPhase::Stopped; }
+    /// It has ended, is being killed, or has lost its agent. A failure of its gdb is then no news.
+    [[nodiscard]] bool leaving() const { return ended() || m_killing || !m_link->connected(); }
+    /// It is a restored final state that has not run on.
+    [[nodiscard]] bool isFinalState() const;
+    [[nodiscard]] StatementFrames& statements() const;
     [[nodiscard]] int thread() const { return m_thread; }
     [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
     /// The facts of the present stop that need no request to gdb. The lines are known once the stack has been read.
@@ -92,7 +104,7 @@ class RankProcess : public QObject {
     void keep();
     /// Lets a rank that has joined and waits run to the start of the program's main. `otherwise` is called instead where
     /// there is no main to be found; without it, one that a library may yet bring is waited for.
-    void runToMain(std::function<void()> otherwise = {}) { runToFirst(QStringLiteral("MAIN__"), std::move(otherwise)); }
+    void runToMain(const std::function<void()>& otherwise = {});
     /// Lets a rank that has joined and waits (or is stopped) run at full speed.
     void letGo();
     /// One user-level step. From inside MPI or a stopline the call is finished first.
@@ -135,7 +147,7 @@ class RankProcess : public QObject {
 
     /// Call it before a command resumes the rank from `stop`.
     void markStop(const Target& stop);
-    [[nodiscard]] bool pausing() const { return m_pauseWanted; }
+    [[nodiscard]] bool pausing() const;
     /// This is a past process on its way to `place`.
     void becomePast(const Place& place, int build = 0);
     /// This past process counts as stopped once it holds at its event. gdb joins it when somebody needs that.
@@ -153,11 +165,7 @@ class RankProcess : public QObject {
     /// Completes the step that `other` began; both are in the same MPI call.
     void finishStepOf(const RankProcess& other, Verb how);
     /// For a later finishStepOf(*this), when `other` is gone.
-    void inheritStep(const RankProcess& other) {
-        m_callLine = other.m_callLine;
-        m_stepDepth = other.m_stepDepth;
-        m_byInstruction = other.m_byInstruction;
-    }
+    void inheritStep(const RankProcess& other);
     /// Those that are loaded, or were at the exit.
     [[nodiscard]] QVector<mi::Library> libraries() const { return m_lastLibraries.isEmpty() ? m_gdb->libraries() : m_lastLibraries; }
 
@@ -179,8 +187,6 @@ class RankProcess : public QObject {
     void gdbReplaced();
 
   private:
-    enum class Plan { None, FinishThenNext, FinishThenStep };
-
     /// While a new gdb takes the rank over from one that has died.
     struct Takeover {
         QString loss; ///< how that one died; empty if the agent has traced the rank
@@ -211,14 +217,11 @@ class RankProcess : public QObject {
     void classify(const mi::StopEvent& event);
     void onExec(const QString& path);
     void rejoin();
-    void watchStopFunction(std::function<void()> done);
+    void reportSilence(bool agentAnswers);
     void afterStop();
     void takePlace();
     void setPhase(RankPhase phase, StopWhy why = StopWhy::None, const QString& detail = {});
     void resume(mi::Resume how, int frame = -1);
-    void runToFirst(const QString& function, std::function<void()> otherwise);
-    void finishToUser(Plan then);
-    void callFinished();
     void settleEnd();
     void readLast(std::function<void()> then);
     void setSilent(bool silent);
@@ -231,6 +234,10 @@ class RankProcess : public QObject {
     mi::GdbSession* m_gdb = nullptr;
     std::unique_ptr<DeferredGdb> m_deferred;
     AgentTracer* m_tracer = nullptr;
+    FinalStop* m_finalStop = nullptr;
+    std::unique_ptr<RankPause> m_pause;
+    std::unique_ptr<RankStepper> m_stepper;
+    std::unique_ptr<OwnBreakpoints> m_breakpoints;
     std::optional<Takeover> m_takeover;
     int m_gdbLosses = 0; ///< since the rank was last stopped under a working gdb
     OverdueGdb* m_overdue = nullptr;
@@ -243,30 +250,16 @@ class RankProcess : public QObject {
     bool m_attached = false;
     bool m_waiting = false;     ///< joined, not let go yet
     bool m_joinWanted = false;  ///< pause or work asked for before there was a gate
-    bool m_pauseWanted = false; ///< the user's pause
-    bool m_quietWanted = false; ///< a stop for whileStopped
-    int m_stopsSent = 0;        ///< SIGSTOPs sent and not seen by gdb yet
-    int m_stopsAsked = 0;       ///< counts them all, to tell which one a watch is about
     bool m_insideCall = false;
     bool m_rejoinWanted = false; ///< after an exec: its new program may come to the gate again
-    int m_stopBreakpoint = 0;
     int m_thread = 1;
     quint64 m_stopAddress = 0;
     seek::ThreadId m_stoppedThread;
     seek::PythonLine m_pythonLine;
     QString m_pythonProblem;
-    int m_runToBreakpoint = 0;
-    int m_startBreakpoint = 0;
-    int m_pythonBreakpoint = 0; ///< at an uncaught Python exception
     Taker m_taker;
-    Plan m_plan = Plan::None;
-    FrameId m_stepDepth; ///< the frame in which the last step began; its level counts from the outermost one
-    int m_callLine = 0; ///< of the call that the plan finishes
-    bool m_byInstruction = false; ///< the last step was one of an instruction
     mi::Resume m_lastResume = mi::Resume::Continue;
     int m_lastFrame = -1;
-    std::vector<std::function<void(std::function<void()>)>> m_work;
-    bool m_working = false;
     bool m_killing = false;
     LastSteps m_lastSteps = LastSteps::Read;
     int m_settling = 0; ///< reads of what it did last that are under way

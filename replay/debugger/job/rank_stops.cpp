@@ -1,13 +1,12 @@
 // Stops of a rank: what gdb says of them, and what they mean to the user.
-#include "replay/debugger/job/frames/inlined_step.h"
 #include "replay/debugger/job/rank_process.h"
 
-#include "replay/protocol/host/agent_guard.h"
 #include "gdbmi/base/processor/processor.h"
 #include "replay/debugger/job/agent_tracer.h"
 #include "replay/debugger/job/deferred_gdb.h"
-#include "replay/debugger/job/frames/statement_frames.h"
-#include "tracelib/format/errors.h"
+#include "replay/debugger/job/own_breakpoints.h"
+#include "replay/debugger/job/rank_pause.h"
+#include "replay/debugger/job/rank_stepper.h"
 
 #include <QPointer>
 
@@ -79,7 +78,7 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         m_lastStop = event;
         m_stopAddress = event.frame.address;
         if (m_view.userFrame == 0 && event.frame.line > 0 && event.frame.line != m_view.location.line &&
-            StatementFrames::of(*this).isPlain(event.frame)) {
+            statements().isPlain(event.frame)) {
             m_view.location = {event.frame.fullName, event.frame.line, event.frame.function, m_view.location.module};
             emit phaseChanged();
         }
@@ -87,24 +86,18 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         return;
     }
     const bool ourSignal = event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP";
-    const bool counted = ourSignal && m_stopsSent > 0;
-    if (counted) {
-        --m_stopsSent;
-        if (!m_pauseWanted && !m_quietWanted) {
-            resume(m_lastResume, m_lastFrame); // left over from a pause that another stop has overtaken
-            return;
-        }
+    const bool counted = ourSignal && m_pause->takeSignal();
+    if (counted && !m_pause->isWanted()) {
+        resume(m_lastResume, m_lastFrame); // left over from a pause that another stop has overtaken
+        return;
     }
-    const bool goesOn = (ourSignal && m_quietWanted && !m_pauseWanted) || event.cause == mi::StopCause::SolibEvent ||
+    const bool goesOn = (ourSignal && m_pause->isHidden()) || event.cause == mi::StopCause::SolibEvent ||
                         event.cause == mi::StopCause::Fork;
-    if (InlinedStep& step = InlinedStep::of(*this); step.hasBreakpoints() && !goesOn) {
-        m_stopsSent += int(counted); // this stop comes here again
-        step.end(event, [this](const mi::StopEvent& stop, bool abandoned) {
-            const Verb how = StatementFrames::of(*this).step() ? Verb::StepOver : Verb::StepOut;
-            m_plan = abandoned ? Plan::None : m_plan;
-            m_thread = abandoned ? stop.threadId : m_thread;
-            abandoned ? finishStepOf(*this, how) : onStopped(stop);
-        });
+    if (m_stepper->hasBreakpoints() && !goesOn) {
+        if (counted) {
+            m_pause->expectSignal(); // this stop comes here again
+        }
+        m_stepper->stopAtBreakpoints(event);
         return;
     }
     m_lastStop = event;
@@ -138,8 +131,11 @@ void RankProcess::classify(const mi::StopEvent& event) {
     }
     // gdb gives no reason when it finishes out of a frame without symbols.
     const bool finished = event.cause == mi::StopCause::FunctionFinished || event.cause == mi::StopCause::Unknown;
-    if (m_plan != Plan::None && finished) {
-        callFinished();
+    if (m_stepper->isFinishingCall() && finished) {
+        m_stepper->continueAfterCall(m_lastStop.frame, [this] {
+            m_lastStop.cause = mi::StopCause::EndSteppingRange;
+            afterStop();
+        });
         return;
     }
     if (event.cause == mi::StopCause::Exec) {
@@ -147,31 +143,23 @@ void RankProcess::classify(const mi::StopEvent& event) {
         return;
     }
     const bool ourSignal = event.cause == mi::StopCause::SignalReceived &&
-                           (event.signalName == u"SIGSTOP" || (event.signalName == u"SIGINT" && m_pauseWanted));
-    if (ourSignal && m_quietWanted && !m_pauseWanted) {
+                           (event.signalName == u"SIGSTOP" || (event.signalName == u"SIGINT" && pausing()));
+    if (ourSignal && m_pause->isHidden()) {
         m_view.phase = RankPhase::Stopped; // seen by nobody: no signal
         m_view.why = StopWhy::Paused;
         afterStop();
         return;
     }
-    m_plan = Plan::None;
+    m_stepper->dropPlan();
     afterStop();
 }
 
 /// The process goes on with another program: what was set at addresses of the old one must go before it can.
 void RankProcess::onExec(const QString& path) {
-    m_plan = Plan::None;
+    m_stepper->dropPlan();
     m_rejoinWanted = true;
     emit programReplaced(path, m_view.place.event.value() > 0);
-    if (m_stopBreakpoint == 0) {
-        resume(mi::Resume::Continue);
-        return;
-    }
-    m_gdb->deleteBreakpoint(std::exchange(m_stopBreakpoint, 0), [this](Status) {
-        if (!ended()) {
-            resume(mi::Resume::Continue);
-        }
-    });
+    m_breakpoints->unwatchStopFunction([this] { resume(mi::Resume::Continue); });
 }
 
 /// The new program has loaded the library and waits at the gate; gdb takes breakpoints while it does.
@@ -186,7 +174,7 @@ void RankProcess::rejoin() {
         m_link->openGate();
         return;
     }
-    watchStopFunction([this] {
+    m_breakpoints->watchStopFunction([this] {
         if (!ended()) {
             emit rejoined();
             m_link->openGate();
@@ -194,70 +182,26 @@ void RankProcess::rejoin() {
     });
 }
 
-/// The call is over and the rank is back in the user's function: on the call's own line, which then has to be left, or,
-/// where the call was the last thing on it, at the very start of the next.
-void RankProcess::callFinished() {
-    const Plan plan = std::exchange(m_plan, Plan::None);
-    const mi::Resume next = plan == Plan::FinishThenNext ? mi::Resume::Next : mi::Resume::Step;
-    if (m_lastStop.frame.line == m_callLine || m_lastStop.frame.line == 0) {
-        resume(next);
-        return;
-    }
-    const QString address = QStringLiteral("0x%1").arg(m_lastStop.frame.address, 0, 16);
-    m_gdb->console(QStringLiteral("info line *%1").arg(address), [this, address, next](Result<QString> text) {
-        if (ended()) {
-            return;
-        }
-        if (text && text.value().contains(QStringLiteral("starts at address %1 ").arg(address))) {
-            m_lastStop.cause = mi::StopCause::EndSteppingRange;
-            afterStop();
-        } else {
-            resume(next);
-        }
-    });
-}
-
 void RankProcess::afterStop() {
-    if (m_quietWanted) {
-        m_quietWanted = false;
-        m_working = true;
-        auto work = std::exchange(m_work, {});
-        auto remaining = std::make_shared<int>(int(work.size()));
+    if (m_pause->isForWork()) {
         const bool visible = !(m_lastStop.cause == mi::StopCause::SignalReceived && m_lastStop.signalName == u"SIGSTOP") ||
-                             m_pauseWanted;
-        auto finish = [this, remaining, visible] {
-            if (--*remaining > 0) {
-                return;
-            }
-            m_working = false;
-            if (visible || m_pauseWanted) {
+                             pausing();
+        m_pause->doWork([this, visible] {
+            if (visible || pausing()) {
                 afterStop();
             } else {
                 m_view.phase = RankPhase::Running;
                 m_view.why = StopWhy::None;
                 resume(m_lastResume, m_lastFrame);
             }
-        };
-        if (!work.empty()) {
-            for (auto& one : work) {
-                one(finish);
-            }
-            return;
-        }
+        });
+        return;
     }
     const mi::StopEvent& event = m_lastStop;
-    if (event.cause == mi::StopCause::EndSteppingRange && !m_pauseWanted) {
-        using enum StatementFrames::Onward;
-        StatementFrames& statements = StatementFrames::of(*this);
-        if (const auto onward = statements.afterStep(event.frame); onward != Stop) {
-            const mi::Resume how = statements.step().value_or(mi::Resume::Next);
-            onward == Repeat
-                ? resume(how)
-                : finishToUser(how == mi::Resume::Next ? Plan::FinishThenNext : Plan::FinishThenStep);
-            return;
-        }
+    if (event.cause == mi::StopCause::EndSteppingRange && !pausing() && m_stepper->continueToStatement(event.frame)) {
+        return;
     }
-    if (event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP" && m_pauseWanted &&
+    if (event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP" && pausing() &&
         m_link->status().state == trace::RankState::Arrived) {
         // It has come to hold just before: its stop function is a better place than the middle of its waiting.
         m_link->release();
@@ -267,49 +211,13 @@ void RankProcess::afterStop() {
     }
     StopWhy why = StopWhy::Paused;
     QString detail;
-    if ((m_stopBreakpoint != 0 && event.breakpoints.contains(m_stopBreakpoint)) ||
-        event.breakpoints.contains(AgentTracer::kStopFunction)) {
-        const auto* header = reinterpret_cast<const trace::MappingHeader*>(m_link->image().header.data());
-        const int code = header->stopCode.load();
-        switch (static_cast<trace::StopReason>(header->stopReason.load())) {
-        case trace::StopReason::Abort:
-            why = StopWhy::Abort;
-            detail = QStringLiteral("MPI_Abort, code %1").arg(code);
-            break;
-        case trace::StopReason::MpiError:
-            why = StopWhy::MpiError;
-            detail = static_cast<trace::ErrorClass>(code) == trace::ErrorClass::Success
-                         ? QStringLiteral("an error in MPI would end the job")
-                         : QString::fromStdString(std::string(trace::errorName(static_cast<trace::ErrorClass>(code)))) + QStringLiteral(" would end the job");
-            break;
-        case trace::StopReason::ExitNoFinalize:
-            why = StopWhy::ExitNoFinalize;
-            detail = QStringLiteral("exits with code %1 without MPI_Finalize").arg(code);
-            break;
-        case trace::StopReason::Threshold:
-        case trace::StopReason::None:
-            why = StopWhy::Stopline;
-            if (const std::uint64_t differs = header->sentDiffers.load(); differs != 0 && m_view.place.event.value() - differs <= 1) {
-                why = StopWhy::Departure; // it has held by itself
-            }
-            if (m_link->status().recordingOff == static_cast<int>(agent::kOverwritten)) {
-                why = StopWhy::Abort; // nobody can say any more which of these it is
-                detail = QStringLiteral("MPI_Abort, an error in MPI, or an exit without MPI_Finalize");
-            }
-            break;
-        }
+    if (const std::optional<OwnBreakpoints::Reason> own = m_breakpoints->reasonOf(event)) {
+        why = own->why;
+        detail = own->detail;
     } else {
         switch (event.cause) {
         case mi::StopCause::BreakpointHit:
             why = StopWhy::Breakpoint;
-            if (m_runToBreakpoint != 0 && event.breakpoints.contains(m_runToBreakpoint)) {
-                why = StopWhy::Step;
-            } else if (m_startBreakpoint != 0 && event.breakpoints.contains(m_startBreakpoint)) {
-                why = StopWhy::Start;
-            } else if (m_pythonBreakpoint != 0 && event.breakpoints.contains(m_pythonBreakpoint)) {
-                why = StopWhy::Abort;
-                detail = QStringLiteral("uncaught Python exception");
-            }
             break;
         case mi::StopCause::WatchpointTrigger:
         case mi::StopCause::WatchpointScope:
@@ -321,7 +229,7 @@ void RankProcess::afterStop() {
             why = StopWhy::Step;
             break;
         case mi::StopCause::SignalReceived:
-            if ((event.signalName == u"SIGSTOP" || event.signalName == u"SIGINT") && m_pauseWanted) {
+            if ((event.signalName == u"SIGSTOP" || event.signalName == u"SIGINT") && pausing()) {
                 why = StopWhy::Paused;
             } else {
                 why = StopWhy::Signal;
@@ -329,19 +237,17 @@ void RankProcess::afterStop() {
             }
             break;
         default: // see classify()
-            why = m_byInstruction && m_lastResume == mi::Resume::Finish ? StopWhy::Step : StopWhy::Paused;
+            why = m_stepper->isByInstruction() && m_lastResume == mi::Resume::Finish ? StopWhy::Step : StopWhy::Paused;
             break;
         }
     }
-    if (m_stopsSent > 0) {
+    if (m_pause->hasSignal()) {
         // This stop has overtaken a pause, whose signal would abort the first function call in an expression.
         m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = false, .pass = false}}, {});
     }
-    if (InlinedStep& step = InlinedStep::of(*this); step.hasBreakpoints()) { // a Pause has made a quiet stop visible
-        step.end(event, [](const mi::StopEvent&, bool) {});
-    }
-    m_pauseWanted = false;
-    m_runToBreakpoint = 0;
+    m_stepper->removeBreakpoints(event); // a Pause has made a quiet stop visible
+    m_pause->endForUser();
+    m_breakpoints->setDestination(0);
     m_gdbLosses = 0;
     setPhase(RankPhase::Stopped, why, detail);
     emit stoppedNow();

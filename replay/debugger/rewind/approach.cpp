@@ -230,7 +230,7 @@ void Approach::stopped(RankProcess* rank) {
     Traveller& traveller = of(rank);
     const RankView& view = rank->view();
     const Target& target = targetOf(rank->rank());
-    if (m_acceptsFailures && FinalStop::of(*rank) != nullptr && traveller.leg != Leg::There) { // it is the saved end
+    if (m_acceptsFailures && rank->isFinalState() && traveller.leg != Leg::There) { // it is the saved end
         m_targets[std::size_t(rank->rank().value())] = {view.place, {}};
         traveller.approximate = true;
         rank->link()->setThreshold(kNoThreshold);

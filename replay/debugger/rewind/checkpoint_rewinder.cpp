@@ -445,7 +445,7 @@ void CheckpointRewinder::runOn() {
                        .arg(rankText(rank->rank())));
             return;
         }
-        if (DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
+        if (DeferredGdb* deferred = rank->deferredGdb();
             way == agent::PastWay::Stop && deferred != nullptr && !deferred->wanted()) {
             deferred->setStopAddress(target.mark.stops.back().pc);
             rank->setWhy(target.why);

@@ -21,7 +21,7 @@ MarkFollower::MarkFollower(RankProcess& rank, const Target& target, Done done)
         m_wanted.values.clear();
         m_wanted.anyThread = m_restored;
     }
-    StatementFrames::of(rank).expect(m_wanted.pc, m_wanted.line);
+    rank.statements().expect(m_wanted.pc, m_wanted.line);
     m_searching.start();
     rank.link()->setThreshold(EventIndex(target.place.event.value() + 1));
     insertBreakpoint();

@@ -42,7 +42,7 @@ RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankA
     past->becomePast(target.place, target.mark.build);
     past->gdb()->setProperty(kRunsPythonProperty, runsPython(*m_ranks.live(rank)->gdb()));
     if (target.mark.kind == Mark::Kind::Code) {
-        StatementFrames::of(*past).expect(target.mark.stops.back().pc, target.mark.stops.back().line);
+        past->statements().expect(target.mark.stops.back().pc, target.mark.stops.back().line);
     }
     if (deferGdb) {
         past->deferGdb(m_ranks.live(rank)->libraries());

@@ -6,13 +6,6 @@
 
 namespace stopline::replay {
 
-InlinedStep::InlinedStep(RankProcess& process) : QObject(&process), m_process(process) {}
-
-InlinedStep& InlinedStep::of(RankProcess& process) {
-    auto* found = process.findChild<InlinedStep*>(QString(), Qt::FindDirectChildrenOnly);
-    return found != nullptr ? *found : *new InlinedStep(process);
-}
-
 void InlinedStep::begin(const mi::Frame& frame, bool leaves, const Resume& resume,
                         const std::function<void()>& otherwise) {
     if (m_abandoned || frame.line == 0) {
@@ -51,7 +44,7 @@ void InlinedStep::end(const mi::StopEvent& event, const Ended& then) {
         stop.cause = mi::StopCause::LocationReached;
         stop.threadId = thread;
         m_abandoned = line == 0;
-        StatementFrames::of(m_process).expect(stop.frame.address, line);
+        m_statements.expect(stop.frame.address, line);
         then(stop, m_abandoned);
     });
 }

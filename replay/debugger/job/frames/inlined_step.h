@@ -5,18 +5,20 @@
 namespace stopline::replay {
 
 class RankProcess;
+class StatementFrames;
 
 /// Ends Step Over and Step Out by breakpoints at statements, in a function with inlined calls. gdb would pass
-/// such a call by single instructions, and stop wherever its code mixes with the caller's.
-class InlinedStep : public QObject {
-    Q_OBJECT
+/// such a call by single instructions, and stop wherever its code mixes with the caller's. RankStepper owns
+/// it.
+class InlinedStep {
   public:
     using Resume = std::function<void(mi::Resume how, int frame)>;
     /// With `abandoned`, other threads or recursive calls have hit the breakpoints too often. The event then
     /// names the stepping thread, and gdb's own step has to do the rest.
     using Ended = std::function<void(const mi::StopEvent& event, bool abandoned)>;
 
-    [[nodiscard]] static InlinedStep& of(RankProcess& process);
+    InlinedStep(RankProcess& process, StatementFrames& statements)
+        : m_process(process), m_statements(statements) {}
 
     /// The user has asked for a new step.
     void reset() { m_abandoned = false; }
@@ -28,9 +30,8 @@ class InlinedStep : public QObject {
     void end(const mi::StopEvent& event, const Ended& then);
 
   private:
-    explicit InlinedStep(RankProcess& process);
-
     RankProcess& m_process;
+    StatementFrames& m_statements;
     int m_thread = 0;
     bool m_abandoned = false;
 };

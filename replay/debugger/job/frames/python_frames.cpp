@@ -62,7 +62,7 @@ void readSourceStack(RankProcess* process, int thread, int limit,
                      const mi::GdbSession::Handler<QVector<mi::Frame>>& handler) {
     process->gdb()->stack(thread, limit, [process, thread, handler](Result<QVector<mi::Frame>> native) {
         if (native) {
-            StatementFrames::of(*process).adjust(native.value());
+            process->statements().adjust(native.value());
         }
         if (!native || !runsPython(*process->gdb())) {
             handler(native);

@@ -33,13 +33,6 @@ bool showsLine(const mi::Frame& frame, const debuginfo::CodeLine& line) {
 
 } // namespace
 
-StatementFrames::StatementFrames(RankProcess& process) : QObject(&process), m_process(process) {}
-
-StatementFrames& StatementFrames::of(RankProcess& process) {
-    auto* found = process.findChild<StatementFrames*>(QString(), Qt::FindDirectChildrenOnly);
-    return found != nullptr ? *found : *new StatementFrames(process);
-}
-
 void StatementFrames::follow(mi::GdbSession& gdb) {
     m_breakpointLines.clear();
     connect(&gdb, &mi::GdbSession::breakpointChanged, this, [this](const mi::Breakpoint& breakpoint) {

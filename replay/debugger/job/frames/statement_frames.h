@@ -16,7 +16,7 @@ class RankProcess;
 }
 
 /// Makes the stops and steps of one process show the user's statement. In optimised code an address has
-/// several lines, and gdb often picks that of an inlined accessor or a library header.
+/// several lines, and gdb often picks that of an inlined accessor or a library header. RankStepper owns it.
 class StatementFrames : public QObject {
     Q_OBJECT
   public:
@@ -24,7 +24,7 @@ class StatementFrames : public QObject {
     /// What a step does after gdb has ended it.
     enum class Onward : std::uint8_t { Stop, Repeat, Leave };
 
-    [[nodiscard]] static StatementFrames& of(RankProcess& process);
+    explicit StatementFrames(RankProcess& process) : m_process(process) {}
 
     void setLookup(Lookup lookup) { m_lookup = std::move(lookup); }
     /// Learns the lines of this gdb's breakpoints.
@@ -53,8 +53,6 @@ class StatementFrames : public QObject {
     [[nodiscard]] bool finishesInlined(const mi::Frame& user) const;
 
   private:
-    explicit StatementFrames(RankProcess& process);
-
     /// The step has stayed in passed code for so long that it is probably in a loop there.
     [[nodiscard]] bool lingers() const;
 

@@ -56,7 +56,7 @@ void RunControl::pause() {
 void RunControl::stepOver() {
     resumeCommand(Verb::StepOver, [caller = m_inspector.selectedFrame(m_focus.shown())](RankProcess* rank) {
         if (rank->stopped()) {
-            StatementFrames::of(*rank).stepIn(caller);
+            rank->statements().stepIn(caller);
             rank->step(Verb::StepOver);
         }
     });

@@ -52,8 +52,8 @@ Mark::Kind markKindOf(const RankProcess& rank) {
 /// Step Into enters an inlined call without executing anything, so its stop is no further visit.
 bool hasEnteredInlinedCall(RankProcess& rank, const seek::Stop& before, const seek::Stop& now) {
     return rank.view().why == StopWhy::Step && rank.lastStop().breakpoints.isEmpty() &&
-           StatementFrames::of(rank).step() == mi::Resume::Step && !now.python.present &&
-           before.pc == now.pc && before.thread.pointer == now.thread.pointer && before.line != now.line;
+           rank.statements().step() == mi::Resume::Step && !now.python.present && before.pc == now.pc &&
+           before.thread.pointer == now.thread.pointer && before.line != now.line;
 }
 
 /// Of the thread that has stopped the rank.
@@ -119,7 +119,7 @@ Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
 
 void MarkBuilder::adopt(const RankProcess& rank, Mark& mark) const {
     // Until its gdb comes, such a process holds inside the library although its place is between calls.
-    const DeferredGdb* deferred = DeferredGdb::of(*rank.gdb());
+    const DeferredGdb* deferred = rank.deferredGdb();
     const bool awaitsGdb = deferred != nullptr && deferred->stopAddress() != 0;
     const bool holds = mark.kind == Mark::Kind::Code && mark.job == m_core.job.serial() &&
                        (awaitsGdb || !rank.link()->status().replay.inCall);

@@ -72,7 +72,7 @@ void Peeker::forgetStop() {
 }
 
 quint64 Peeker::awaitedAddress() const {
-    const DeferredGdb* deferred = DeferredGdb::of(*m_process.gdb());
+    const DeferredGdb* deferred = m_process.deferredGdb();
     return deferred != nullptr ? deferred->stopAddress() : 0;
 }
 

@@ -130,7 +130,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         rank->setDetail(rank->lastStop().signalName + QStringLiteral(", ") + report);
     }
     const RankView& view = rank->view();
-    StatementFrames& statements = StatementFrames::of(*rank);
+    StatementFrames& statements = rank->statements();
     statements.setLookup([this, id = rank->rank(), build = view.build](quint64 address) {
         RankProcess* live = m_ranks.live(id);
         const SourceLines* lines =
@@ -147,7 +147,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         done();
         return;
     }
-    if (const DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
+    if (const DeferredGdb* deferred = rank->deferredGdb();
         !python && deferred != nullptr && deferred->stopAddress() != 0) {
         const debuginfo::Statements code = statements.awaited(deferred->stopAddress());
         if (code.own.line != 0) {
@@ -162,7 +162,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
                            view.why == StopWhy::MpiError;
     // An error may come from a call that is not recorded, and the last event may be another thread's.
-    const DeferredGdb* waiting = DeferredGdb::of(*rank->gdb());
+    const DeferredGdb* waiting = rank->deferredGdb();
     const bool atPythonLine = python && waiting != nullptr && waiting->stopAddress() != 0;
     const bool stoppedByWorker = rank->lastStop().threadId > 1 &&
                                  (view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ||

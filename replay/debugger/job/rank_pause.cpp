@@ -1,0 +1,83 @@
+#include "replay/debugger/job/rank_pause.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/gdb/rank_conditions.h"
+#include "replay/debugger/job/call_after.h"
+#include "replay/debugger/job/rank_process.h"
+
+namespace stopline::replay {
+
+namespace {
+
+/// After this time, a breakpoint's condition in the rank may have swallowed the signal.
+constexpr std::chrono::milliseconds kLostStop{250};
+/// After this time, the user learns who has not reported the stop.
+constexpr std::chrono::milliseconds kStopPatience{3000};
+/// The agent gets the last part of that time for an answer.
+constexpr std::chrono::milliseconds kAgentAnswer{1000};
+
+} // namespace
+
+void RankPause::doWork(const std::function<void()>& done) {
+    STOPLINE_ASSERT(isForWork(), "the pause has work");
+    m_isWorking = true;
+    const std::vector<Work> all = std::exchange(m_work, {});
+    const auto finishOne = [this, done, remaining = std::make_shared<int>(int(all.size()))] {
+        if (--*remaining <= 0) {
+            m_isWorking = false;
+            done();
+        }
+    };
+    for (const Work& work : all) {
+        work(finishOne);
+    }
+}
+
+bool RankPause::takeSignal() {
+    if (!hasSignal()) {
+        return false;
+    }
+    --m_signals;
+    return true;
+}
+
+void RankPause::sendSignal() {
+    expectSignal();
+    m_process.link()->stopRank();
+    // Neither the agent nor gdb gets a request that it could leave unanswered, so only time shows a failure.
+    const int request = ++m_lastRequest;
+    callAfter(kLostStop, this, [this, request] {
+        if (awaits(request) && !m_process.tracedByAgent()) {
+            stopAtCondition();
+        }
+    });
+    callAfter(kStopPatience - kAgentAnswer, this, [this, request] {
+        if (awaits(request)) {
+            askAgent(request);
+        }
+    });
+}
+
+bool RankPause::awaits(int request) const {
+    return request == m_lastRequest && hasSignal() && isWanted() && !m_process.leaving() &&
+           m_process.view().phase != RankPhase::Failed;
+}
+
+void RankPause::stopAtCondition() {
+    mi::RankConditions* conditions = mi::RankConditions::of(*m_process.gdb());
+    if (conditions != nullptr && conditions->stopAtNextHit()) {
+        expectSignal(); // the first signal may still come too
+    }
+}
+
+void RankPause::askAgent(int request) {
+    const auto answers = std::make_shared<bool>(false);
+    m_process.link()->pull([answers](bool ok) { *answers = ok; });
+    callAfter(kAgentAnswer, this, [this, request, answers] {
+        if (awaits(request)) {
+            m_onSilence(*answers);
+        }
+    });
+}
+
+} // namespace stopline::replay
