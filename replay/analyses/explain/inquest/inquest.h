@@ -3,6 +3,7 @@
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/analyses/explain/explain_request.h"
 #include "replay/analyses/explain/inquest/ending.h"
+#include "replay/analyses/session/api/comparison_api.h"
 #include "replay/analyses/session/api/good_replays.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/query_api.h"

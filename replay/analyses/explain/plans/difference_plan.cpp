@@ -92,7 +92,7 @@ void describeChain(const OriginChain& chain, bool isRestart, explain::Verdict& v
 class DifferencePlan {
   public:
     explicit DifferencePlan(Inquest& inquest)
-        : m_inquest(inquest), m_comparison(inquest.session.comparison), m_given(m_comparison.options()),
+        : m_inquest(inquest), m_comparison(*inquest.session.comparison), m_given(m_comparison.options()),
           m_options(m_given) {
         m_options.tolerance = withRounding(m_given.tolerance);
         inquest.session.origin.clear();
