@@ -39,7 +39,6 @@ ScriptRunner::ScriptRunner(replay::UsesAll session, const Registry& registry, Sc
                                                    .longLists = m_options.json,
                                                    .actsAtStops = true,
                                                    .wait = m_options.wait,
-                                                   .asking = m_options.asking,
                                                    .warn = m_options.err,
                                                    .window = m_options.window}),
       m_actor(m_dispatcher, std::bind_front(&ScriptRunner::reportAction, this), [this] {
@@ -179,7 +178,7 @@ Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
         abort();
     }
     auto& guard = m_dispatcher.state<UndoGuard>();
-    if (const QString why = m_options.asking ? QString() : guard.whyNot(line); !why.isEmpty()) {
+    if (const QString why = m_options.canAsk ? QString() : guard.whyNot(line); !why.isEmpty()) {
         invocation.cancel(why);
     }
     runToEnd(invocation);

@@ -16,9 +16,9 @@ struct ScriptOptions {
     bool echoLines = true; ///< prints "> verb …" before each verb
     bool json = false;     ///< prints one object per verb instead of the echo and the text
     std::chrono::milliseconds wait{60000};
-    std::function<bool()> asking;
-    std::function<void(const QString& line)> out;      ///< results
-    std::function<void(const QString& line)> err;      ///< warnings, errors, failures
+    bool canAsk = false;                          ///< a user at a terminal answers the session's questions
+    std::function<void(const QString& line)> out; ///< results
+    std::function<void(const QString& line)> err; ///< warnings, errors, failures
     std::function<void(const QString& text)> progress; ///< optional; an empty text ends the display
     std::function<void()> announceStops;               ///< optional; precedes the actions of a stop
     WindowLink* window = nullptr;

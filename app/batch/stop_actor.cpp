@@ -15,6 +15,12 @@ StopActor::StopActor(Dispatcher& dispatcher, Report report, std::function<void()
     m_gathering.setSingleShot(true);
     connect(&m_gathering, &QTimer::timeout, this, &StopActor::startCommands);
     connect(m_session.events(), &SessionEvents::rankChanged, this, &StopActor::noteRank);
+    for (const auto signal : {&SessionEvents::ranksChanged, &SessionEvents::verbsChanged,
+                              &SessionEvents::operationChanged, &SessionEvents::stopped}) {
+        connect(m_session.events(), signal, this, &StopActor::retryCommands);
+    }
+    connect(m_session.events(), &SessionEvents::rankChanged, this, &StopActor::retryCommands);
+    connect(&dispatcher.tracker(), &RunTracker::changed, this, &StopActor::retryCommands);
 }
 
 void StopActor::setSuspended(bool suspended) {
@@ -67,15 +73,21 @@ void StopActor::noteRank(RankId rank) {
 }
 
 void StopActor::startCommands() {
-    constexpr int kRetryMs = 20;
+    m_postponed = false;
     if (m_hits.empty()) {
         return;
     }
     // A resume that has been requested has yet to read the focus.
     if (busy() || m_dispatcher.tracker().anyResuming() || !m_session.control().operation().isEmpty()) {
-        m_gathering.start(kRetryMs);
+        m_postponed = true;
     } else {
         start(std::bind_front(&StopActor::performCommands, this));
+    }
+}
+
+void StopActor::retryCommands() {
+    if (m_postponed && !m_gathering.isActive()) {
+        m_gathering.start(0);
     }
 }
 

@@ -15,7 +15,8 @@ class StopActor : public QObject {
     /// `announce` is called before the actions of a stop, unless they are silent.
     StopActor(Dispatcher& dispatcher, Report report, std::function<void()> announce);
 
-    /// The focus may be lent to the commands of a breakpoint, so no other verb must start.
+    /// The focus may be lent to the commands of a breakpoint, so no other verb must start. The end of that
+    /// time comes with RunTracker::changed().
     [[nodiscard]] bool busy() const { return m_work && !m_work->isFinished(); }
     /// While suspended, breakpoints only stop. Commands that would continue could else outrun a pause.
     void setSuspended(bool suspended);
@@ -25,6 +26,7 @@ class StopActor : public QObject {
   private:
     void noteRank(RankId rank);
     void startCommands();
+    void retryCommands();
     void start(Command::Handler handler);
     Task<> performCommands(Context& c);
     Task<> performDisplay(Context& c);
@@ -36,6 +38,8 @@ class StopActor : public QObject {
     QTimer m_gathering;
     std::unique_ptr<Invocation> m_work;
     bool m_suspended = false;
+    /// Commands are due, but a resume, an operation or other commands are in their way.
+    bool m_postponed = false;
     std::set<RankId> m_runningForward;
     std::map<int, QVector<RankId>> m_hits;                       ///< by breakpoint id; their commands are due
     std::map<RankId, std::tuple<EventIndex, int, bool>> m_stops; ///< event, line and past of stopped ranks

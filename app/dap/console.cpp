@@ -111,13 +111,12 @@ Task<bool> Console::startsWithVariable(Context& c, RankFrame frame, QString text
     }
     // Python's built-in names, such as `next`, are no variables. An expression's globals include the locals.
     const bool python = frame.id.interpreted();
-    const Pending<QString> value(c.waiter);
-    m_session.inspector().evaluate(frame.rank, frame.id, python ? u"'%1' in globals()"_s.arg(name) : name,
-                                   value);
-    co_await c.until([&] { return value.ready(); }, noAnswerFromGdb());
+    const Result<QString> value = co_await c.tryAsk(fromCallback<QString>([&](const auto& done) {
+        m_session.inspector().evaluate(frame.rank, frame.id, python ? u"'%1' in globals()"_s.arg(name) : name,
+                                       done);
+    }));
     static const QRegularExpression kFunction(uR"(^\{.*\} 0x[0-9a-f]+ <)"_s);
-    co_return value.result() &&
-        (python ? value.result().value() == u"True" : !value.result().value().contains(kFunction));
+    co_return value && (python ? value.value() == u"True" : !value.value().contains(kFunction));
 }
 
 Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text) {
@@ -167,8 +166,8 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
     }
     co_await selected;
     if (language.isAssignment(text)) { // as for `print`
-        const auto value = co_await c.ask<QString>(
-            [&](const auto& done) { m_session.inspector().assign(frame.rank, frame.id, text, done); });
+        const auto value = co_await c.ask(fromCallback<QString>(
+            [&](const auto& done) { m_session.inspector().assign(frame.rank, frame.id, text, done); }));
         co_await m_variables.refresh(c);
         co_return textResult(value);
     }
@@ -220,11 +219,11 @@ Task<> Console::completions(Context& c, Request& request) {
     const qsizetype wordStart = typed.lastIndexOf(u' ') + 1;
     QStringList names;
     if (const Result<RankFrame> frame = m_frames.find(request[u"frameId"]); frame && frame.value().frame) {
-        const Pending<QVector<mi::Variable>> found(c.waiter);
-        m_session.inspector().variables(frame.value().rank, frame.value().id, found);
-        co_await c.until([&] { return found.ready(); }, noAnswerFromGdb());
-        for (const mi::Variable& variable :
-             found.result() ? found.result().value() : QVector<mi::Variable>()) {
+        const Result<QVector<mi::Variable>> found =
+            co_await c.tryAsk(fromCallback<QVector<mi::Variable>>([&](const auto& done) {
+                m_session.inspector().variables(frame.value().rank, frame.value().id, done);
+            }));
+        for (const mi::Variable& variable : found ? found.value() : QVector<mi::Variable>()) {
             names << variable.name;
         }
     }

@@ -109,6 +109,7 @@ Task<> Lifecycle::initialize(Context& c, Request& request) {
 
 Task<> Lifecycle::configurationDone(Context& /*c*/, Request& /*request*/) {
     m_clientReady = true;
+    emit startUnblocked();
     co_return Unit{};
 }
 
@@ -129,6 +130,7 @@ Task<> Lifecycle::start(StartKind kind, Context& c, Request& request) {
     m_started = true;
     auto allowAnother = qScopeGuard([this] { m_started = !jobIsGone(m_session); });
     configure(config);
+    c.wakeOn(this, &Lifecycle::startUnblocked);
     co_await c.untilAtMost([this] { return m_clientReady || m_ending; }, std::nullopt);
     if (m_ending) {
         co_return Error{ErrorCode::Cancelled, u"The session has ended."_s};
@@ -221,11 +223,17 @@ void Lifecycle::onJobFinished() {
     }
 }
 
+void Lifecycle::beginEnding() {
+    m_ending = true;
+    m_stops.setHeld(true);
+    emit startUnblocked();
+}
+
 void Lifecycle::finish() {
-    if (std::exchange(m_ending, true)) {
+    if (m_ending) {
         return;
     }
-    m_stops.setHeld(true);
+    beginEnding();
     const auto end = [this] {
         if (jobHasFinished() && !m_session.ranks().isExternal()) {
             m_adapter.client.notify(u"exited"_s, {{u"exitCode"_s, exitCodeOf(m_session)}});
@@ -256,8 +264,7 @@ Task<> Lifecycle::killJob(Context& c) {
 }
 
 Task<> Lifecycle::endJob(Context& c) {
-    m_ending = true;
-    m_stops.setHeld(true);
+    beginEnding();
     return killJob(c);
 }
 
@@ -274,8 +281,7 @@ Task<> Lifecycle::disconnectClient(Context& c, Request& request) {
 }
 
 void Lifecycle::leave() {
-    m_ending = true;
-    m_stops.setHeld(true);
+    beginEnding();
     m_adapter.requests.abandonAll();
     m_adapter.requests.startVerb(u"kill"_s, [](const Reply&) { QCoreApplication::exit(0); });
     QTimer::singleShot(kKillLimit, this, [] { QCoreApplication::exit(1); });

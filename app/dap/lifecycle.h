@@ -18,6 +18,8 @@ class Lifecycle : public QObject {
   signals:
     /// Adapter::config has changed.
     void configured();
+    /// The client has sent `configurationDone`, or the session is ending.
+    void startUnblocked();
 
   private:
     Task<> initialize(Context& c, Request& request);
@@ -31,6 +33,7 @@ class Lifecycle : public QObject {
     Task<> launchJob(Context& c, QString verb);
     Task<> killJob(Context& c);
     Task<> endJob(Context& c);
+    void beginEnding();
     void onJobFinished();
     void sendTerminated();
     void leave();

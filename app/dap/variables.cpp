@@ -139,13 +139,13 @@ Result<Variables::Place> Variables::placeOf(const QJsonValue& reference, const Q
 }
 
 Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
-    const Pending<mi::ValueTree> answer(c.waiter);
-    m_inspector.openValue(place.frame.rank, place.frame.id, place.expression, answer);
-    co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
-    if (answer.result()) {
-        m_opened[place.frame.rank].handles << answer.result().value().handle;
+    const Result<mi::ValueTree> answer = co_await c.tryAsk(fromCallback<mi::ValueTree>([&](const auto& done) {
+        m_inspector.openValue(place.frame.rank, place.frame.id, place.expression, done);
+    }));
+    if (answer) {
+        m_opened[place.frame.rank].handles << answer.value().handle;
     }
-    co_return Result<Result<mi::ValueTree>>(answer.result());
+    co_return Result<Result<mi::ValueTree>>(answer);
 }
 
 /// Of an array or a std::vector, and otherwise 0. gdb does not count the parts that a printer shows.
@@ -158,30 +158,29 @@ Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<Varia
                              (node->value.startsWith(u'"') && node->type.endsWith(u']'));
         co_return !frame.id.interpreted() && isArray ? parts : 0;
     }
-    const Pending<QString> length(c.waiter);
-    m_inspector.evaluate(frame.rank, frame.id, u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base),
-                         length);
-    co_await c.until([&] { return length.ready(); }, noAnswerFromGdb());
-    co_return length.result() ? std::max(0, length.result().value().toInt()) : 0;
+    const Result<QString> length = co_await c.tryAsk(fromCallback<QString>([&](const auto& done) {
+        m_inspector.evaluate(frame.rank, frame.id,
+                             u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base), done);
+    }));
+    co_return length ? std::max(0, length.value().toInt()) : 0;
 }
 
 /// gdb gives a structure no value of its own. Printing all of it could read megabytes.
 Task<QString> Variables::previewOf(Context& c, RankId rank, QString handle) {
     constexpr int kMostMembers = 6;
     constexpr int kMostCharacters = 60;
-    const Pending<QVector<mi::ValueTree>> parts(c.waiter);
-    m_inspector.valueParts(rank, handle, 0, kMostMembers + 1, parts);
-    co_await c.until([&] { return parts.ready(); }, noAnswerFromGdb());
-    if (!parts.result()) {
+    const Result<QVector<mi::ValueTree>> parts = co_await c.tryAsk(fromCallback<QVector<mi::ValueTree>>(
+        [&](const auto& done) { m_inspector.valueParts(rank, handle, 0, kMostMembers + 1, done); }));
+    if (!parts) {
         co_return kNoPreview.toString();
     }
     QStringList members;
-    for (const mi::ValueTree& part : parts.result().value().mid(0, kMostMembers)) {
+    for (const mi::ValueTree& part : parts.value().mid(0, kMostMembers)) {
         const QString value =
             part.value.size() > kMostCharacters ? part.value.left(kMostCharacters) + u"..."_s : part.value;
         members << u"%1 = %2"_s.arg(shortType(part.name), value.isEmpty() ? u"?"_s : value);
     }
-    if (parts.result().value().size() > kMostMembers) {
+    if (parts.value().size() > kMostMembers) {
         members << u"..."_s;
     }
     co_return u"{%1}"_s.arg(members.join(u", "));
@@ -234,10 +233,9 @@ Task<> Variables::scopes(Context& c, Request& request) {
             {u"variablesReference"_s, add({.kind = Container::Kind::Modules, .frame = frame})},
             {u"expensive"_s, true}};
     }
-    const Pending<QVector<mi::Variable>> locals(c.waiter);
-    m_inspector.variables(frame.rank, frame.id, locals);
-    co_await c.until([&] { return locals.ready(); }, noAnswerFromGdb());
-    if (locals.result() && hasOptimisedOut(locals.result().value())) {
+    const Result<QVector<mi::Variable>> locals = co_await c.tryAsk(fromCallback<QVector<mi::Variable>>(
+        [&](const auto& done) { m_inspector.variables(frame.rank, frame.id, done); }));
+    if (locals && hasOptimisedOut(locals.value())) {
         list << QJsonObject{
             {u"name"_s, u"Last values (optimised out)"_s},
             {u"variablesReference"_s, add({.kind = Container::Kind::LastValues, .frame = frame})},
@@ -272,10 +270,10 @@ Task<> Variables::variables(Context& c, Request& request) {
 Task<> Variables::listScope(Context& c, Shared scope) {
     const RankFrame frame = scope->frame;
     const bool modules = scope->kind == Container::Kind::Modules;
-    const auto found = co_await c.ask<QVector<mi::Variable>>([&](const auto& done) {
+    const auto found = co_await c.ask(fromCallback<QVector<mi::Variable>>([&](const auto& done) {
         modules ? m_inspector.modules(frame.rank, frame.id, done)
                 : m_inspector.variables(frame.rank, frame.id, done);
-    });
+    }));
     QJsonArray& list = c.reply.list(u"variables");
     std::map<QString, int> shadowed;
     for (const mi::Variable& variable : found) {
@@ -344,9 +342,9 @@ Task<QVector<mi::ValueTree>> Variables::readParts(Context& c, Shared whole, int 
             from = 0;
         }
     }
-    auto parts = co_await c.ask<QVector<mi::ValueTree>>([&](const auto& done) {
+    auto parts = co_await c.ask(fromCallback<QVector<mi::ValueTree>>([&](const auto& done) {
         m_inspector.valueParts(slice.frame.rank, handle, from, from + count, done);
-    });
+    }));
     if (handle != node.handle) {
         const auto bounds = fortranBounds(node.type);
         qint64 index = first + (bounds.hasCaptured(1) ? bounds.captured(1).toLongLong() : bounds.hasMatch());
@@ -396,7 +394,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
         }
     }
     // A process in the past makes calls in a copy of itself.
-    auto text = co_await c.ask<QString>([&](const auto& done) {
+    auto text = co_await c.ask(fromCallback<QString>([&](const auto& done) {
         m_inspector.evaluate(
             rank, place.frame.id, place.expression,
             [&origin = c.session.origin(), place, purpose, done](const Result<QString>& value) {
@@ -404,7 +402,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
                     ? done(value)
                     : origin.evaluateCalls(place.frame.rank, place.expression, value.error(), done);
             });
-    });
+    }));
     if (purpose == Purpose::Copy) {
         takeDoubt(text);
     }
@@ -412,22 +410,24 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
 }
 
 Task<> Variables::refresh(Context& c) {
-    std::vector<Pending<QVector<mi::ValueChange>>> answers;
+    std::vector<Task<QVector<mi::ValueChange>>> updates;
     for (const auto& [rank, opened] : m_opened) {
         if (!opened.handles.isEmpty() && m_inspector.readable(rank)) {
-            m_inspector.updateValues(rank, answers.emplace_back(c.waiter));
+            updates.push_back(fromCallback<QVector<mi::ValueChange>>(
+                [this, rank = rank](const auto& done) { m_inspector.updateValues(rank, done); }));
         }
     }
-    co_await c.untilAtMost(
-        [&] { return std::ranges::all_of(answers, [](auto& one) { return one.ready(); }); },
-        std::chrono::seconds(5));
+    std::optional<Result<std::vector<Result<QVector<mi::ValueChange>>>>> answers;
+    TaskGroup updating;
+    c.start(updating, allOf(updates), answers);
+    co_await c.untilAtMost([&] { return answers.has_value(); }, std::chrono::seconds(5));
     co_return Unit{};
 }
 
 Task<> Variables::assign(Context& c, Place place, QString value) {
     const QString assignment = place.expression + u" = "_s + value;
-    co_await c.ask<QString>(
-        [&](const auto& done) { m_inspector.assign(place.frame.rank, place.frame.id, assignment, done); });
+    co_await c.ask(fromCallback<QString>(
+        [&](const auto& done) { m_inspector.assign(place.frame.rank, place.frame.id, assignment, done); }));
     co_await refresh(c);
     const QJsonObject now = co_await evaluate(c, place, Purpose::Hover);
     c.reply.set(u"value", now[u"result"]);

@@ -1,10 +1,13 @@
 #pragma once
 
 #include "app/dispatch/dispatcher.h"
-#include "app/dispatch/pending.h"
 #include "app/dispatch/rank_lists.h"
 #include "app/dispatch/reply.h"
+#include "gdbmi/base/tasks/callback_task.h"
 #include "replay/debugger/session/api/uses.h"
+
+#include <QDeadlineTimer>
+#include <QTimer>
 
 namespace stopline::app {
 
@@ -12,17 +15,26 @@ namespace stopline::app {
     return timeout(QStringLiteral("no answer from gdb"));
 }
 
-/// All that a handler works with: the session, its line, its reply, and the ways to wait.
+/// All that a handler works with: the session, its line, its reply, and the ways to wait. An Invocation owns
+/// it.
+///
+/// A handler suspends only in the waits of this class. They resume it from the event loop, so it never runs
+/// inside a signal or a callback of the session. Nothing is polled: a condition is tested again only after
+/// wake(). The session's events and the RunTracker call that. A handler whose condition reads any other state
+/// must name the signal for it with wakeOn().
 class Context : public QObject {
     Q_OBJECT
   public:
+    using Condition = std::function<bool()>;
+    /// Without a value, a wait has no time limit.
+    using Limit = std::optional<std::chrono::milliseconds>;
+
     Context(Dispatcher& owner, ScriptLine given);
 
     Dispatcher& dispatcher;
     replay::UsesAll session;
     const ScriptLine line;
     Reply reply;
-    Waiter waiter;
 
     [[nodiscard]] const DispatchOptions& options() const { return dispatcher.options(); }
     [[nodiscard]] RunTracker& tracker() const { return dispatcher.tracker(); }
@@ -44,23 +56,62 @@ class Context : public QObject {
     void onCancel(std::function<void()> stop) { m_onCancel = std::move(stop); }
 
     /// Each wait has this limit anew.
-    [[nodiscard]] Waiter::Limit limit() const { return line.within ? line.within : options().wait; }
+    [[nodiscard]] Limit limit() const { return line.within ? line.within : options().wait; }
     /// "not so after 60 s", with the operation that is under way.
     [[nodiscard]] Error timedOut() const;
-    /// These end the command when the limit is reached, with timedOut() or the given error.
-    Waiter::Wait until(Waiter::Condition condition);
-    Waiter::Wait until(Waiter::Condition condition, const Error& late);
-    /// Goes on after `most` in any case, and gives whether the condition holds.
-    Waiter::Wait untilAtMost(Waiter::Condition condition, Waiter::Limit most);
-    Waiter::Wait sleep(std::chrono::milliseconds duration);
 
-    /// Calls `request` with a callback, and gives the answer. An error in it ends the command.
-    template <typename T, typename Request>
-    Task<T> ask(Request request) {
-        const Pending<T> answer(waiter);
-        request(answer);
-        co_await until([&] { return answer.ready(); }, noAnswerFromGdb());
-        co_return answer.result();
+    /// Has the condition of the present wait tested from the event loop.
+    void wake();
+    template <typename Sender, typename Signal>
+    void wakeOn(const Sender* sender, Signal signal) {
+        connect(sender, signal, this, &Context::wake);
+    }
+
+    /// These end the command when the limit is reached, with timedOut() or the given error.
+    Task<> until(Condition condition);
+    Task<> until(Condition condition, Error late);
+    /// Goes on after `most` in any case, and gives whether the condition holds. The time begins again when
+    /// the user has answered a question.
+    Task<bool> untilAtMost(Condition condition, Limit most);
+    Task<> sleep(std::chrono::milliseconds duration);
+
+    /// Runs a request to the session in `group`. Its result goes to `place`, and wakes the handler.
+    template <typename T>
+    void start(TaskGroup& group, Task<T> request, std::optional<Result<T>>& place) {
+        group.start(std::move(request), [this, &place](Result<T> result) {
+            place.emplace(std::move(result));
+            wake();
+        });
+    }
+    /// Gives the result of a request to the session. Reaching the limit ends the command with `late`, or with
+    /// timedOut() if that is empty.
+    template <typename T>
+    Task<Result<T>> resultOf(Task<T> request, std::optional<Error> late) {
+        std::optional<Result<T>> result;
+        TaskGroup group;
+        start(group, std::move(request), result);
+        const bool answered = co_await untilAtMost([&] { return result.has_value(); }, limit());
+        if (!answered) {
+            co_return late ? *late : timedOut();
+        }
+        co_return Result<Result<T>>(std::move(*result));
+    }
+    /// As resultOf(), for a request that gdb answers.
+    template <typename T>
+    Task<Result<T>> tryAsk(Task<T> request) {
+        return resultOf(std::move(request), noAnswerFromGdb());
+    }
+    /// As tryAsk(), but an error in the answer ends the command.
+    template <typename T>
+    Task<T> ask(Task<T> request) {
+        Result<T> result = co_await tryAsk(std::move(request));
+        co_return std::move(result);
+    }
+    /// Gives the value of a request that gdb does not answer. An error or the limit ends the command.
+    template <typename T>
+    Task<T> complete(Task<T> request) {
+        Result<T> result = co_await resultOf(std::move(request), std::nullopt);
+        co_return std::move(result);
     }
 
   signals:
@@ -69,7 +120,20 @@ class Context : public QObject {
 
   private:
     friend class Invocation;
+    /// Makes the present wait and all later ones fail with `error`.
+    void cancel(const Error& error);
+    /// Completes from the event loop, after wake() or at the deadline.
+    Future<> nextWake(QDeadlineTimer deadline);
+    void resume();
+    [[nodiscard]] bool isWaiting() const { return static_cast<bool>(m_resume); }
+
     std::function<void()> m_onCancel;
+    std::optional<Error> m_cancellation;
+    /// Completes the future of nextWake(). It is empty while the handler executes.
+    std::function<void()> m_resume;
+    QTimer m_timer;
+    /// The timer runs for wake(), and not for a deadline.
+    bool m_woken = false;
 };
 
 } // namespace stopline::app

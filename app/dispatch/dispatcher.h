@@ -20,7 +20,6 @@ struct DispatchOptions {
     bool keepsStopAtStart = false;
     /// The limit of each wait in a line without "within". Nothing means no limit.
     std::optional<std::chrono::milliseconds> wait{};
-    std::function<bool()> asking{}; ///< no wait times out while a question waits for the user
     std::function<void(const QString&)> warn{};
     WindowLink* window = nullptr;
 };

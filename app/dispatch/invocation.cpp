@@ -3,10 +3,9 @@
 #include "app/dispatch/reply_trust.h"
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/verb_freeze.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/model/describe/words.h"
-
-#include <QScopedValueRollback>
 
 namespace stopline::app {
 
@@ -43,19 +42,24 @@ Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* 
     connect(&m_context, &Context::published, this, &Invocation::published);
     // The first connection, so that the front end gets the complete reply.
     connect(this, &Invocation::finished, new ReplyTrust(m_context), &ReplyTrust::finish);
-    Waiter& waiter = m_context.waiter;
-    waiter.setDriver([this] { advance(); });
+    connect(m_context.session.events(), &SessionEvents::rankChanged, this, &Invocation::reportSlowGdb);
+    wakeOnChanges();
+}
+
+void Invocation::wakeOnChanges() {
     const SessionEvents* events = m_context.session.events();
     for (const auto signal :
-         {&SessionEvents::ranksChanged, &SessionEvents::verbsChanged, &SessionEvents::operationChanged,
-          &SessionEvents::stopped, &SessionEvents::breakpointsChanged, &SessionEvents::racesChanged,
-          &SessionEvents::timelineChanged}) {
-        waiter.wakeOn(events, signal);
+         {&SessionEvents::ranksChanged, &SessionEvents::focusChanged, &SessionEvents::verbsChanged,
+          &SessionEvents::operationChanged, &SessionEvents::stopped, &SessionEvents::timelineChanged,
+          &SessionEvents::timelineReplaced, &SessionEvents::racesChanged, &SessionEvents::breakpointsChanged,
+          &SessionEvents::originChanged, &SessionEvents::comparisonChanged, &SessionEvents::pastValuesChanged,
+          &SessionEvents::findingsChanged, &SessionEvents::findingsProgressed}) {
+        m_context.wakeOn(events, signal);
     }
-    connect(events, &SessionEvents::rankChanged, this, &Invocation::reportSlowGdb);
-    waiter.wakeOn(events, &SessionEvents::rankChanged);
-    waiter.wakeOn(events, &SessionEvents::operationFinished);
-    waiter.wakeOn(events, &SessionEvents::jobEnded);
+    m_context.wakeOn(events, &SessionEvents::rankChanged);
+    m_context.wakeOn(events, &SessionEvents::operationFinished);
+    m_context.wakeOn(events, &SessionEvents::jobEnded);
+    m_context.wakeOn(&m_context.tracker(), &RunTracker::changed);
 }
 
 void Invocation::start() {
@@ -63,22 +67,18 @@ void Invocation::start() {
         return;
     }
     STOPLINE_LOG("verb: ", m_context.line.text.toStdString());
-    if (!m_failure) {
-        const QScopedValueRollback running(m_running, true);
-        m_task.emplace(checkAndPerform(m_context)).start(m_failure);
+    if (m_context.m_cancellation) {
+        finish(*m_context.m_cancellation);
+        return;
     }
-    advance();
+    m_handler.start(checkAndPerform(m_context), std::bind_front(&Invocation::finish, this));
+    STOPLINE_ASSERT(!m_handler.active() || m_context.isWaiting(), "a handler waits only through its context");
 }
 
 void Invocation::cancel(const QString& why) {
-    if (m_finished || m_failure) {
-        return;
+    if (!m_finished && !m_context.m_cancellation) {
+        m_context.cancel({ErrorCode::Cancelled, why});
     }
-    m_failure = Error{ErrorCode::Cancelled, why};
-    if (m_context.m_onCancel) {
-        m_context.m_onCancel();
-    }
-    m_context.waiter.wake();
 }
 
 void Invocation::reportSlowGdb(RankId rank) {
@@ -94,30 +94,25 @@ void Invocation::reportSlowGdb(RankId rank) {
     }
 }
 
-void Invocation::advance() {
-    if (verbsAreFrozen || m_finished || m_running || (!m_task && !m_failure)) {
-        return;
-    }
-    {
-        const QScopedValueRollback running(m_running, true);
-        m_context.waiter.advance(m_failure);
-    }
-    if (!m_failure && !m_task->done()) {
+void Invocation::finish(const Status& status) {
+    if (verbsAreFrozen) {
         return;
     }
     m_finished = true;
-    m_context.waiter.stop();
-    m_task.reset();
-    m_context.reply.error = m_failure;
+    std::optional<Error>& error = m_context.reply.error;
+    error = m_context.m_cancellation;
+    if (!error && !status) {
+        error = status.error();
+    }
     STOPLINE_LOG("verb ", m_context.line.name.toStdString(),
-                 m_failure ? " failed: " + m_failure->text.toStdString() : " done");
+                 error ? " failed: " + error->text.toStdString() : " done");
     emit finished();
 }
 
 Task<Reply> performNested(Context& c, const ScriptLine& line) {
     Invocation inner(c.dispatcher, line);
     QObject::connect(&inner, &Invocation::progressed, &c, &Context::progressed);
-    c.waiter.wakeOn(&inner, &Invocation::finished);
+    c.wakeOn(&inner, &Invocation::finished);
     c.onCancel([&inner] { inner.cancel(); });
     inner.start();
     co_await c.untilAtMost([&] { return inner.isFinished(); }, std::nullopt);

@@ -4,8 +4,9 @@
 
 namespace stopline::app {
 
-/// One run of a command. Deleting it abandons the handler, and leaves the session's operations running. Use
-/// deleteLater() in its own signals.
+/// One run of a command. The front end that starts it owns it, and the dispatcher must outlive it. Deleting
+/// it abandons the handler, and leaves the session's operations running. Use deleteLater() in its own
+/// signals.
 class Invocation : public QObject {
     Q_OBJECT
   public:
@@ -27,15 +28,15 @@ class Invocation : public QObject {
     void finished();
 
   private:
-    void advance();
+    void wakeOnChanges();
+    void finish(const Status& status);
     void reportSlowGdb(RankId rank);
 
     Context m_context;
-    std::optional<Error> m_failure;
-    std::optional<Task<>> m_task; ///< after the context, which its frames use when they are destroyed
+    /// Runs the handler. It is declared after the context, which the frames use when they are destroyed.
+    TaskGroup m_handler;
     std::optional<RankId> m_slowRank;
     bool m_finished = false;
-    bool m_running = false; ///< the handler is on the call stack
 };
 
 /// Runs another command inside a handler. Its failure does not end the caller.

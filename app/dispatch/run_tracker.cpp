@@ -46,6 +46,7 @@ void RunTracker::expectLaunch() {
     m_launching = true;
     m_launchesBefore = m_session.job().launches();
     m_begun = false;
+    emit changed();
 }
 
 void RunTracker::expectResume() {
@@ -56,10 +57,32 @@ void RunTracker::expectResume() {
             m_moved << rank;
         }
     }
+    emit changed();
 }
 
 void RunTracker::expectOperation() {
     m_operationInLaunch = m_session.job().launches();
+    emit changed();
+}
+
+void RunTracker::dropLaunch() {
+    m_launching = false;
+    emit changed();
+}
+
+void RunTracker::dropResume() {
+    m_resuming.clear();
+    emit changed();
+}
+
+void RunTracker::setActing(bool acting) {
+    m_acting = acting;
+    emit changed();
+}
+
+void RunTracker::setAsking(bool asking) {
+    m_asking = asking;
+    emit changed();
 }
 
 bool RunTracker::neverBegan() const {

@@ -11,8 +11,9 @@ namespace stopline::app {
 [[nodiscard]] bool jobIsGone(replay::Uses<replay::RankApi> session);
 
 /// Follows requests that outlive their command. Right after `continue` or `run`, the session still shows the
-/// previous stop or job, and a later `wait` must not take that for the next one.
+/// previous stop or job, and a later `wait` must not take that for the next one. The dispatcher owns it.
 class RunTracker : public QObject {
+    Q_OBJECT
   public:
     using Access = replay::Uses<replay::RankApi, replay::JobApi>;
 
@@ -23,8 +24,8 @@ class RunTracker : public QObject {
     void expectResume();
     void expectOperation();
     /// The request has been answered without a launch, or without resuming the ranks.
-    void dropLaunch() { m_launching = false; }
-    void dropResume() { m_resuming.clear(); }
+    void dropLaunch();
+    void dropResume();
 
     /// No rank of the requested launch has been seen yet.
     [[nodiscard]] bool launching() const { return m_launching; }
@@ -49,7 +50,14 @@ class RunTracker : public QObject {
 
     /// The `commands` of a breakpoint or a `display` are due or under way, so a stop is not final yet.
     [[nodiscard]] bool acting() const { return m_acting; }
-    void setActing(bool acting) { m_acting = acting; }
+    void setActing(bool acting);
+    /// A question waits for the user's answer. No wait times out meanwhile.
+    [[nodiscard]] bool asking() const { return m_asking; }
+    void setAsking(bool asking);
+
+  signals:
+    /// A setter has been called. The other changes come with an event of the session.
+    void changed();
 
   private:
     void noteRank(RankId rank);
@@ -66,6 +74,7 @@ class RunTracker : public QObject {
     QVector<RankId> m_moved;
     bool m_stayed = false;
     bool m_acting = false;
+    bool m_asking = false;
     /// A restart drops an operation without reporting its end, so the request holds for one launch.
     std::optional<std::uint32_t> m_operationInLaunch;
 };

@@ -68,7 +68,9 @@ class Prompt : public QObject {
     void ask(const Question& question, const NoticeApi::Answer& answer) {
         m_progress.set({});
         print(stdout, QString(question.text).replace(u"\n\n"_s, u"\n"_s));
-        m_editor.ask(u"%1? (y or [n]) "_s.arg(question.acceptLabel), [answer](const QString& typed) {
+        m_runner.dispatcher().tracker().setAsking(true);
+        m_editor.ask(u"%1? (y or [n]) "_s.arg(question.acceptLabel), [this, answer](const QString& typed) {
+            m_runner.dispatcher().tracker().setAsking(false);
             const QString word = typed.trimmed().toLower();
             answer(word == u"y" || word == u"yes");
         });
@@ -78,9 +80,7 @@ class Prompt : public QObject {
         ScriptOptions result;
         result.verbose = line.verbose;
         result.interactive = true;
-        if (m_editor.onTerminal()) {
-            result.asking = [this] { return m_editor.asking(); };
-        }
+        result.canAsk = m_editor.onTerminal();
         result.wait = line.wait;
         result.out = [this](const QString& text) { print(stdout, text); };
         result.err = [this](const QString& text) { print(stderr, text); };

@@ -61,6 +61,7 @@ void RequestPerformer::start(ServedRequest& request, const Script& script) {
         std::make_shared<const Command>(Command{.usage = u"request", .help = {}, .handler = handler});
     auto* invocation = new Invocation(m_dispatcher, makeScriptLine(command), this);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
+    connect(invocation, &QObject::destroyed, this, &RequestPerformer::turnsChanged);
     invocation->start();
 }
 
@@ -75,6 +76,8 @@ void RequestPerformer::showDisplays() {
 }
 
 Task<> RequestPerformer::perform(Context& c, ServedRequest& request, Script script) {
+    c.wakeOn(this, &RequestPerformer::turnsChanged);
+    c.wakeOn(&request, &ServedRequest::stateChanged);
     QJsonObject trust;
     int code = kScriptWrong;
     if (script.errors.isEmpty() && request.asked.readOnly) {
@@ -88,7 +91,7 @@ Task<> RequestPerformer::perform(Context& c, ServedRequest& request, Script scri
         code = co_await performLines(c, request, pause, trust);
     }
     reportInvalid(request, script);
-    m_turns.removeOne(&request);
+    giveUpTurn(request);
     request.add(closingEvent(m_dispatcher, RunEvent::Kind::Done, code, trust));
     co_return Unit{};
 }
@@ -144,11 +147,16 @@ Task<> RequestPerformer::awaitTurn(Context& c, ServedRequest& request, const Scr
         });
     }
     if (turn == Turn::Yields) {
-        m_turns.removeOne(&request);
+        giveUpTurn(request);
     }
     m_actor.setSuspended(line.name == u"pause" || line.name == u"kill" || line.name == u"quit");
     co_await c.until([&] { return !m_actor.busy() || isAbandoned(request); });
     co_return Unit{};
+}
+
+void RequestPerformer::giveUpTurn(ServedRequest& request) {
+    m_turns.removeOne(&request);
+    emit turnsChanged();
 }
 
 QString RequestPerformer::whyRefused(const ServedRequest& request, const ScriptLine& line) {
@@ -177,7 +185,7 @@ Task<Reply> RequestPerformer::performLine(Context& c, ServedRequest& request, co
     connect(&verb, &Invocation::progressed, &request, [&request, text = line.text](const QString& now) {
         request.setProgress(now.isEmpty() ? text : now);
     });
-    c.waiter.wakeOn(&verb, &Invocation::finished);
+    c.wakeOn(&verb, &Invocation::finished);
     if (const QString why = whyRefused(request, line); !why.isEmpty()) {
         verb.cancel(why);
     }
@@ -245,7 +253,7 @@ Task<std::optional<Error>> RequestPerformer::awaitConsequences(Context& c, const
 Task<> RequestPerformer::endRun(Context& c, int code) {
     constexpr std::chrono::seconds kPatience(20);
     m_quitting = true;
-    // The other requests notice that at their next poll, and answer their clients.
+    emit turnsChanged(); // the other requests now answer their clients
     co_await c.untilAtMost([this] { return findChildren<Invocation*>().size() == 1; },
                            std::chrono::seconds(1));
     // After the ranks have exited, a launcher waits for the program's background processes.

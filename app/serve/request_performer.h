@@ -26,6 +26,8 @@ class RequestPerformer : public QObject {
     void verbStarted(const QString& text);
     /// The job has ended after `quit`. The last event of that request follows.
     void quit(int code);
+    /// A request has given up its turn or has ended, or `quit` has begun.
+    void turnsChanged();
 
   private:
     Task<> perform(Context& c, ServedRequest& request, Script script);
@@ -37,6 +39,7 @@ class RequestPerformer : public QObject {
     Task<std::optional<Error>> awaitConsequences(Context& c, const ServedRequest& request,
                                                  const ScriptLine& line, std::uint32_t launchesBefore);
     Task<> endRun(Context& c, int code);
+    void giveUpTurn(ServedRequest& request);
     [[nodiscard]] bool isAbandoned(const ServedRequest& request) const {
         return m_quitting || request.isCancelled();
     }

@@ -54,7 +54,13 @@ void ServedRequest::decide(bool yes) {
     if (m_answer) {
         m_refused = !yes;
         QTimer::singleShot(0, qApp, [yes, answer = std::exchange(m_answer, {})] { answer(yes); });
+        emit stateChanged();
     }
+}
+
+void ServedRequest::cancel() {
+    m_cancelled = true;
+    emit stateChanged();
 }
 
 QString ServedRequest::summary() const {

@@ -22,7 +22,7 @@ class ServedRequest : public QObject {
     void setProgress(const QString& text);
     /// Passes the events so far and all later ones, for as long as `client` exists.
     void follow(const QObject* client, const std::function<void(const RunEvent&)>& send);
-    void cancel() { m_cancelled = true; }
+    void cancel();
 
     /// Without a prompt to ask, the answer is that of the request.
     void ask(const QString& question, const QString& action, const std::function<void(bool)>& answer);
@@ -41,6 +41,8 @@ class ServedRequest : public QObject {
 
   signals:
     void added(const stopline::app::RunEvent& event);
+    /// isCancelled() or isAsking() may differ.
+    void stateChanged();
 
   private:
     std::vector<RunEvent> m_events;

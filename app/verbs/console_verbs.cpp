@@ -24,14 +24,16 @@ Task<> forwardVerb(Context& c) {
 
 Task<> gdbVerb(Context& c) {
     const RankId rank = co_await readRank(c.session, c.line.words.first());
-    const Pending<QString> answer(c.waiter);
-    c.session.inspector().gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), answer);
-    co_await c.until([&] { return answer.ready(); });
-    if (!answer.result()) {
-        co_return failure(answer.result().error().text);
+    const Result<QString> answer = co_await c.resultOf(
+        fromCallback<QString>([&](const auto& done) {
+            c.session.inspector().gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), done);
+        }),
+        std::nullopt);
+    if (!answer) {
+        co_return failure(answer.error().text);
     }
-    c.reply.set(u"answer", answer.result().value());
-    for (const QString& line : answer.result().value().split(u'\n', Qt::SkipEmptyParts)) {
+    c.reply.set(u"answer", answer.value());
+    for (const QString& line : answer.value().split(u'\n', Qt::SkipEmptyParts)) {
         c.print(rank, c.tidy(line));
     }
     co_return Unit{};

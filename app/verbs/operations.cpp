@@ -44,12 +44,11 @@ Task<> performMove(Context& c, std::function<void()> request) {
 Task<> awaitEndOfSearch(Context& c) {
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::originChanged);
     if (c.session.searches().searching()) {
         c.tracker().expectOperation();
     }
     // A user sees the progress, and can cancel. After a timeout, nobody would print the result.
-    const Waiter::Limit limit = c.options().interactive ? c.line.within : c.limit();
+    const Context::Limit limit = c.options().interactive ? c.line.within : c.limit();
     const bool over = co_await c.untilAtMost(
         [&] { return !c.session.searches().searching() && !c.session.origin().reading(); }, limit);
     if (!over) {

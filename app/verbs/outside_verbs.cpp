@@ -32,6 +32,8 @@ Task<> shellVerb(Context& c) {
             shell.waitForFinished(1000);
         }
     });
+    c.wakeOn(&shell, &QProcess::readyRead);
+    c.wakeOn(&shell, &QProcess::stateChanged);
     shell.start(u"/bin/sh"_s, {u"-c"_s, c.line.rest});
     co_await c.until([&] {
         const bool over = shell.state() == QProcess::NotRunning;

@@ -1,6 +1,7 @@
 #include "app/window/window_script.h"
 
 #include "app/batch/script_runner.h"
+#include "app/dispatch/event_watch.h"
 #include "app/panels/frames/variables_dock.h"
 #include "app/source/run_annotator.h"
 #include "app/source/source_view.h"
@@ -28,14 +29,24 @@ WindowScript& windowScriptOf(const Context& c) {
     return dynamic_cast<WindowScript&>(*c.options().window);
 }
 
+Task<> awaitWidgets(Context& c, Context::Condition isIdle, std::chrono::seconds most) {
+    const EventWatch watch(c, isIdle);
+    co_await c.untilAtMost(isIdle, most);
+    co_return Unit{};
+}
+
 Task<> awaitSettled(Context& c, MainWindow& window) {
     using namespace std::chrono_literals;
     co_await c.sleep(150ms);
-    co_await c.untilAtMost([&] { return !window.look()->stale() && !window.inspection()->busy(); }, 5s);
+    co_await awaitWidgets(
+        c, [&] { return !window.look()->stale() && !window.inspection()->busy(); }, 5s);
     co_await c.sleep(250ms); // variables come after the stack
-    co_await c.untilAtMost([&] { return !window.findChild<VariablesDock*>()->reading(); }, 5s);
-    co_await c.untilAtMost([&] { return !window.diagramTools()->busy(); }, 60s);
-    co_await c.untilAtMost([&] { return !window.findChild<RunAnnotator*>()->busy(); }, 15s);
+    co_await awaitWidgets(
+        c, [&] { return !window.findChild<VariablesDock*>()->reading(); }, 5s);
+    co_await awaitWidgets(
+        c, [&] { return !window.diagramTools()->busy(); }, 60s);
+    co_await awaitWidgets(
+        c, [&] { return !window.findChild<RunAnnotator*>()->busy(); }, 15s);
     co_return Unit{};
 }
 

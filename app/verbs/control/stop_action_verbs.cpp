@@ -22,10 +22,10 @@ Task<QVector<AnswerGroup>> evaluateDisplay(Context& c, QString display) {
     ranks.removeIf([&c](RankId rank) { return !c.session.inspector().readable(rank); });
     const QString format = display.startsWith(u'/') ? display.section(u' ', 0, 0) : QString();
     const QString command = (format.contains(u'i') || format.contains(u's') ? u"x"_s : u"print"_s) + display;
-    const auto groups = co_await c.ask<QVector<AnswerGroup>>([&](const auto& done) {
+    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>([&](const auto& done) {
         format.isEmpty() ? evaluateAcross(c.session.inspector(), ranks, {}, display, done)
                          : consoleAcross(c.session.inspector(), ranks, command, done);
-    });
+    }));
     co_return groups;
 }
 

@@ -18,35 +18,40 @@ Task<> waitForEvents(Context& c) {
     if (!ok) {
         co_return failure(u"needs a number of events"_s);
     }
-    int turn = 0;
-    RankView view; // of this execution: the recording may already reach further
-    const Pending<> read(c.waiter);
-    bool reached = false;
-    co_await c.until([&] {
-        if (rank.value() >= c.session.ranks().rankCount()) {
-            return false;
+    // Running ranks report new events only when asked. A large job would spend its time on answering.
+    constexpr std::chrono::milliseconds kTimeBetweenLooks(100);
+    constexpr int kRanksPerLook = 4;
+    const auto exists = [&] { return rank.value() < c.session.ranks().rankCount(); };
+    int looks = 0;
+    const auto look = [&] {
+        if (!exists()) {
+            return;
         }
-        // Running ranks report new events only when asked. A large job would spend its time on answering.
-        constexpr int kTurnsPerLook = 10;
-        constexpr int kRanksPerLook = 4;
-        if (turn % (kTurnsPerLook * std::max(c.session.ranks().rankCount() / kRanksPerLook, 1)) == 0) {
+        if (looks++ % std::max(c.session.ranks().rankCount() / kRanksPerLook, 1) == 0) {
             c.session.recording().refreshTimeline();
-        } else if (turn % kTurnsPerLook == 0) {
+        } else {
             c.session.ranks().lookAt(rank);
         }
-        ++turn;
+        c.wake();
+    };
+    QTimer looking;
+    QObject::connect(&looking, &QTimer::timeout, &c, look);
+    looking.start(kTimeBetweenLooks);
+    look();
+    RankView view; // of this execution: the recording may already reach further
+    co_await c.until([&] {
+        if (!exists()) {
+            return false;
+        }
         view = c.session.ranks().rank(rank);
-        if (view.place.event.value() < number) {
-            return hasEnded(view.phase);
-        }
-        if (!std::exchange(reached, true)) {
-            c.session.recording().refreshTimeline(read);
-        }
-        return read.ready();
+        return view.place.event.value() >= number || hasEnded(view.phase);
     });
+    looking.stop();
     if (view.place.event.value() < number) {
         co_return failure(u"rank %1 ended at event %2"_s.arg(rankText(rank)).arg(view.place.event.value()));
     }
+    co_await c.complete(fromCallback<Unit>(
+        [&](const auto& done) { c.session.recording().refreshTimeline(std::bind_front(done, Unit())); }));
     co_return Unit{};
 }
 
@@ -82,13 +87,23 @@ bool nobodyCanExit(const Context& c) {
 }
 
 Task<> waitForExit(Context& c, QVector<RankId> ranks) {
-    constexpr int kGraceMs = 500; // a stopped rank that was killed from outside is reported a moment later
-    QDeadlineTimer grace(kGraceMs);
+    // A stopped rank that was killed from outside is reported a moment later.
+    constexpr std::chrono::milliseconds kGrace(500);
+    bool graceIsOver = false;
+    QTimer grace;
+    grace.setSingleShot(true);
+    QObject::connect(&grace, &QTimer::timeout, &c, [&] {
+        graceIsOver = true;
+        c.wake();
+    });
     co_await c.until([&] {
         if (!nobodyCanExit(c)) {
-            grace.setRemainingTime(kGraceMs);
+            graceIsOver = false;
+            grace.stop();
+        } else if (!grace.isActive()) {
+            grace.start(kGrace);
         }
-        return phasesReached(c.session, ranks, hasEnded) || grace.hasExpired();
+        return phasesReached(c.session, ranks, hasEnded) || graceIsOver;
     });
     listRanks(c, allRanks(c.session));
     if (!phasesReached(c.session, ranks, hasEnded)) {

@@ -45,11 +45,9 @@ Task<> printAssigningLines(Context& c, RankId rank, QString expression) {
         co_return Unit{};
     }
     const seek::Query query = seek::PathRequest{.kind = seek::PathRequest::Kind::Files};
-    const Pending<seek::Answer> answer(c.waiter);
-    c.session.searches().askSeeker(rank, query, [answer](const seek::Answer& files) { answer(files); });
-    co_await c.until([&] { return answer.ready(); });
-    const seek::ProgramFiles files =
-        answer.result().value().result.as<seek::ProgramFiles>().value_or(seek::ProgramFiles());
+    const seek::Answer answer = co_await c.complete(fromCallback<seek::Answer>(
+        [&](const auto& done) { c.session.searches().askSeeker(rank, query, done); }));
+    const seek::ProgramFiles files = answer.result.as<seek::ProgramFiles>().value_or(seek::ProgramFiles());
     QStringList lines;
     for (const std::string& path : files.sources) {
         lines << linesThatAssign(path, name);

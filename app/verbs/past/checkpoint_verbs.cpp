@@ -16,10 +16,8 @@ Task<> presentVerb(Context& c) {
 }
 
 Task<> refreshCheckpoints(Context& c) {
-    const Pending<> fresh(c.waiter);
-    c.session.checkpoints().refresh(fresh);
-    co_await c.until([&] { return fresh.ready(); });
-    co_return Unit{};
+    return c.complete(fromCallback<Unit>(
+        [&c](const auto& done) { c.session.checkpoints().refresh(std::bind_front(done, Unit())); }));
 }
 
 Task<> checkpointsVerb(Context& c) {

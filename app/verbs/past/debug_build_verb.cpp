@@ -40,7 +40,6 @@ Task<> debugBuildVerb(Context& c) {
     listRanks(c, {rank});
     if (!leaves) {
         c.publish();
-        c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
         c.progress(u"Debug build: comparing its messages with the job's"_s);
         co_await c.until([&build] { return !build.comparing(); });
         for (const RankBuildResult& result : build.resultOf(rank)) {

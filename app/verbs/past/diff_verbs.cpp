@@ -66,7 +66,6 @@ Task<> updateComparison(Context& c) {
     const Status started = comparison.percent() ? Status(Unit{}) : comparison.start();
     co_await started;
     c.onCancel([&comparison] { comparison.cancel(); });
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::comparisonChanged);
     const QObject scope;
     QObject::connect(c.session.events(), &SessionEvents::comparisonChanged, &scope, [&c, &comparison] {
         if (const auto percent = comparison.percent()) {

@@ -39,7 +39,7 @@ Task<> explanationVerb(Context& c) {
     Explainer& explainer = c.session.client<Explainer>();
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
-    c.waiter.wakeOn(&explainer, &Explainer::changed);
+    c.wakeOn(&explainer, &Explainer::changed);
     explain::GradualText text;
     const QObject scope;
     QObject::connect(&explainer, &Explainer::changed, &scope, [&] {

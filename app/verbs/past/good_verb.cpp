@@ -43,9 +43,9 @@ struct GoodFrontEnd {
 };
 
 /// Waits within the limit of the outer command.
-Task<> awaitGoodRun(Context& c, const GoodFrontEnd& good, const Waiter::Condition& isOver) {
+Task<> awaitGoodRun(Context& c, const GoodFrontEnd& good, const Context::Condition& isOver) {
     auto cancel = qScopeGuard([session = good.session] { session->control.cancel(); });
-    c.waiter.wakeOn(&good.session->events, &SessionEvents::operationFinished);
+    c.wakeOn(&good.session->events, &SessionEvents::operationFinished);
     co_await c.until(isOver);
     cancel.dismiss();
     co_return Unit{};
@@ -65,7 +65,7 @@ Task<> placeGoodRank(Context& c, GoodFrontEnd& good, RankId rank) {
     SearchApi& searches = good.session->searches;
     const Status begun = searches.goToSpot(rank, run.place());
     co_await begun;
-    const Waiter::Condition hasArrived = [&searches] { return !searches.searching(); };
+    const Context::Condition hasArrived = [&searches] { return !searches.searching(); };
     co_await awaitGoodRun(c, good, hasArrived);
     co_return searches.searchResult();
 }
@@ -79,9 +79,9 @@ Task<Reply> performInGoodRun(Context& c, const GoodFrontEnd& good, const ScriptL
                              c.warn(u"In the good run: "_s + text);
                          }
                      });
-    c.waiter.wakeOn(&inner, &Invocation::finished);
+    c.wakeOn(&inner, &Invocation::finished);
     inner.start();
-    const Waiter::Condition isOver = [&inner] { return inner.isFinished(); };
+    const Context::Condition isOver = [&inner] { return inner.isFinished(); };
     co_await awaitGoodRun(c, good, isOver);
     co_return inner.reply();
 }

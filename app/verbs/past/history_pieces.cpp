@@ -43,9 +43,16 @@ Task<QStringList> findPiece(Context& c, HistorySource source, PieceSearch search
     const auto task = std::make_shared<std::packaged_task<std::optional<HistoryPiece>()>>(
         [source, search] { return search(PieceFinder(source)); });
     std::future<std::optional<HistoryPiece>> found = task->get_future();
-    BackgroundTasks::ofProgram().start([task] { (*task)(); });
     c.progress(u"Reading the older images"_s);
-    co_await c.until([&] { return found.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
+    Task<> searching = fromCallback<Unit>([task](const ResultCallback<Unit>& done) {
+        BackgroundTasks::ofProgram().start([task, done] {
+            (*task)();
+            if (QObject* application = QCoreApplication::instance()) {
+                QMetaObject::invokeMethod(application, std::bind_front(done, Unit()), Qt::QueuedConnection);
+            }
+        });
+    });
+    co_await c.complete(std::move(searching));
     c.progress({});
     PieceOffer& offer = offerOf(c);
     offer.withdraw();
@@ -90,7 +97,7 @@ Task<> chooseStep(Context& c, std::uint32_t number) {
     const RankId rank = c.session.ranks().shownRank();
     TimeSteps& steps = TimeSteps::of(c.session);
     steps.update(rank);
-    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    c.wakeOn(&steps, &TimeSteps::changed);
     co_await c.until([&] { return !steps.busy(rank); });
     const StepLoop* loop = steps.chosen(rank);
     const std::uint32_t count = loop != nullptr ? loop->steps->count() : 0;
@@ -126,6 +133,8 @@ Task<> extractPiece(Context& c, HistoryPiece piece) {
             replay.waitForFinished(kCancelPatienceMs);
         }
     });
+    c.wakeOn(&replay, &QProcess::readyRead);
+    c.wakeOn(&replay, &QProcess::stateChanged);
     replay.start(QCoreApplication::applicationDirPath() + u"/stopline"_s, piece.arguments());
     co_await c.until([&] {
         while (replay.canReadLine()) {

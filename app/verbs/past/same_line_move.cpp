@@ -84,7 +84,7 @@ Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::opti
     for (const RankId rank : std::as_const(ranks)) {
         steps.update(rank);
     }
-    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    c.wakeOn(&steps, &TimeSteps::changed);
     c.progress(QStringLiteral("Finding the time steps"));
     co_await c.until(
         [&] { return std::ranges::none_of(ranks, [&](RankId rank) { return steps.busy(rank); }); });
@@ -121,8 +121,8 @@ Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::opti
 Task<> selectFunction(Context& c, QString function) {
     const QVector<RankId> ranks = ranksNearShown(c.session);
     for (const RankId rank : ranks) {
-        const auto frames = co_await c.ask<QVector<mi::Frame>>(
-            [&](const auto& done) { c.session.inspector().stack(rank, done); });
+        const auto frames = co_await c.ask(fromCallback<QVector<mi::Frame>>(
+            [&](const auto& done) { c.session.inspector().stack(rank, done); }));
         const auto frame = std::find_if(frames.rbegin(), frames.rend(),
                                         [&](const mi::Frame& one) { return one.function == function; });
         if (frame != frames.rend()) {

@@ -90,7 +90,7 @@ Task<> printSavedTimeOfChain(Context& c, QString expression) {
     }
     TimeSteps& steps = TimeSteps::of(c.session);
     steps.update(rank);
-    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    c.wakeOn(&steps, &TimeSteps::changed);
     co_await c.untilAtMost([&] { return !steps.busy(rank); }, kPatience);
     printSavedTime(c, rank);
     co_return Unit{};

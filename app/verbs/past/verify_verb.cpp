@@ -92,26 +92,25 @@ Task<> verifyVerb(Context& c) {
     const bool whole = c.line.words.value(0) == u"all";
     const QString named = c.line.words.mid(whole ? 1 : 0).join(u' ');
     const QVector<RankId> ranks = co_await readRanks(c.session, named);
-    const auto verdicts = std::make_shared<VerdictsByRank>();
     const auto stop = qScopeGuard([&c] { c.session.searches().stopVerifying(); });
-    const Pending<> complete(c.waiter);
+    std::vector<Task<std::vector<Verdict>>> requests;
     for (const RankId rank : ranks) {
-        c.session.searches().verify(rank, whole,
-                                    [=, count = ranks.size()](const std::vector<Verdict>& found) {
-                                        (*verdicts)[rank] = found;
-                                        if (std::ssize(*verdicts) == count) {
-                                            complete();
-                                        }
-                                    });
+        requests.push_back(fromCallback<std::vector<Verdict>>(
+            [&c, rank, whole](const auto& done) { c.session.searches().verify(rank, whole, done); }));
     }
     c.progress(u"verifying"_s);
-    co_await c.until([&] { return complete.ready(); });
+    const auto answers = co_await c.complete(allOf(requests));
+    VerdictsByRank verdicts;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        std::vector<Verdict> found = co_await answers[std::size_t(i)];
+        verdicts[ranks[i]] = std::move(found);
+    }
 
-    c.reply.set(u"coverage", coverageOfVerdicts(c, *verdicts, whole).toJson());
+    c.reply.set(u"coverage", coverageOfVerdicts(c, verdicts, whole).toJson());
     QJsonArray& list = c.reply.list(u"ranks");
     QVector<RankId> differing;
     QVector<RankId> unknown;
-    for (const auto& [rank, intervals] : *verdicts) {
+    for (const auto& [rank, intervals] : verdicts) {
         printVerdicts(c, rank, intervals);
         printScopeOfVerdicts(c, rank, intervals);
         const Verdict merged = mergedVerdict(intervals);

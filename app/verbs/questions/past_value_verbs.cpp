@@ -181,7 +181,6 @@ Task<> valuesVerb(Context& c) {
         }
     });
     const std::function<bool()> isOver = [&c] { return !c.session.pastValues().searching(); };
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::pastValuesChanged);
     co_await awaitScan(c, isOver);
     co_return c.session.pastValues().result();
 }

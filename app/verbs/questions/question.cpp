@@ -22,7 +22,7 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
     for (const auto& one : ranges) {
         steps.update(one.first);
     }
-    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    c.wakeOn(&steps, &TimeSteps::changed);
     c.progress(u"Finding the time steps"_s);
     co_await c.until([&] {
         return std::ranges::none_of(ranges, [&steps](const auto& one) { return steps.busy(one.first); });
@@ -79,7 +79,7 @@ Task<> awaitScan(Context& c, std::function<bool()> isOver) {
     });
     c.onCancel([&c] { c.session.control().cancel(); });
     // A user sees the progress, and can cancel.
-    const Waiter::Limit limit = c.options().interactive ? c.line.within : c.limit();
+    const Context::Limit limit = c.options().interactive ? c.line.within : c.limit();
     const bool over = co_await c.untilAtMost(isOver, limit);
     c.progress({});
     if (!over) {

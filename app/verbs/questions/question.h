@@ -21,12 +21,12 @@ Task<> awaitScan(Context& c, std::function<bool()> isOver);
 /// The same for a task of ScanApi, which ends with the command.
 template <typename T>
 Task<Result<T>> awaitScanTask(Context& c, Task<T> task) {
-    const Pending<T> result(c.waiter);
+    std::optional<Result<T>> result;
     TaskGroup scan;
-    scan.start(std::move(task), result);
-    const std::function<bool()> isOver = [&result] { return result.ready(); };
+    c.start(scan, std::move(task), result);
+    const std::function<bool()> isOver = [&result] { return result.has_value(); };
     co_await awaitScan(c, isOver);
-    co_return Result<Result<T>>(result.result());
+    co_return Result<Result<T>>(std::move(*result));
 }
 
 /// Asks the ranks, and collects the notes and rows of the reply.

@@ -123,7 +123,7 @@ class WritesReport {
         }
         const std::map<RankId, seek::WriteList> lists = co_await m_question.ask<seek::WriteList>();
         TimeSteps& steps = TimeSteps::of(m_context.session);
-        m_context.waiter.wakeOn(&steps, &TimeSteps::changed);
+        m_context.wakeOn(&steps, &TimeSteps::changed);
         for (const auto& one : lists) {
             steps.update(one.first);
             co_await m_context.until([&] { return !steps.busy(one.first); });

@@ -26,7 +26,8 @@ Task<> bookmarkVerb(Context& c) {
     if (name.isEmpty()) {
         co_return failure(u"a bookmark needs a name"_s);
     }
-    co_await c.ask<Unit>([&](const auto& done) { c.session.saving().addBookmark(name, note, done); });
+    co_await c.ask(
+        fromCallback<Unit>([&](const auto& done) { c.session.saving().addBookmark(name, note, done); }));
     c.print(u"Bookmark %1 at %2"_s.arg(name, c.session.saving().bookmarks().back().where));
     co_return Unit{};
 }
@@ -69,19 +70,17 @@ Task<> deleteBookmarkVerb(Context& c) {
 }
 
 Task<> saveRun(Context& c, SavingApi::Request request) {
-    const Pending<QString> answer(c.waiter);
-    const auto stop = qScopeGuard([&c, answer] {
-        if (!answer.ready()) {
-            c.session.saving().cancelSave();
-        }
-    });
+    auto stop = qScopeGuard([&c] { c.session.saving().cancelSave(); });
     request.progress = [&c](const QString& text) { c.progress(text); };
-    request.done = answer;
     request.hasFailed = !whyRunIsNotGood(c.session).isEmpty();
-    c.session.saving().save(request);
-    co_await c.until([&] { return answer.ready(); },
-                     timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s));
-    const Result<QString>& result = answer.result();
+    Task<QString> saving = fromCallback<QString>([&](const auto& done) {
+        request.done = done;
+        c.session.saving().save(request);
+        request.done = nullptr;
+    });
+    const Error late = timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s);
+    const Result<QString> result = co_await c.resultOf(std::move(saving), late);
+    stop.dismiss();
     const QString text = co_await result;
     c.print(text);
     c.reply.set(u"file", request.file);

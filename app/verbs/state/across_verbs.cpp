@@ -72,9 +72,9 @@ Task<> listCommunicators(Context& c, QString expression, QVector<AnswerGroup> gr
 Task<> acrossVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression, u"all"_s));
-    const auto groups = co_await c.ask<QVector<AnswerGroup>>([&](const auto& done) {
+    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>([&](const auto& done) {
         evaluateAcross(c.session.inspector(), ranks, selectedFunction(c.session), expression, done);
-    });
+    }));
     c.reply.set(u"expression", expression);
     co_await listAnswers(c, groups);
     for (const AnswerGroup& group : groups) {
@@ -151,7 +151,7 @@ Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, ArrayEx
     const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression, own);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
-    c.waiter.wakeOn(&reader, &ArrayReader::finished);
+    c.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
     if (own.isEmpty()) {
         own = co_await allocatedSlices(c, reader, expression);
@@ -194,8 +194,8 @@ Task<> modulesVerb(Context& c) {
     InspectorApi& inspector = c.session.inspector();
     const RankId rank = c.session.ranks().shownRank();
     if (c.line.words.isEmpty()) {
-        const auto modules = co_await c.ask<QVector<mi::Variable>>(
-            [&](const auto& done) { inspector.modules(rank, {}, done); });
+        const auto modules = co_await c.ask(fromCallback<QVector<mi::Variable>>(
+            [&](const auto& done) { inspector.modules(rank, {}, done); }));
         QJsonArray& list = c.reply.list(u"modules");
         for (const mi::Variable& found : modules) {
             c.print(u"%1: %2"_s.arg(found.name, found.value));
@@ -203,11 +203,12 @@ Task<> modulesVerb(Context& c) {
         }
         co_return Unit{};
     }
-    const auto whole = co_await c.ask<mi::ValueTree>(
-        [&](const auto& done) { inspector.openValue(rank, {}, u"module "_s + c.line.rest.toLower(), done); });
+    const auto whole = co_await c.ask(fromCallback<mi::ValueTree>([&](const auto& done) {
+        inspector.openValue(rank, {}, u"module "_s + c.line.rest.toLower(), done);
+    }));
     const auto close = qScopeGuard([&] { inspector.closeValue(rank, whole.handle); });
-    const auto parts = co_await c.ask<QVector<mi::ValueTree>>(
-        [&](const auto& done) { inspector.valueParts(rank, whole.handle, 0, whole.parts, done); });
+    const auto parts = co_await c.ask(fromCallback<QVector<mi::ValueTree>>(
+        [&](const auto& done) { inspector.valueParts(rank, whole.handle, 0, whole.parts, done); }));
     QJsonArray& list = c.reply.list(u"variables");
     for (const mi::ValueTree& part : parts) {
         list << printPart(c, rank, part.name, part);

@@ -19,12 +19,16 @@ Task<> exportArray(Context& c, ArrayExport file, Data data) {
     std::atomic<int> percent = 0;
     std::atomic<bool> done = false;
     Result<QString> result = QString();
+    const auto wake = [&c] { QMetaObject::invokeMethod(&c, &Context::wake, Qt::QueuedConnection); };
     const std::jthread writer([&](const std::stop_token& stop) {
         result = file.write(data, [&](int written) {
-            percent = written;
+            if (percent.exchange(written) != written) {
+                wake();
+            }
             return !stop.stop_requested();
         });
         done = true;
+        wake();
     });
     const auto finished = [&] {
         c.progress(QStringLiteral("Writing %1: %2%").arg(file.path, QString::number(percent)));

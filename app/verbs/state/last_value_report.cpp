@@ -17,22 +17,30 @@ constexpr std::chrono::seconds kPatienceOfPrint(20);
 
 /// Without `patience`, the command's limit holds.
 Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, FrameId frame,
-                                            QString expression, Waiter::Limit patience) {
+                                            QString expression, Context::Limit patience) {
     LastValueApi& finder = c.session.pastValues().lastValues();
-    std::vector<Pending<OptimisedVariables>> answers;
+    std::vector<std::optional<Result<OptimisedVariables>>> answers(std::size_t(ranks.size()));
     const auto cancel = [&] {
         for (std::size_t i = 0; i < answers.size(); ++i) {
-            answers[i].ready() ? void() : finder.cancel(ranks[qsizetype(i)]);
+            if (!answers[i]) {
+                finder.cancel(ranks[qsizetype(i)]);
+            }
         }
     };
     const auto cancelAtEnd = qScopeGuard(cancel);
     const LastValueApi::Progress progress = [context = QPointer(&c)](const QString& text) {
         context ? context->progress(u"Last values: "_s + text) : void();
     };
-    for (const RankId rank : ranks) {
-        finder.find(rank, frame, expression, progress, answers.emplace_back(c.waiter));
+    TaskGroup searches;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        const auto request = [&](const auto& done) {
+            finder.find(ranks[qsizetype(i)], frame, expression, progress, done);
+        };
+        c.start(searches, fromCallback<OptimisedVariables>(request), answers[i]);
     }
-    const auto answered = [&] { return std::ranges::all_of(answers, &Pending<OptimisedVariables>::ready); };
+    const auto answered = [&] {
+        return std::ranges::all_of(answers, [](const auto& one) { return one.has_value(); });
+    };
     if (patience) {
         co_await c.untilAtMost(answered, patience);
     } else {
@@ -41,11 +49,11 @@ Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, F
     c.progress({});
     OptimisedByRank found;
     for (std::size_t i = 0; i < answers.size(); ++i) {
-        if (!answers[i].ready()) {
+        if (!answers[i]) {
             found[ranks[qsizetype(i)]].notes
                 << u"the search for a last value takes long; `locals --last` waits for it"_s;
-        } else if (answers[i].result()) {
-            found[ranks[qsizetype(i)]] = answers[i].result().value();
+        } else if (answers[i]->ok()) {
+            found[ranks[qsizetype(i)]] = answers[i]->value();
         }
     }
     co_return found;
@@ -90,7 +98,8 @@ Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks) {
 
 Task<OptimisedVariables> askAboutFrame(Context& c, RankId rank, FrameId frame) {
     const QVector<RankId> ranks{rank};
-    const OptimisedByRank found = co_await askRanksForLastValues(c, ranks, frame, QString(), Waiter::Limit());
+    const OptimisedByRank found =
+        co_await askRanksForLastValues(c, ranks, frame, QString(), Context::Limit());
     if (found.empty()) {
         co_return failure(u"Last values can be found only while their rank is stopped."_s);
     }

@@ -25,10 +25,9 @@ bool mayRepeat(const QString& expression) {
 }
 
 Task<QString> valueOrNothing(Context& c, RankId rank, FrameId frame, QString expression) {
-    const Pending<QString> answer(c.waiter);
-    c.session.inspector().evaluate(rank, frame, expression, answer);
-    co_await c.until([&answer] { return answer.ready(); }, noAnswerFromGdb());
-    co_return answer.result() ? answer.result().value() : QString();
+    const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
+        [&](const auto& done) { c.session.inspector().evaluate(rank, frame, expression, done); }));
+    co_return answer ? answer.value() : QString();
 }
 
 } // namespace

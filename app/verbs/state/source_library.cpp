@@ -24,7 +24,7 @@ void SourceLibrary::map(const QString& from, const QString& to) {
 Task<QVector<SourceLocation>> SourceLibrary::search(Context& c, QString pattern) {
     if (m_index.isEmpty() || m_indexedLaunch != m_session.job().launches()) {
         const SourceIndex index(m_session, programPath(m_session.job().launch()));
-        c.waiter.wakeOn(&index, &SourceIndex::finished);
+        c.wakeOn(&index, &SourceIndex::finished);
         co_await c.until([&] { return index.done(); }, noAnswerFromGdb());
         if (!index.problem().isEmpty()) {
             if (index.entries().isEmpty()) {

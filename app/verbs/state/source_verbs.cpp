@@ -65,11 +65,11 @@ Task<> listVerb(Context& c) {
     static const QRegularExpression kObject(uR"(^[^\W\d][\w.]*$)"_s);
     if (c.line.rest.contains(kObject) && !QFileInfo(c.line.rest).isFile() &&
         &selectedLanguage(c.session) == &pythonLanguage()) {
-        const Pending<QString> text(c.waiter);
-        c.session.inspector().console(c.session.ranks().shownRank(), u"list "_s + c.line.rest, text);
-        co_await c.until([&] { return text.ready(); }, noAnswerFromGdb());
-        if (text.result()) { // otherwise it may be a function of an extension module
-            c.reply.text << text.result().value().split(u'\n');
+        const Result<QString> text = co_await c.tryAsk(fromCallback<QString>([&](const auto& done) {
+            c.session.inspector().console(c.session.ranks().shownRank(), u"list "_s + c.line.rest, done);
+        }));
+        if (text) { // otherwise it may be a function of an extension module
+            c.reply.text << text.value().split(u'\n');
             co_return Unit{};
         }
     }

@@ -80,16 +80,15 @@ Task<> printFullStacks(Context& c, QString ranks) {
         }
         QJsonArray frames;
         for (const mi::Frame& frame : shownFrames(c, stack.frames)) {
-            const Pending<QVector<mi::Variable>> answer(c.waiter);
-            c.session.inspector().variables(stack.rank, frame, answer);
-            co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
+            const Result<QVector<mi::Variable>> answer =
+                co_await c.tryAsk(fromCallback<QVector<mi::Variable>>(
+                    [&](const auto& done) { c.session.inspector().variables(stack.rank, frame, done); }));
             QString text = numberedFrameText(c, frame, frames.size());
             QJsonArray variables;
-            if (!answer.result()) {
-                text += u"\n    <%1>"_s.arg(answer.result().error().text);
+            if (!answer) {
+                text += u"\n    <%1>"_s.arg(answer.error().text);
             }
-            for (const mi::Variable& one :
-                 answer.result() ? answer.result().value() : QVector<mi::Variable>()) {
+            for (const mi::Variable& one : answer ? answer.value() : QVector<mi::Variable>()) {
                 variables << appendVariable(c, text, one);
             }
             byFrame[frames.size()].append({stack.rank, text});

@@ -31,9 +31,8 @@ FrameId frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
 }
 
 template <typename T>
-Waiter::Wait answerOfRank(Context& c, RankId rank, const Pending<T>& answer) {
-    return c.until([&answer] { return answer.ready(); },
-                   timeout(u"no answer from the gdb of rank "_s + rankText(rank)));
+Task<Result<T>> answerOfRank(Context& c, RankId rank, Task<T> request) {
+    return c.resultOf(std::move(request), timeout(u"no answer from the gdb of rank "_s + rankText(rank)));
 }
 
 /// Lists a rank that could not answer, and returns the command's error.
@@ -110,16 +109,17 @@ Task<> printBlocks(Context& c, QString expression, QVector<RankId> ranks) {
 
 /// For `$`. It fails in a gdb without Python, whose history then stays empty.
 Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> printed) {
-    std::vector<Pending<QString>> added;
+    std::vector<Task<QString>> additions;
     for (const RankAnswer& one : printed) {
         if (!frameOf(c.session, one.rank).interpreted()) {
             const QByteArray arguments = QJsonDocument(QJsonArray{expression, one.text}).toJson().toHex();
-            c.session.inspector().console(one.rank,
-                                          u"stopline-call history.add "_s + QString::fromLatin1(arguments),
-                                          added.emplace_back(c.waiter));
+            const QString command = u"stopline-call history.add "_s + QString::fromLatin1(arguments);
+            additions.push_back(fromCallback<QString>([&c, rank = one.rank, command](const auto& done) {
+                c.session.inspector().console(rank, command, done);
+            }));
         }
     }
-    co_await c.until([&] { return std::ranges::all_of(added, &Pending<QString>::ready); }, noAnswerFromGdb());
+    co_await c.ask(allOf(additions));
     co_return Unit{};
 }
 
@@ -132,23 +132,23 @@ Task<> printVerb(Context& c) {
         co_await printBlocks(c, expression.remove(option), ranks);
         co_return Unit{};
     }
-    std::vector<Pending<QString>> answers;
+    std::vector<Task<QString>> requests;
     for (const RankId rank : ranks) {
-        const ResultHandler<QString> done = answers.emplace_back(c.waiter);
-        c.session.inspector().print(
-            rank, frameOf(c.session, rank), expression,
-            [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
-                value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);
-            });
+        requests.push_back(fromCallback<QString>([&c, rank, expression](const ResultHandler<QString>& done) {
+            c.session.inspector().print(
+                rank, frameOf(c.session, rank), expression,
+                [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
+                    value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);
+                });
+        }));
     }
-    co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
-                     noAnswerFromGdb());
+    const std::vector<Result<QString>> answers = co_await c.ask(allOf(requests));
     QVector<RankId> answered;
     QVector<RankAnswer> printed;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        if (answers[std::size_t(i)].result()) {
+        if (answers[std::size_t(i)]) {
             answered << ranks[i];
-            printed.append({ranks[i], answers[std::size_t(i)].result().value()});
+            printed.append({ranks[i], answers[std::size_t(i)].value()});
             takeDoubt(printed.last().text);
         }
     }
@@ -157,7 +157,7 @@ Task<> printVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
+        if (const Result<QString>& answer = answers[std::size_t(i)]) {
             QJsonObject object =
                 printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});
             const QString value = object.value(u"value").toString();
@@ -211,29 +211,30 @@ Task<> printVerb(Context& c) {
 Task<> printPartsOf(Context& c, RankId rank, QString expression, bool showsValues) {
     constexpr int kMost = 200;
     QJsonArray& list = c.reply.list(u"ranks");
-    const Pending<mi::ValueTree> opened(c.waiter);
-    c.session.inspector().openValue(rank, frameOf(c.session, rank), expression, opened);
-    co_await answerOfRank(c, rank, opened);
-    if (!opened.result()) {
-        co_return rankFailure(list, rank, opened.result().error());
+    const Result<mi::ValueTree> opened = co_await answerOfRank(
+        c, rank, fromCallback<mi::ValueTree>([&](const auto& done) {
+            c.session.inspector().openValue(rank, frameOf(c.session, rank), expression, done);
+        }));
+    if (!opened) {
+        co_return rankFailure(list, rank, opened.error());
     }
-    const mi::ValueTree& whole = opened.result().value();
+    const mi::ValueTree& whole = opened.value();
     const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
-    const Pending<QVector<mi::ValueTree>> inside(c.waiter);
-    if (showsValues) {
-        c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside);
-    } else {
-        c.session.inspector().plainParts(rank, whole.handle, 0, kMost, inside);
-    }
-    co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
-    if (!inside.result()) {
-        co_return failure(inside.result().error().text);
+    const auto inside = co_await c.tryAsk(fromCallback<QVector<mi::ValueTree>>([&](const auto& done) {
+        if (showsValues) {
+            c.session.inspector().valueParts(rank, whole.handle, 0, kMost, done);
+        } else {
+            c.session.inspector().plainParts(rank, whole.handle, 0, kMost, done);
+        }
+    }));
+    if (!inside) {
+        co_return failure(inside.error().text);
     }
     VariableNode node;
     node.kind = VariableNode::Kind::Variable;
     node.type = whole.type;
     QJsonArray parts;
-    for (const mi::ValueTree& part : inside.result().value()) {
+    for (const mi::ValueTree& part : inside.value()) {
         const QString name = partName(node, part.name);
         parts << printPart(c, rank, name, part);
     }
@@ -265,22 +266,23 @@ Task<> localsVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"ranks");
     Status status = Unit{};
     for (const RankId rank : ranks) {
-        const Pending<QVector<mi::Variable>> answer(c.waiter);
-        c.session.inspector().variables(rank, frameOf(c.session, rank), answer);
-        co_await answerOfRank(c, rank, answer);
-        if (!answer.result()) {
-            status = rankFailure(list, rank, answer.result().error());
+        const Result<QVector<mi::Variable>> answer =
+            co_await answerOfRank(c, rank, fromCallback<QVector<mi::Variable>>([&](const auto& done) {
+                                      c.session.inspector().variables(rank, frameOf(c.session, rank), done);
+                                  }));
+        if (!answer) {
+            status = rankFailure(list, rank, answer.error());
             continue;
         }
         QJsonArray variables;
-        for (const mi::Variable& variable : answer.result().value()) {
+        for (const mi::Variable& variable : answer.value()) {
             QJsonObject object = printNamedValue(
                 c, rank, (variable.argument ? u"argument "_s : QString()) + variable.name, variable.value,
                 {{u"name"_s, variable.name},
                  {u"type"_s, shortType(variable.type)},
                  {u"argument"_s, variable.argument}});
             reportOptimised(c, rank, optimised[rank], variable.name,
-                            hiddenByOf(answer.result().value(), variables.size()), object);
+                            hiddenByOf(answer.value(), variables.size()), object);
             variables << object;
         }
         for (const QString& note : std::as_const(optimised[rank].notes)) {
@@ -306,14 +308,15 @@ Task<> stackVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"ranks");
     Status status = Unit{};
     for (const RankId rank : ranks) {
-        const Pending<QVector<mi::Frame>> answer(c.waiter);
-        c.session.inspector().stack(rank, answer);
-        co_await answerOfRank(c, rank, answer);
-        if (!answer.result()) {
-            status = rankFailure(list, rank, answer.result().error());
+        const Result<QVector<mi::Frame>> answer =
+            co_await answerOfRank(c, rank, fromCallback<QVector<mi::Frame>>([&](const auto& done) {
+                                      c.session.inspector().stack(rank, done);
+                                  }));
+        if (!answer) {
+            status = rankFailure(list, rank, answer.error());
             continue;
         }
-        const QVector<mi::Frame>& frames = answer.result().value();
+        const QVector<mi::Frame>& frames = answer.value();
         const LibraryFrames isLibrary(frames);
         // A stripped program has no other frames.
         const bool verbose = c.options().verbose || std::ranges::all_of(frames, isLibrary);

@@ -49,11 +49,12 @@ Task<> wholeArrayVerb(Context& c) {
     const ArrayReader reader(c.session.inspector(), ranks, function, slice);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
-    c.waiter.wakeOn(&reader, &ArrayReader::finished);
+    c.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
     co_await failureIfAny(reader.problems().join(u'\n'));
-    const WholeArrayPtr whole = co_await c.ask<WholeArrayPtr>(
-        [&](const auto& done) { assembleArray(c.session, reader.arrays(), ranks, function, request, done); });
+    const WholeArrayPtr whole = co_await c.ask(fromCallback<WholeArrayPtr>([&](const auto& done) {
+        assembleArray(c.session, reader.arrays(), ranks, function, request, done);
+    }));
     ArrayScan scan(whole, std::nullopt);
     co_await runAnalysis(c, scan);
     reportWholeArray(c, scan);

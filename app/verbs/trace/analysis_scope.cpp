@@ -1,5 +1,6 @@
 #include "app/verbs/trace/analysis_scope.h"
 
+#include "app/dispatch/event_watch.h"
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
@@ -26,7 +27,9 @@ QString whyNoHistory(const Context& c) {
 Task<AnalysisScope*> awaitScope(Context& c) {
     auto& scope = c.dispatcher.state<AnalysisScope>();
     if (scope.diagram != nullptr) {
-        co_await c.until([&] { return !scope.diagram->busy(); }, analysisTimeout());
+        const Context::Condition isIdle = [&scope] { return !scope.diagram->busy(); };
+        const EventWatch watch(c, isIdle);
+        co_await c.until(isIdle, analysisTimeout());
         scope.range = scope.diagram->range();
     }
     co_return &scope;
@@ -38,7 +41,7 @@ Task<> runSlices(Context& c, std::function<bool(Deadline)> slice) {
     QObject::connect(c.session.events(), &SessionEvents::timelineReplaced, &receiver,
                      [&replaced] { replaced = true; });
     const auto complete = [&] {
-        c.waiter.wake();
+        c.wake();
         return replaced || slice(Deadline::slice());
     };
     co_await c.until(complete, analysisTimeout());

@@ -25,20 +25,18 @@ struct CommHandle {
 
 /// Empty if gdb refuses it.
 Task<QString> gdbOutput(Context& c, RankId rank, QString command) {
-    const Pending<QString> answer(c.waiter);
-    c.session.inspector().gdbCommand(rank, command, answer);
-    co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
-    co_return answer.result() ? answer.result().value() : QString();
+    const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
+        [&](const auto& done) { c.session.inspector().gdbCommand(rank, command, done); }));
+    co_return answer ? answer.value() : QString();
 }
 
 Task<QString> typeOfExpression(Context& c, RankId rank, QString expression) {
-    const Pending<mi::ValueTree> opened(c.waiter);
-    c.session.inspector().openValue(rank, {}, expression, opened);
-    co_await c.until([&] { return opened.ready(); }, noAnswerFromGdb());
-    if (opened.result()) {
-        c.session.inspector().closeValue(rank, opened.result().value().handle);
+    const Result<mi::ValueTree> opened = co_await c.tryAsk(fromCallback<mi::ValueTree>(
+        [&](const auto& done) { c.session.inspector().openValue(rank, {}, expression, done); }));
+    if (opened) {
+        c.session.inspector().closeValue(rank, opened.value().handle);
     }
-    co_return opened.result() ? opened.result().value().type : QString();
+    co_return opened ? opened.value().type : QString();
 }
 
 /// "comm", "grid%row_comm" and "comm2d", but not "comm_size", "ncomm" or "command".
@@ -64,10 +62,9 @@ Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expres
         const QString question =
             u"(lambda c, m: 1 if c == m.COMM_WORLD else 2 if c == m.COMM_SELF else id(c))"
             u"((%1), __import__('sys').modules['mpi4py.MPI'])"_s.arg(expression);
-        const Pending<QString> answer(c.waiter);
-        c.session.inspector().evaluate(rank, {}, question, answer);
-        co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
-        const quint64 object = answer.result() ? answer.result().value().toULongLong() : 0;
+        const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
+            [&](const auto& done) { c.session.inspector().evaluate(rank, {}, question, done); }));
+        const quint64 object = answer ? answer.value().toULongLong() : 0;
         if (object == 1 || object == 2) {
             co_return std::optional(CommHandle{0, object == 1 ? kCommWorld : kCommSelf});
         }

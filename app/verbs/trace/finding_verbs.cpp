@@ -140,7 +140,6 @@ void listFindings(Context& c) {
 
 Task<> findingsVerb(Context& c) {
     FindingApi& monitor = c.session.findings();
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
     const QString word = c.line.words.value(0);
     if (word == u"wait") {
         co_await awaitDeadlockOrEnd(c, monitor);
@@ -206,7 +205,6 @@ QString whyNotSearchHistory(const Context& c) {
 
 Task<> searchHistoryFor(Context& c, memory::Subject subject) {
     FindingApi& monitor = c.session.findings();
-    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
     if (needsReplayForSearch(c)) {
         co_await replayToEnd(c, monitor, subject);
     }
@@ -240,8 +238,8 @@ Task<> callStackVerb(Context& c) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
-    const auto stack =
-        co_await c.ask<CallStack>([&](const auto& done) { readCallStack(c.session, call, done); });
+    const auto stack = co_await c.ask(
+        fromCallback<CallStack>([&](const auto& done) { readCallStack(c.session, call, done); }));
     for (const QString& line : stackLines(stack, c.options().verbose)) {
         c.print(call.rank, line);
     }

@@ -37,7 +37,7 @@ Task<> racesVerb(Context& c) {
     RaceAnalysis analysis; // the session's own may lag behind the recording
     c.progress(u"Looking for races"_s);
     const auto analysed = [&] {
-        c.waiter.wake();
+        c.wake();
         return analysis.update(c.session.recording().timeline(), kEventsPerSlice);
     };
     co_await c.untilAtMost(analysed, std::nullopt);

@@ -7,10 +7,8 @@ namespace stopline::app {
 namespace {
 
 Task<> refreshVerb(Context& c) {
-    const Pending<> read(c.waiter);
-    c.session.recording().refreshTimeline(read);
-    co_await c.until([&] { return read.ready(); });
-    co_return Unit{};
+    return c.complete(fromCallback<Unit>(
+        [&c](const auto& done) { c.session.recording().refreshTimeline(std::bind_front(done, Unit())); }));
 }
 
 Task<> followVerb(Context& c) {

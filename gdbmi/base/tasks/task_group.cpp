@@ -47,7 +47,10 @@ void TaskRun::step(const std::function<void()>& action) {
 }
 
 void TaskGroup::add(Task<> task, std::function<void(const Status&)> done) {
-    std::erase_if(m_runs, [](const auto& run) { return run->isOver(); });
+    if (m_runs.size() == m_runs.capacity()) { // rarely, because a group can have a task for each rank
+        std::erase_if(m_runs, [](const auto& run) { return run->isOver(); });
+        m_runs.reserve(2 * m_runs.size());
+    }
     m_runs.emplace_back(std::make_shared<TaskRun>(std::move(task), std::move(done)))->start();
 }
 

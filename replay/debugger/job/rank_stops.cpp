@@ -193,6 +193,7 @@ void RankProcess::afterStop() {
                 m_view.phase = RankPhase::Running;
                 m_view.why = StopWhy::None;
                 resume(m_lastResume, m_lastFrame);
+                emit phaseChanged(); // a wait for a running rank may have seen the stop
             }
         });
         return;

@@ -28,7 +28,8 @@ class DispatchTest : public QObject {
     Task<QString> fetch(Context& c) {
         const auto cleanup = qScopeGuard([this] { m_steps << u"cleanup"_s; });
         c.onCancel([this] { m_steps << u"stop"_s; });
-        const QString answer = co_await c.ask<QString>([&](const auto& done) { m_answer = done; });
+        const QString answer =
+            co_await c.ask(fromCallback<QString>([&](const auto& done) { m_answer = done; }));
         co_return answer;
     }
 
@@ -121,6 +122,44 @@ class DispatchTest : public QObject {
         QTRY_VERIFY(slow->isFinished());
         QCOMPARE(slow->reply().error->code, ErrorCode::TimedOut);
         QCOMPARE(m_steps, QStringList{u"cleanup"_s});
+    }
+
+    void aConditionIsTestedOnlyAfterASignal() {
+        int tests = 0;
+        bool met = false;
+        const auto condition = [&] {
+            ++tests;
+            return met;
+        };
+        const auto command = std::make_shared<const Command>(
+            Command{.usage = u"idle", .help = {}, .handler = [&](Context& c) { return c.until(condition); }});
+        Invocation idle(*m_dispatcher, makeScriptLine(command));
+        idle.start();
+        QTest::qWait(100);
+        QCOMPARE(tests, 1);
+        met = true;
+        emit m_session->originChanged();
+        emit m_session->focusChanged();
+        QVERIFY(!idle.isFinished());
+        QTRY_VERIFY(idle.isFinished());
+        QCOMPARE(tests, 2);
+    }
+
+    void aQuestionSuspendsTheTimeLimit() {
+        const auto slow = started(u"slow within 0.02"_s);
+        m_dispatcher->tracker().setAsking(true);
+        QTest::qWait(100);
+        QVERIFY(!slow->isFinished());
+        m_dispatcher->tracker().setAsking(false);
+        QTRY_VERIFY(slow->isFinished());
+        QCOMPARE(slow->reply().error->code, ErrorCode::TimedOut);
+    }
+
+    void aDroppedRequestEndsTheCommand() {
+        const auto slow = started(u"slow"_s);
+        m_answer = nullptr;
+        QTRY_VERIFY(slow->isFinished());
+        QCOMPARE(slow->reply().error->code, ErrorCode::Unavailable);
     }
 
     void aMoveReportsProgressAndCancelsItsOperation() {

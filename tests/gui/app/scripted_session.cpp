@@ -17,11 +17,13 @@ QString focusName(const Scripted& s) {
 }
 
 template <typename T>
-void answer(const Scripted& s, const std::function<void(Result<T>)>& handler, Result<T> result) {
+void answer(Scripted& s, const std::function<void(Result<T>)>& handler, Result<T> result) {
     if (s.answers) {
         // From the event loop, as the real one does.
         QMetaObject::invokeMethod(
             qApp, [handler, result] { handler(result); }, Qt::QueuedConnection);
+    } else {
+        s.unanswered.push_back([handler, result] { handler(result); });
     }
 }
 

@@ -57,6 +57,7 @@ struct Scripted {
     QStringList calls;              ///< "continue all", "runTo a.c 12", … in order
     bool following = false;
     bool answers = true;            ///< false: handlers are never called
+    std::vector<std::function<void()>> unanswered; ///< a gdb that hangs keeps its handlers
     bool finishesOperations = true; ///< go, undo, …: operationFinished(operationOk, operationText) at once
     bool operationOk = true;
     QString operationText;

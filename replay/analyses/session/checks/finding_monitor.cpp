@@ -79,7 +79,7 @@ void FindingMonitor::searchDeadlock() {
     FindingList list;
     const Deadlock hang = findDeadlock(m_evidence.collect(), list);
     m_certain = !hang.probable && !hang.threadMayHelp;
-    m_mayResolve = hang.mayResolve;
+    const bool outlookChanged = std::exchange(m_mayResolve, hang.mayResolve) != hang.mayResolve;
     const std::vector<Finding> found = list.sorted();
     const auto known = std::ranges::find(m_all, FindingKind::Deadlock, &Finding::kind);
     if ((found.empty() ? QString() : found.front().text) !=
@@ -95,7 +95,7 @@ void FindingMonitor::searchDeadlock() {
         if (m_mayResolve && standstill() != nullptr) {
             emit problem(standstill()->text + tr(" The job may be correct, so it runs on."));
         }
-    } else if (m_inDeadlock != (standstill() != nullptr)) {
+    } else if (outlookChanged || m_inDeadlock != (standstill() != nullptr)) {
         publish();
     }
 }
