@@ -105,10 +105,10 @@ void RunRescue::save(Stage stage) {
     }
     request.hasFailed = !whyRunIsNotGood(m_session).isEmpty();
     request.progress = [](const QString&) {};
-    request.done = [this, file = request.file](const Result<QString>& result) {
-        QTimer::singleShot(0, this, [this, file, result] { onSaved(file, result); });
-    };
-    m_session.saving().save(request);
+    m_saving.start(m_session.saving().save(request),
+                   [this, file = request.file](const Result<QString>& result) {
+                       QTimer::singleShot(0, this, [this, file, result] { onSaved(file, result); });
+                   });
 }
 
 void RunRescue::onSaved(const QString& file, const Result<QString>& result) {
@@ -161,6 +161,7 @@ void RunRescue::leaveNote(const QString& why) const {
 
 void RunRescue::finish(const QString& why) {
     m_watch.stop();
+    m_saving.cancel();
     m_session.saving().cancelSave();
     for (const QFileInfo& file : QDir(m_folder).entryInfoList({u"*.stopline"_s}, QDir::Files)) {
         if (file != QFileInfo(m_savedFile)) {

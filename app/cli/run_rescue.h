@@ -46,6 +46,7 @@ class RunRescue : public QObject {
     QString m_savedFile;
     QElapsedTimer m_clock;
     QTimer m_watch;
+    TaskGroup m_saving;
 };
 
 } // namespace stopline::app

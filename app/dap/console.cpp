@@ -111,10 +111,9 @@ Task<bool> Console::startsWithVariable(Context& c, RankFrame frame, QString text
     }
     // Python's built-in names, such as `next`, are no variables. An expression's globals include the locals.
     const bool python = frame.id.interpreted();
-    const Result<QString> value = co_await c.tryAsk(fromCallback<QString>([&](const auto& done) {
-        m_session.inspector().evaluate(frame.rank, frame.id, python ? u"'%1' in globals()"_s.arg(name) : name,
-                                       done);
-    }));
+    const QString question = python ? u"'%1' in globals()"_s.arg(name) : name;
+    const Result<QString> value =
+        co_await c.tryAsk(m_session.inspector().evaluate(frame.rank, frame.id, question));
     static const QRegularExpression kFunction(uR"(^\{.*\} 0x[0-9a-f]+ <)"_s);
     co_return value && (python ? value.value() == u"True" : !value.value().contains(kFunction));
 }
@@ -166,8 +165,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
     }
     co_await selected;
     if (language.isAssignment(text)) { // as for `print`
-        const auto value = co_await c.ask(fromCallback<QString>(
-            [&](const auto& done) { m_session.inspector().assign(frame.rank, frame.id, text, done); }));
+        const auto value = co_await c.ask(m_session.inspector().assign(frame.rank, frame.id, text));
         co_await m_variables.refresh(c);
         co_return textResult(value);
     }
@@ -220,9 +218,7 @@ Task<> Console::completions(Context& c, Request& request) {
     QStringList names;
     if (const Result<RankFrame> frame = m_frames.find(request[u"frameId"]); frame && frame.value().frame) {
         const Result<QVector<mi::Variable>> found =
-            co_await c.tryAsk(fromCallback<QVector<mi::Variable>>([&](const auto& done) {
-                m_session.inspector().variables(frame.value().rank, frame.value().id, done);
-            }));
+            co_await c.tryAsk(m_session.inspector().variables(frame.value().rank, frame.value().id));
         for (const mi::Variable& variable : found ? found.value() : QVector<mi::Variable>()) {
             names << variable.name;
         }

@@ -114,8 +114,7 @@ Task<> Frames::stackTrace(Context& c, Request& request) {
     const RankView view = c.session.ranks().rank(rank);
     QJsonArray all;
     if (view.phase == RankPhase::Stopped) {
-        const auto stack = co_await c.ask(fromCallback<QVector<mi::Frame>>(
-            [&](const auto& done) { c.session.inspector().stack(rank, done); }));
+        const auto stack = co_await c.ask(c.session.inspector().stack(rank));
         all = describeStack(view, stack);
     } else if (hasEnded(view.phase) || view.phase == RankPhase::NotStarted) {
         all = describeLastCall(view);

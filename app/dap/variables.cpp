@@ -139,9 +139,8 @@ Result<Variables::Place> Variables::placeOf(const QJsonValue& reference, const Q
 }
 
 Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
-    const Result<mi::ValueTree> answer = co_await c.tryAsk(fromCallback<mi::ValueTree>([&](const auto& done) {
-        m_inspector.openValue(place.frame.rank, place.frame.id, place.expression, done);
-    }));
+    const Result<mi::ValueTree> answer =
+        co_await c.tryAsk(m_inspector.openValue(place.frame.rank, place.frame.id, place.expression));
     if (answer) {
         m_opened[place.frame.rank].handles << answer.value().handle;
     }
@@ -158,10 +157,8 @@ Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<Varia
                              (node->value.startsWith(u'"') && node->type.endsWith(u']'));
         co_return !frame.id.interpreted() && isArray ? parts : 0;
     }
-    const Result<QString> length = co_await c.tryAsk(fromCallback<QString>([&](const auto& done) {
-        m_inspector.evaluate(frame.rank, frame.id,
-                             u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base), done);
-    }));
+    const Result<QString> length = co_await c.tryAsk(m_inspector.evaluate(
+        frame.rank, frame.id, u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base)));
     co_return length ? std::max(0, length.value().toInt()) : 0;
 }
 
@@ -169,8 +166,8 @@ Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<Varia
 Task<QString> Variables::previewOf(Context& c, RankId rank, QString handle) {
     constexpr int kMostMembers = 6;
     constexpr int kMostCharacters = 60;
-    const Result<QVector<mi::ValueTree>> parts = co_await c.tryAsk(fromCallback<QVector<mi::ValueTree>>(
-        [&](const auto& done) { m_inspector.valueParts(rank, handle, 0, kMostMembers + 1, done); }));
+    const Result<QVector<mi::ValueTree>> parts =
+        co_await c.tryAsk(m_inspector.valueParts(rank, handle, 0, kMostMembers + 1));
     if (!parts) {
         co_return kNoPreview.toString();
     }
@@ -233,8 +230,8 @@ Task<> Variables::scopes(Context& c, Request& request) {
             {u"variablesReference"_s, add({.kind = Container::Kind::Modules, .frame = frame})},
             {u"expensive"_s, true}};
     }
-    const Result<QVector<mi::Variable>> locals = co_await c.tryAsk(fromCallback<QVector<mi::Variable>>(
-        [&](const auto& done) { m_inspector.variables(frame.rank, frame.id, done); }));
+    const Result<QVector<mi::Variable>> locals =
+        co_await c.tryAsk(m_inspector.variables(frame.rank, frame.id));
     if (locals && hasOptimisedOut(locals.value())) {
         list << QJsonObject{
             {u"name"_s, u"Last values (optimised out)"_s},
@@ -270,10 +267,9 @@ Task<> Variables::variables(Context& c, Request& request) {
 Task<> Variables::listScope(Context& c, Shared scope) {
     const RankFrame frame = scope->frame;
     const bool modules = scope->kind == Container::Kind::Modules;
-    const auto found = co_await c.ask(fromCallback<QVector<mi::Variable>>([&](const auto& done) {
-        modules ? m_inspector.modules(frame.rank, frame.id, done)
-                : m_inspector.variables(frame.rank, frame.id, done);
-    }));
+    auto request =
+        modules ? m_inspector.modules(frame.rank, frame.id) : m_inspector.variables(frame.rank, frame.id);
+    const auto found = co_await c.ask(std::move(request));
     QJsonArray& list = c.reply.list(u"variables");
     std::map<QString, int> shadowed;
     for (const mi::Variable& variable : found) {
@@ -342,9 +338,7 @@ Task<QVector<mi::ValueTree>> Variables::readParts(Context& c, Shared whole, int 
             from = 0;
         }
     }
-    auto parts = co_await c.ask(fromCallback<QVector<mi::ValueTree>>([&](const auto& done) {
-        m_inspector.valueParts(slice.frame.rank, handle, from, from + count, done);
-    }));
+    auto parts = co_await c.ask(m_inspector.valueParts(slice.frame.rank, handle, from, from + count));
     if (handle != node.handle) {
         const auto bounds = fortranBounds(node.type);
         qint64 index = first + (bounds.hasCaptured(1) ? bounds.captured(1).toLongLong() : bounds.hasMatch());
@@ -394,15 +388,11 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
         }
     }
     // A process in the past makes calls in a copy of itself.
-    auto text = co_await c.ask(fromCallback<QString>([&](const auto& done) {
-        m_inspector.evaluate(
-            rank, place.frame.id, place.expression,
-            [&origin = c.session.origin(), place, purpose, done](const Result<QString>& value) {
-                value || purpose == Purpose::Hover
-                    ? done(value)
-                    : origin.evaluateCalls(place.frame.rank, place.expression, value.error(), done);
-            });
-    }));
+    Task<QString> request = m_inspector.evaluate(rank, place.frame.id, place.expression);
+    Task<QString> answer = purpose == Purpose::Hover
+                               ? std::move(request)
+                               : withCalls(c.session.origin(), rank, place.expression, std::move(request));
+    QString text = co_await c.ask(std::move(answer));
     if (purpose == Purpose::Copy) {
         takeDoubt(text);
     }
@@ -413,8 +403,7 @@ Task<> Variables::refresh(Context& c) {
     std::vector<Task<QVector<mi::ValueChange>>> updates;
     for (const auto& [rank, opened] : m_opened) {
         if (!opened.handles.isEmpty() && m_inspector.readable(rank)) {
-            updates.push_back(fromCallback<QVector<mi::ValueChange>>(
-                [this, rank = rank](const auto& done) { m_inspector.updateValues(rank, done); }));
+            updates.push_back(m_inspector.updateValues(rank));
         }
     }
     std::optional<Result<std::vector<Result<QVector<mi::ValueChange>>>>> answers;
@@ -426,8 +415,7 @@ Task<> Variables::refresh(Context& c) {
 
 Task<> Variables::assign(Context& c, Place place, QString value) {
     const QString assignment = place.expression + u" = "_s + value;
-    co_await c.ask(fromCallback<QString>(
-        [&](const auto& done) { m_inspector.assign(place.frame.rank, place.frame.id, assignment, done); }));
+    co_await c.ask(m_inspector.assign(place.frame.rank, place.frame.id, assignment));
     co_await refresh(c);
     const QJsonObject now = co_await evaluate(c, place, Purpose::Hover);
     c.reply.set(u"value", now[u"result"]);

@@ -21,7 +21,6 @@
 #include <QCoreApplication>
 #include <QDir>
 #include <QFileInfo>
-#include <QPointer>
 #include <QSettings>
 #include <QTimer>
 
@@ -259,12 +258,12 @@ class Prompt : public QObject {
         for (const SourceLibrary::Line& line : sources.excerpt(selectedLocation(m_session), 0)) {
             print(stdout, line.numbered());
         }
-        m_session.inspector().variables(m_session.ranks().shownRank(), {},
-                                        [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
-                                            if (self && found) {
-                                                self->m_variables = found.value();
-                                            }
-                                        });
+        m_requests.start(m_session.inspector().variables(m_session.ranks().shownRank(), {}),
+                         [this](const Result<QVector<mi::Variable>>& found) {
+                             if (found) {
+                                 m_variables = found.value();
+                             }
+                         });
     }
 
     /// Readline completes file names when there is no word.
@@ -300,6 +299,7 @@ class Prompt : public QObject {
     std::optional<RankId> m_listedRank; ///< the shown rank at the last `list`, until it stops again
     std::unique_ptr<SourceIndex> m_index;
     QVector<mi::Variable> m_variables;
+    TaskGroup m_requests;
     QString m_repeated;         ///< an empty line repeats a step
     QString m_block;            ///< the lines of a `commands` that lacks its `end`
     bool m_leavingLoop = false; ///< the steps of `until` are not reported

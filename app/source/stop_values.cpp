@@ -72,9 +72,8 @@ std::map<QString, NotedValue*> lastShownValues(const CallQuestion& question, Cal
 
 /// Empty if gdb has none.
 Task<QString> valueAtStop(Uses<InspectorApi> session, const CallQuestion& question, QString name) {
-    Future<Result<QString>> answer;
-    session.inspector().evaluate(question.rank, question.frames.last(), name, answer.handler());
-    const Result<QString> now = co_await answer;
+    const Result<QString> now =
+        co_await attempt(session.inspector().evaluate(question.rank, question.frames.last(), name));
     co_return now ? now.value() : QString();
 }
 

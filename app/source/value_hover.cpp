@@ -62,13 +62,14 @@ QString ValueHover::elementAt(const QPoint& point) const {
 
 void ValueHover::read(const QString& expression, const ResultHandler<QString>& handler) {
     const auto ban = std::make_shared<std::optional<mi::EffectBan>>(std::in_place);
-    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()), expression,
-                                   [self = QPointer(this), ban, handler](const Result<QString>& value) {
-                                       ban->reset();
-                                       if (self) {
-                                           handler(value);
-                                       }
-                                   });
+    m_look->lastingRequests().start(
+        m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()), expression),
+        [self = QPointer(this), ban, handler](const Result<QString>& value) {
+            ban->reset();
+            if (self) {
+                handler(value);
+            }
+        });
 }
 
 bool ValueHover::showEarlierValue(int line, const QString& expression, const QPoint& globalPoint) {

@@ -107,16 +107,16 @@ void ValuePopup::addButtons(const QString& expression, const Moment& moment) {
 }
 
 void ValuePopup::open(const QString& expression) {
-    m_session.inspector().openValue(m_rank, m_look->frames().at(m_look->frame()), expression,
-                                    [self = QPointer(this), look = QPointer(m_look), session = m_session,
-                                     rank = m_rank](const Result<mi::ValueTree>& value) {
-                                        if (value && self && !self->isHidden()) {
-                                            self->m_handle = value.value().handle;
-                                            offerParts(*self->m_tree->topLevelItem(0), value.value());
-                                        } else if (value && look) {
-                                            session.inspector().closeValue(rank, value.value().handle);
-                                        }
-                                    });
+    m_look->lastingRequests().start(
+        m_session.inspector().openValue(m_rank, m_look->frames().at(m_look->frame()), expression),
+        [self = QPointer(this), session = m_session, rank = m_rank](const Result<mi::ValueTree>& value) {
+            if (value && self && !self->isHidden()) {
+                self->m_handle = value.value().handle;
+                offerParts(*self->m_tree->topLevelItem(0), value.value());
+            } else if (value) {
+                session.inspector().closeValue(rank, value.value().handle);
+            }
+        });
 }
 
 void ValuePopup::listParts(QTreeWidgetItem* item) {
@@ -126,23 +126,19 @@ void ValuePopup::listParts(QTreeWidgetItem* item) {
         return;
     }
     item->setData(0, kHandleRole, {});
-    m_session.inspector().valueParts(
-        m_rank, handle, 0, kMostParts,
-        [self = QPointer(this), item](const Result<QVector<mi::ValueTree>>& parts) {
-            if (!self) {
-                return;
-            }
-            for (const mi::ValueTree& part : parts ? parts.value() : QVector<mi::ValueTree>()) {
-                QTreeWidgetItem* row = newValueRow(part.name, part.value);
-                offerParts(*row, part);
-                item->addChild(row);
-            }
-            if (!parts || parts.value().size() >= kMostParts) {
-                item->addChild(
-                    newValueRow(u"…"_s, parts ? tr("A watch shows the rest.") : parts.error().text));
-            }
-            self->fitContents();
-        });
+    m_listings.start(m_session.inspector().valueParts(m_rank, handle, 0, kMostParts),
+                     [this, item](const Result<QVector<mi::ValueTree>>& parts) {
+                         for (const mi::ValueTree& part : parts ? parts.value() : QVector<mi::ValueTree>()) {
+                             QTreeWidgetItem* row = newValueRow(part.name, part.value);
+                             offerParts(*row, part);
+                             item->addChild(row);
+                         }
+                         if (!parts || parts.value().size() >= kMostParts) {
+                             item->addChild(newValueRow(u"…"_s, parts ? tr("A watch shows the rest.")
+                                                                      : parts.error().text));
+                         }
+                         fitContents();
+                     });
 }
 
 void ValuePopup::showAt(const QPoint& globalPoint) {

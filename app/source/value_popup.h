@@ -46,6 +46,7 @@ class ValuePopup : public QFrame {
     QTreeWidget* m_tree = new QTreeWidget(this);
     QString m_handle;
     QPoint m_anchor;
+    TaskGroup m_listings;
 };
 
 } // namespace stopline::app

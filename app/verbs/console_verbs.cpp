@@ -25,10 +25,7 @@ Task<> forwardVerb(Context& c) {
 Task<> gdbVerb(Context& c) {
     const RankId rank = co_await readRank(c.session, c.line.words.first());
     const Result<QString> answer = co_await c.resultOf(
-        fromCallback<QString>([&](const auto& done) {
-            c.session.inspector().gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), done);
-        }),
-        std::nullopt);
+        c.session.inspector().gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed()), std::nullopt);
     if (!answer) {
         co_return failure(answer.error().text);
     }

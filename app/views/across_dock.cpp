@@ -49,11 +49,11 @@ void AcrossDock::reload() {
     m_view->setNote(
         assigns ? tr("This expression would change the program at every stop. Assign in the gdb console.")
                 : tr("Type an expression to compare its value on all stopped ranks."));
-    evaluateAcross(
-        m_session.inspector(),
-        assigns || m_expression.isEmpty() ? QVector<RankId>() : everyRank(m_session.ranks()),
-        selectedFunction(m_session), m_expression,
-        whenCurrent([this](const Result<QVector<AnswerGroup>>& groups) { showGroups(groups.value()); }));
+    requestLast(
+        evaluateAcross(m_session.inspector(),
+                       assigns || m_expression.isEmpty() ? QVector<RankId>() : everyRank(m_session.ranks()),
+                       selectedFunction(m_session), m_expression),
+        [this](const Result<QVector<AnswerGroup>>& groups) { showGroups(groups.value()); });
 }
 
 void AcrossDock::showGroups(const QVector<AnswerGroup>& groups) {

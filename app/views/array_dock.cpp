@@ -264,18 +264,18 @@ void ArrayDock::reload() {
         read(*ranks, selectedFunction(m_session));
         return;
     }
-    m_session.inspector().stack(
-        look().rank(), ifCurrent([this, ranks = *ranks](const Result<QVector<mi::Frame>>& stack) {
-            const QVector<mi::Frame> frames = stack ? stack.value() : QVector<mi::Frame>();
-            // The function of a blow-up's array lacks the module or class that gdb adds.
-            const auto isIn = [](const QString& scope, const mi::Frame& frame) {
-                return frame.function == scope || frame.function.endsWith(QStringLiteral("::") + scope);
-            };
-            const auto active = std::ranges::find_first_of(m_scopes, frames, isIn);
-            read(ranks, active != m_scopes.end()
-                            ? std::ranges::find_if(frames, std::bind_front(isIn, *active))->function
-                            : QString());
-        }));
+    request(m_session.inspector().stack(look().rank()),
+            [this, ranks = *ranks](const Result<QVector<mi::Frame>>& stack) {
+                const QVector<mi::Frame> frames = stack ? stack.value() : QVector<mi::Frame>();
+                // The function of a blow-up's array lacks the module or class that gdb adds.
+                const auto isIn = [](const QString& scope, const mi::Frame& frame) {
+                    return frame.function == scope || frame.function.endsWith(QStringLiteral("::") + scope);
+                };
+                const auto active = std::ranges::find_first_of(m_scopes, frames, isIn);
+                read(ranks, active != m_scopes.end()
+                                ? std::ranges::find_if(frames, std::bind_front(isIn, *active))->function
+                                : QString());
+            });
 }
 
 void ArrayDock::startReader(const QVector<RankId>& ranks, const QString& function) {
@@ -319,9 +319,7 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
 }
 
 Task<> ArrayDock::readInCallers(QVector<RankId> ranks, QStringList problems) {
-    Future<Result<QVector<mi::Frame>>> answer;
-    m_session.inspector().stack(look().rank(), answer.handler());
-    const Result<QVector<mi::Frame>> stack = co_await answer;
+    const Result<QVector<mi::Frame>> stack = co_await attempt(m_session.inspector().stack(look().rank()));
     const QStringList callers =
         callersOf(selectedFunction(m_session), stack ? stack.value() : QVector<mi::Frame>());
     for (const QString& caller : callers) {
@@ -375,10 +373,10 @@ void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) 
             m_status->setText(status.error().text);
         }
     };
-    assembleArray(m_session, m_arrays, ranks, function, m_whole->request(),
-                  ifCurrent([this, finish](const Result<WholeArrayPtr>& whole) {
-                      whole ? m_tasks.start(showPicture(whole.value()), finish) : finish(whole.error());
-                  }));
+    request(assembleArray(m_session, m_arrays, ranks, function, m_whole->request()),
+            [this, finish](const Result<WholeArrayPtr>& whole) {
+                whole ? m_tasks.start(showPicture(whole.value()), finish) : finish(whole.error());
+            });
 }
 
 Task<> ArrayDock::showPicture(WholeArrayPtr whole) {
@@ -408,18 +406,17 @@ void ArrayDock::readMessage(const QString& words) {
         return;
     }
     m_status->setText(tr("Reading…"));
-    readPayloads(m_session, request.value(), whenCurrent([this](const Result<QVector<Payload>>& payloads) {
-                     Arrays arrays;
-                     QStringList titles;
-                     for (const Payload& payload : payloads ? payloads.value() : QVector<Payload>()) {
-                         arrays << payloadArray(payload);
-                         const qint64 rows = arrays.last()->layout().rows();
-                         titles << payload.lines(0).first() + (rows < payload.elements()
-                                                                   ? tr(" (the first %1 are shown)").arg(rows)
-                                                                   : QString());
-                     }
-                     showArrays(arrays, {payloads ? titles.join(u"; ") : payloads.error().text});
-                 }));
+    requestLast(readPayloads(m_session, request.value()), [this](const Result<QVector<Payload>>& payloads) {
+        Arrays arrays;
+        QStringList titles;
+        for (const Payload& payload : payloads ? payloads.value() : QVector<Payload>()) {
+            arrays << payloadArray(payload);
+            const qint64 rows = arrays.last()->layout().rows();
+            titles << payload.lines(0).first() +
+                          (rows < payload.elements() ? tr(" (the first %1 are shown)").arg(rows) : QString());
+        }
+        showArrays(arrays, {payloads ? titles.join(u"; ") : payloads.error().text});
+    });
 }
 
 void ArrayDock::fillTable() {

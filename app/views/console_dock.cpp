@@ -8,7 +8,6 @@
 #include "replay/debugger/session/language/language.h"
 
 #include <QBoxLayout>
-#include <QPointer>
 #include <QShortcut>
 
 namespace stopline::app {
@@ -63,17 +62,14 @@ void ConsoleDock::send() {
         m_text->appendPlainText(tr("There is no job."));
         return;
     }
-    consoleAcross(m_session.inspector(), ranks, command,
-                  [self = QPointer(this), command](const Result<QVector<AnswerGroup>>& groups) {
-                      if (!self) {
-                          return;
-                      }
-                      self->m_text->appendPlainText(groups ? answerLines(groups.value()).join(u'\n')
-                                                           : groups.error().text);
-                      if (cLanguage().assigns(command)) { // it finds the assignments of Fortran too
-                          emit self->m_look->valueEdited();
-                      }
-                  });
+    m_commands.start(consoleAcross(m_session.inspector(), ranks, command),
+                     [this, command](const Result<QVector<AnswerGroup>>& groups) {
+                         m_text->appendPlainText(groups ? answerLines(groups.value()).join(u'\n')
+                                                        : groups.error().text);
+                         if (cLanguage().assigns(command)) { // it finds the assignments of Fortran too
+                             emit m_look->valueEdited();
+                         }
+                     });
 }
 
 } // namespace stopline::app

@@ -27,6 +27,7 @@ class ConsoleDock : public QDockWidget {
     QLineEdit* m_entry = new QLineEdit(this);
     QStringList m_history;
     qsizetype m_recalled = 0;
+    TaskGroup m_commands;
 };
 
 } // namespace stopline::app

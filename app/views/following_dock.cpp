@@ -53,7 +53,7 @@ void FollowingDock::reloadIfDue() {
     if (m_outdated && m_onScreen && m_session.control().operation().isEmpty()) {
         m_outdated = false;
         m_waiting = true;
-        ++m_request;
+        m_requests.cancel();
         reload();
     }
 }

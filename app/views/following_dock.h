@@ -21,7 +21,7 @@ class FollowingDock : public QDockWidget {
     [[nodiscard]] bool busy() const { return m_onScreen && (m_outdated || m_waiting); }
 
   protected:
-    /// Must lead to a call of a handler from whenCurrent(), or of answered().
+    /// Must lead to a call of requestLast() or of answered().
     virtual void reload() = 0;
     void invalidate();
     /// Also reloads after a change of frame or an assignment.
@@ -29,19 +29,15 @@ class FollowingDock : public QDockWidget {
     void answered() { m_waiting = false; }
     /// A further answer is needed.
     void awaitAnswer() { m_waiting = true; }
-    /// Wraps a handler so that it is dropped once a newer reload has begun.
-    template <typename Handler>
-    auto ifCurrent(const Handler& handler) {
-        return [self = QPointer(this), request = m_request, handler](const auto& answer) {
-            if (self && self->m_request == request) {
-                handler(answer);
-            }
-        };
+    /// Runs a request until it has answered, or until the next reload begins.
+    template <typename T, typename Handler>
+    void request(Task<T> task, const Handler& handler) {
+        m_requests.start(std::move(task), handler);
     }
-    /// The same for the last answer.
-    template <typename Handler>
-    auto whenCurrent(const Handler& handler) {
-        return ifCurrent([this, handler](const auto& answer) {
+    /// The same for the last answer of a reload.
+    template <typename T, typename Handler>
+    void requestLast(Task<T> task, const Handler& handler) {
+        request(std::move(task), [this, handler](const Result<T>& answer) {
             answered();
             handler(answer);
         });
@@ -57,7 +53,7 @@ class FollowingDock : public QDockWidget {
     Look* m_look;
     QTimer m_due;
     QHash<int, QString> m_states; ///< by rank
-    quint64 m_request = 0;
+    TaskGroup m_requests;
     bool m_onScreen = false;
     bool m_outdated = true;
     bool m_waiting = false;

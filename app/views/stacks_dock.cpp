@@ -7,7 +7,6 @@
 
 #include <QBoxLayout>
 #include <QHeaderView>
-#include <QPointer>
 #include <QTreeView>
 
 namespace stopline::app {
@@ -44,19 +43,21 @@ StacksDock::StacksDock(Access session, Look* look, QWidget* parent)
 }
 
 void StacksDock::reload() {
-    m_session.threads().collectStacks(
-        everyRank(m_session.ranks()), m_allThreads.isChecked() ? Threads::All : Threads::SelectedForMerging,
-        whenCurrent([this](const Result<QVector<ThreadStack>>& stacks) {
-            m_rows.setRowCount(0);
-            m_tree = mergeStacks(stacks.value());
-            addRows(m_rows.invisibleRootItem(), m_tree);
-            m_view->expandAll();
-            for (int column = 0; column < 3; ++column) {
-                m_view->resizeColumnToContents(column);
-                m_view->setColumnWidth(
-                    column, std::min(m_view->columnWidth(column) + fontMetrics().height(), width() * 2 / 5));
-            }
-        }));
+    requestLast(m_session.threads().collectStacks(everyRank(m_session.ranks()),
+                                                  m_allThreads.isChecked() ? Threads::All
+                                                                           : Threads::SelectedForMerging),
+                [this](const Result<QVector<ThreadStack>>& stacks) {
+                    m_rows.setRowCount(0);
+                    m_tree = mergeStacks(stacks.value());
+                    addRows(m_rows.invisibleRootItem(), m_tree);
+                    m_view->expandAll();
+                    for (int column = 0; column < 3; ++column) {
+                        m_view->resizeColumnToContents(column);
+                        m_view->setColumnWidth(
+                            column,
+                            std::min(m_view->columnWidth(column) + fontMetrics().height(), width() * 2 / 5));
+                    }
+                });
 }
 
 void StacksDock::addRows(QStandardItem* parent, const StackNode& node) {
@@ -88,14 +89,17 @@ void StacksDock::choose(const QModelIndex& index) {
         return;
     }
     const auto select =
-        [self = QPointer(this), chosen = *member,
+        [this, chosen = *member,
          place = (node.library ? nodeAt(index.parent()) : node).location](const Status& selected) {
-            if (self && selected) {
-                chosen.frame.level >= 0 ? self->look().selectId(chosen.frame)
-                                        : self->selectByLine(chosen.rank, place);
+            if (selected) {
+                if (chosen.frame.level >= 0) {
+                    look().selectId(chosen.frame);
+                } else {
+                    selectByLine(chosen.rank, place);
+                }
             }
         };
-    m_session.threads().selectThread(member->rank, member->thread, select);
+    m_selections.start(m_session.threads().selectThread(member->rank, member->thread), select);
 }
 
 /// A stack that was read without gdb has no levels. The rank has its gdb by now.
@@ -104,15 +108,14 @@ void StacksDock::selectByLine(RankId rank, const SourceLocation& place) {
         return place.known() ? lineText({frame.fullName, frame.line, {}, {}}) == lineText(place)
                              : frame.function == place.function;
     };
-    m_session.threads().collectStacks(
-        {rank}, Threads::Selected,
-        [self = QPointer(this), rank, isThere](const Result<QVector<ThreadStack>>& stacks) {
-            const QVector<mi::Frame> frames = stacks.value().value(0).frames;
-            if (const auto frame = std::ranges::find_if(frames, isThere);
-                self && self->look().rank() == rank && frame != frames.end()) {
-                self->look().selectId(*frame);
-            }
-        });
+    m_selections.start(m_session.threads().collectStacks({rank}, Threads::Selected),
+                       [this, rank, isThere](const Result<QVector<ThreadStack>>& stacks) {
+                           const QVector<mi::Frame> frames = stacks.value().value(0).frames;
+                           if (const auto frame = std::ranges::find_if(frames, isThere);
+                               look().rank() == rank && frame != frames.end()) {
+                               look().selectId(*frame);
+                           }
+                       });
 }
 
 } // namespace stopline::app

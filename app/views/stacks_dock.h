@@ -34,6 +34,7 @@ class StacksDock : public FollowingDock {
     QStandardItemModel m_rows;
     QAction m_allThreads;
     NoteView* m_view;
+    TaskGroup m_selections; ///< a reload does not cancel them
 };
 
 } // namespace stopline::app

@@ -21,8 +21,9 @@ ThreadsDock::ThreadsDock(Access session, Look* look, QWidget* parent)
     m_view->header()->setSectionResizeMode(0, QHeaderView::ResizeToContents);
     m_view->setNote(tr("The threads of the shown rank appear here when it has stopped."));
     const auto choose = [this](const QModelIndex& index) {
-        m_session.threads().selectThread(m_session.ranks().shownRank(),
-                                         index.siblingAtColumn(0).data().toInt(), [](const Status&) {});
+        m_selections.start(m_session.threads().selectThread(m_session.ranks().shownRank(),
+                                                            index.siblingAtColumn(0).data().toInt()),
+                           [](const Status&) {});
     };
     connect(m_view, &QTreeView::clicked, this, choose);
     connect(m_view, &QTreeView::activated, this, choose);
@@ -30,19 +31,19 @@ ThreadsDock::ThreadsDock(Access session, Look* look, QWidget* parent)
 }
 
 void ThreadsDock::reload() {
-    m_session.threads().collectStacks(
-        {look().rank()}, Threads::All, whenCurrent([this](const Result<QVector<ThreadStack>>& stacks) {
-            m_rows.setRowCount(0);
-            for (const ThreadStack& stack : stacks.value()) {
-                if (stack.thread != 0) {
-                    m_rows.appendRow({new QStandardItem(QString::number(stack.thread)),
-                                      new QStandardItem(threadPlaceText(stack))});
-                }
-                if (stack.thread == m_session.ranks().rank(stack.rank).thread) {
-                    m_view->setCurrentIndex(m_rows.index(m_rows.rowCount() - 1, 0));
-                }
-            }
-        }));
+    requestLast(m_session.threads().collectStacks({look().rank()}, Threads::All),
+                [this](const Result<QVector<ThreadStack>>& stacks) {
+                    m_rows.setRowCount(0);
+                    for (const ThreadStack& stack : stacks.value()) {
+                        if (stack.thread != 0) {
+                            m_rows.appendRow({new QStandardItem(QString::number(stack.thread)),
+                                              new QStandardItem(threadPlaceText(stack))});
+                        }
+                        if (stack.thread == m_session.ranks().rank(stack.rank).thread) {
+                            m_view->setCurrentIndex(m_rows.index(m_rows.rowCount() - 1, 0));
+                        }
+                    }
+                });
 }
 
 } // namespace stopline::app

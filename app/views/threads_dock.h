@@ -21,6 +21,7 @@ class ThreadsDock : public FollowingDock {
     Access m_session;
     QStandardItemModel m_rows;
     NoteView* m_view;
+    TaskGroup m_selections; ///< a reload does not cancel them
 };
 
 } // namespace stopline::app

@@ -2,8 +2,6 @@
 
 #include "replay/debugger/job/frames/user_frames.h"
 
-#include <QPointer>
-
 #include <algorithm>
 
 namespace stopline::app {
@@ -155,7 +153,7 @@ void Look::refresh() {
     const bool otherRank = now.rank != m_standing.rank;
     m_standing = now;
     if (!now.stopped) {
-        ++m_request; // answers under way are about a stop that is over
+        m_reads.cancel(); // answers under way are about a stop that is over
         const bool gone = otherRank || !resumes;
         if (gone) {
             m_frames.clear();
@@ -188,38 +186,33 @@ void Look::refresh() {
 }
 
 void Look::loadStack() {
-    const quint64 request = ++m_request;
+    m_reads.cancel();
     m_stale = true;
     m_reading = true;
     const auto selected = m_session.inspector().selectedFrame(m_standing.rank);
     m_wanted = selected ? *selected : FrameId();
-    m_session.inspector().stack(m_standing.rank, [self = QPointer(this), request](Result<QVector<mi::Frame>> answer) {
-        if (!self || self->m_request != request) {
-            return;
-        }
-        self->m_stale = false;
-        self->m_reading = false;
-        self->m_frames = answer ? answer.value() : QVector<mi::Frame>{};
-        self->m_problem = answer ? QString() : answer.error().text;
-        self->m_frame = self->indexOf(FrameId::fromNumber(self->m_session.ranks().rank(self->m_standing.rank).userFrame));
-        if (self->m_frame == self->m_frames.size()) {
-            const auto first = std::ranges::find_if_not(self->m_frames, LibraryFrames(self->m_frames));
-            self->m_frame = self->m_frames.isEmpty() ? -1
-                            : first == self->m_frames.end()
+    m_reads.start(m_session.inspector().stack(m_standing.rank), [this](Result<QVector<mi::Frame>> answer) {
+        m_stale = false;
+        m_reading = false;
+        m_frames = answer ? answer.value() : QVector<mi::Frame>{};
+        m_problem = answer ? QString() : answer.error().text;
+        m_frame = indexOf(FrameId::fromNumber(m_session.ranks().rank(m_standing.rank).userFrame));
+        if (m_frame == m_frames.size()) {
+            const auto first = std::ranges::find_if_not(m_frames, LibraryFrames(m_frames));
+            m_frame = m_frames.isEmpty() ? -1
+                            : first == m_frames.end()
                                 ? 0
-                                : static_cast<int>(first - self->m_frames.begin());
+                                : static_cast<int>(first - m_frames.begin());
         }
-        emit self->stackChanged();
-        self->announceFrame();
-        self->selectId(self->m_wanted);
+        emit stackChanged();
+        announceFrame();
+        selectId(m_wanted);
     });
-    m_session.inspector().mainThreadStack(m_standing.rank, [self = QPointer(this), request](const Result<QVector<mi::Frame>>& answer) {
-        if (self && self->m_request == request) {
-            const bool wasWorker = !self->m_mainFrames.isEmpty();
-            self->m_mainFrames = answer ? answer.value() : QVector<mi::Frame>{};
-            if (wasWorker || !self->m_mainFrames.isEmpty()) {
-                emit self->mainThreadChanged();
-            }
+    m_reads.start(m_session.inspector().mainThreadStack(m_standing.rank), [this](const Result<QVector<mi::Frame>>& answer) {
+        const bool wasWorker = !m_mainFrames.isEmpty();
+        m_mainFrames = answer ? answer.value() : QVector<mi::Frame>{};
+        if (wasWorker || !m_mainFrames.isEmpty()) {
+            emit mainThreadChanged();
         }
     });
 }

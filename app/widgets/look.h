@@ -35,6 +35,8 @@ class Look : public QObject {
     } ///< why there is no stack; empty: none is expected
     /// The shown rank stands, and its stack has been asked for and has not come yet.
     [[nodiscard]] bool reading() const { return m_reading; }
+    /// For a request whose answer must be handled even if the widget that has asked is gone.
+    [[nodiscard]] TaskGroup& lastingRequests() { return m_lasting; }
     /// Level of the selected frame, or -1.
     [[nodiscard]] int frame() const { return m_frame; }
     void selectFrame(int level);
@@ -109,7 +111,8 @@ class Look : public QObject {
     bool m_travels = false; ///< going somewhere: stops on arrival are no news
     bool m_asked = false;   ///< the user has chosen a rank to look at since then
     int m_stop = 0;         ///< counts stops, so that two stops on one line are two standings
-    quint64 m_request = 0;  ///< of the stack asked for last
+    TaskGroup m_reads; ///< of the stack asked for last
+    TaskGroup m_lasting;
 };
 
 /// True when this stop is the rank's own (breakpoint, step, signal, …) and not a mere consequence of

@@ -113,7 +113,8 @@ class Test {
             return false;
         }
         bool set = false;
-        m_session.api().inspector.gdbCommand(RankId(2), QStringLiteral("set var go = %1").arg(go), [&set](const Result<QString>& answer) { set = bool(answer); });
+        TaskGroup requests;
+        requests.start(m_session.api().inspector.gdbCommand(RankId(2), QStringLiteral("set var go = %1").arg(go)), [&set](const Result<QString>& answer) { set = bool(answer); });
         if (!step("go is set", [&set] { return set; })) {
             return false;
         }

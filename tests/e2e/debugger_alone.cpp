@@ -42,7 +42,8 @@ class DebuggerAlone : public testing::Test {
         api.job.setLaunch(spec);
         api.control.run();
         const auto hangs = [this] {
-            api.recording.refreshTimeline();
+            TaskGroup().start(api.recording.refreshTimeline(),
+                              [](const Status&) {}); // only the request matters
             return events() == kAtHang;
         };
         ASSERT_TRUE(waitFor(hangs, kSeconds));

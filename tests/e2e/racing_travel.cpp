@@ -132,10 +132,11 @@ class Travel {
     [[nodiscard]] QString values() {
         QStringList found;
         int answers = 0;
+        TaskGroup requests;
         const QStringList expressions{QStringLiteral("status.MPI_SOURCE"), QStringLiteral("status.MPI_TAG"),
                                       QStringLiteral("value")};
         for (const QString& expression : expressions) {
-            m_session.api().inspector.print(RankId(0), FrameId(), expression, [&found, &answers](const Result<QString>& value) {
+            requests.start(m_session.api().inspector.print(RankId(0), FrameId(), expression), [&found, &answers](const Result<QString>& value) {
                 found << (value.ok() ? value.value() : QStringLiteral("?"));
                 ++answers;
             });

@@ -39,7 +39,7 @@ class SessionTest : public testing::Test {
     bool runs(std::uint64_t events) {
         const bool there = waitFor(
             [this, events] {
-                session.api().recording.refreshTimeline();
+                TaskGroup().start(session.api().recording.refreshTimeline(), [](const Status&) {}); // only the request matters
                 for (int i = 0; i < 4; ++i) {
                     const RankView view = i < session.api().ranks.rankCount() ? session.api().ranks.rank(RankId(i)) : RankView();
                     if (view.phase != RankPhase::Running || view.place.event.value() < events) {

@@ -108,7 +108,7 @@ TEST_F(StartTest, APauseStopsThoseThatWait) {
     EXPECT_EQ(inPhase(RankPhase::Stopped), kRanks);
     session.api().control.continueRun();
     EXPECT_TRUE(comes([this] {
-        session.api().recording.refreshTimeline();
+        TaskGroup().start(session.api().recording.refreshTimeline(), [](const Status&) {}); // only the request matters
         return count([](const RankView& view) { return view.phase == RankPhase::Running && view.place.event.value() > 1000; }) == kRanks;
     }));
 }

@@ -30,44 +30,39 @@ void LastValuesButton::withdraw() {
 }
 
 void LastValuesButton::reset() {
-    ++m_request;
     if (std::exchange(m_searching, false)) {
         m_session.pastValues().lastValues().cancel(m_rank);
     }
+    m_search.cancel();
     setText(tr("Find last values"));
 }
 
 void LastValuesButton::search() {
     m_searching = true;
     setText(tr("Cancel the search"));
-    const auto isCurrent = [self = QPointer(this), request = m_request] {
-        return self && self->m_request == request;
+    const auto showProgress = [self = QPointer(this)](const QString& text) {
+        if (self && self->m_searching) {
+            self->setText(tr("Cancel (%1)").arg(text));
+        }
     };
-    m_session.pastValues().lastValues().find(
-        m_rank, m_frame, {},
-        [this, isCurrent](const QString& text) {
-            isCurrent() ? setText(tr("Cancel (%1)").arg(text)) : void();
-        },
-        [this, isCurrent](const Result<replay::OptimisedVariables>& found) {
-            if (!isCurrent()) {
-                return;
-            }
-            m_searching = false;
-            reset();
-            if (!found) {
-                m_session.notices().say(replay::Severity::Warning,
-                                        tr("No last values: %1").arg(found.error().text));
-                return;
-            }
-            m_model->setLastValues(found.value());
-            const QVector<replay::LastValue>& all = found.value().last;
-            const auto known =
-                std::ranges::count_if(all, [](const auto& one) { return !one.value.isEmpty(); });
-            setText(tr("Found %1 of %2 last values").arg(known).arg(all.size()));
-            for (const QString& note : found.value().notes) {
-                m_session.notices().say(replay::Severity::Info, tr("Last values: %1").arg(note));
-            }
-        });
+    m_search.start(m_session.pastValues().lastValues().find(m_rank, m_frame, {}, showProgress),
+                   [this](const Result<replay::OptimisedVariables>& found) {
+                       m_searching = false;
+                       reset();
+                       if (!found) {
+                           m_session.notices().say(replay::Severity::Warning,
+                                                   tr("No last values: %1").arg(found.error().text));
+                           return;
+                       }
+                       m_model->setLastValues(found.value());
+                       const QVector<replay::LastValue>& all = found.value().last;
+                       const auto known =
+                           std::ranges::count_if(all, [](const auto& one) { return !one.value.isEmpty(); });
+                       setText(tr("Found %1 of %2 last values").arg(known).arg(all.size()));
+                       for (const QString& note : found.value().notes) {
+                           m_session.notices().say(replay::Severity::Info, tr("Last values: %1").arg(note));
+                       }
+                   });
 }
 
 } // namespace stopline::app

@@ -30,7 +30,7 @@ class LastValuesButton : public QPushButton {
     RankId m_rank{0};
     replay::FrameId m_frame;
     bool m_searching = false;
-    quint64 m_request = 0; ///< answers to an earlier one are dropped
+    TaskGroup m_search;
 };
 
 } // namespace stopline::app

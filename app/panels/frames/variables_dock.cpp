@@ -43,17 +43,13 @@ QString failureText(const Error& error) {
 }
 
 /// The variables of a frame. A Fortran frame also gets a row for each module.
-void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, const mi::Frame& frame,
-                      const replay::ResultHandler<QVector<mi::Variable>>& handler) {
-    session.inspector().variables(rank, frame, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
-        if (!locals || !replay::languageOf(frame).hasModules()) {
-            handler(locals);
-            return;
-        }
-        session.inspector().modules(rank, frame, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
-            handler(modules ? locals.value() + modules.value() : locals.value());
-        });
-    });
+Task<QVector<mi::Variable>> readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, replay::FrameId frame) {
+    const QVector<mi::Variable> locals = co_await session.inspector().variables(rank, frame);
+    if (!replay::languageOf(frame).hasModules()) {
+        co_return locals;
+    }
+    const Result<QVector<mi::Variable>> modules = co_await attempt(session.inspector().modules(rank, frame));
+    co_return modules ? locals + modules.value() : locals;
 }
 
 } // namespace
@@ -237,8 +233,8 @@ void VariablesDock::assign(const QString& expression, const QString& value) {
                                                  tr("%1 was not changed: %2").arg(expression, answer.error().text));
         }
     };
-    m_session.inspector().assign(m_look->rank(), m_look->frames().at(m_look->frame()),
-                                QStringLiteral("%1 = %2").arg(expression, value), done);
+    m_requests.start(m_session.inspector().assign(m_look->rank(), m_look->frames().at(m_look->frame()),
+                                QStringLiteral("%1 = %2").arg(expression, value)), done);
 }
 
 void VariablesDock::clearValues() {
@@ -263,7 +259,7 @@ void VariablesDock::answered(const QString& note) {
 }
 
 void VariablesDock::reload() {
-    const quint64 request = ++m_request;
+    m_reads.cancel();
     m_lastValues->withdraw();
     m_debugBuild->hide();
     const int level = m_look->frame();
@@ -291,44 +287,40 @@ void VariablesDock::reload() {
         clearValues(); // under the new title they would be taken for this frame's
     }
     await();
-    readVariableRows(
-        m_session, rank, frame,
-        [self = QPointer(this), request, rank, frame, function, scope](Result<QVector<mi::Variable>> answer) {
-            if (!self || self->m_request != request) {
-                return;
-            }
-            self->m_function = function;
-            self->answered(answer ? QString() : failureText(answer.error()));
+    m_reads.start(
+        readVariableRows(m_session, rank, frame),
+        [this, rank, frame, function, scope](Result<QVector<mi::Variable>> answer) {
+            m_function = function;
+            answered(answer ? QString() : failureText(answer.error()));
             if (answer) {
-                if (rank != self->m_rank) {
-                    self->clearValues(); // closes what the other rank's gdb has kept
-                    self->m_rank = rank;
+                if (rank != m_rank) {
+                    clearValues(); // closes what the other rank's gdb has kept
+                    m_rank = rank;
                 }
-                self->m_scope = scope;
-                if (answer.value().size() <= kFewVariables && !self->m_opened.contains(function)) {
-                    self->m_opened[function].insert(QStringLiteral("this"));
+                m_scope = scope;
+                if (answer.value().size() <= kFewVariables && !m_opened.contains(function)) {
+                    m_opened[function].insert(QStringLiteral("this"));
                 }
                 // The opened values end with their process, and with their gdb.
-                const replay::RankView view = self->m_session.ranks().rank(rank);
-                self->m_model->setLineNames(self->m_lineNames.at(frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line));
-                self->m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
-                self->m_lastValues->offer(rank, frame, answer.value());
-                self->m_debugBuild->setHidden(self->m_lastValues->isHidden() || self->m_session.ranks().rank(rank).untraced);
-                self->update(rank);
+                const replay::RankView view = m_session.ranks().rank(rank);
+                m_model->setLineNames(m_lineNames.at(frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line));
+                m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
+                m_lastValues->offer(rank, frame, answer.value());
+                m_debugBuild->setHidden(m_lastValues->isHidden() || m_session.ranks().rank(rank).untraced);
+                update(rank);
             } else {
-                self->clearValues();
+                clearValues();
             }
-            self->evaluateWatches();
+            evaluateWatches();
         });
 }
 
 void VariablesDock::update(RankId rank) {
-    m_session.inspector().updateValues(
-        rank, [self = QPointer(this), request = m_request](Result<QVector<mi::ValueChange>> answer) {
-            if (self && self->m_request == request && answer) {
-                self->m_model->applyChanges(answer.value());
-            }
-        });
+    m_reads.start(m_session.inspector().updateValues(rank), [this](Result<QVector<mi::ValueChange>> answer) {
+        if (answer) {
+            m_model->applyChanges(answer.value());
+        }
+    });
 }
 
 void VariablesDock::open(quint64 row, const QString& expression) {
@@ -337,25 +329,25 @@ void VariablesDock::open(quint64 row, const QString& expression) {
         m_model->partsFailed(row, {});
         return;
     }
-    m_session.inspector().openValue(m_look->rank(), m_look->frames().at(level), expression,
-                                 [self = QPointer(this), row](Result<mi::ValueTree> answer) {
-                                     if (self && answer) {
-                                         self->m_model->valueOpened(row, answer.value());
-                                     } else if (self) {
-                                         self->m_model->partsFailed(row, failureText(answer.error()));
-                                     }
-                                 });
+    const auto show = [this, row](const Result<mi::ValueTree>& answer) {
+        if (answer) {
+            m_model->valueOpened(row, answer.value());
+        } else {
+            m_model->partsFailed(row, failureText(answer.error()));
+        }
+    };
+    m_requests.start(m_session.inspector().openValue(m_look->rank(), m_look->frames().at(level), expression), show);
 }
 
 void VariablesDock::list(quint64 row, const QString& handle, int from, int to) {
-    m_session.inspector().valueParts(m_rank, handle, from, to,
-                                  [self = QPointer(this), row, from](Result<QVector<mi::ValueTree>> answer) {
-                                      if (self && answer) {
-                                          self->m_model->partsListed(row, from, answer.value());
-                                      } else if (self) {
-                                          self->m_model->partsFailed(row, failureText(answer.error()));
-                                      }
-                                  });
+    const auto show = [this, row, from](const Result<QVector<mi::ValueTree>>& answer) {
+        if (answer) {
+            m_model->partsListed(row, from, answer.value());
+        } else {
+            m_model->partsFailed(row, failureText(answer.error()));
+        }
+    };
+    m_requests.start(m_session.inspector().valueParts(m_rank, handle, from, to), show);
 }
 
 void VariablesDock::evaluateWatches() {
@@ -380,12 +372,8 @@ void VariablesDock::evaluateWatches() {
 
 void VariablesDock::evaluateWatch(const QString& expression, int level) {
     const mi::Frame frame = m_look->frames().at(level);
-    const auto show = [this, self = QPointer(this), request = m_request, expression, level,
-                       frame](const Result<QString>& answer) {
+    const auto show = [this, expression, level, frame](const Result<QString>& answer) {
         constexpr int kMostCallers = 16;
-        if (!self || m_request != request) {
-            return;
-        }
         // gdb finds a function of libc for names such as `step` and `time`.
         const bool isFunction = answer && answer.value().startsWith(u"{<text ");
         const bool isUnknown = isFunction || (!answer && answer.error().text.startsWith(u"No symbol"));
@@ -405,7 +393,7 @@ void VariablesDock::evaluateWatch(const QString& expression, int level) {
                                hasValue && level != m_look->frame() ? replay::functionLabel(frame.function)
                                                                     : QString());
     };
-    m_session.inspector().evaluate(m_look->rank(), frame, expression, show);
+    m_reads.start(m_session.inspector().evaluate(m_look->rank(), frame, expression), show);
 }
 
 } // namespace stopline::app

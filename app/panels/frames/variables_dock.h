@@ -72,7 +72,8 @@ class VariablesDock : public QDockWidget {
     RankId m_rank{-1};                         ///< whose values the model holds
     QString m_function;                        ///< what m_opened is about at the moment
     QHash<QString, QSet<QString>> m_opened;    ///< paths of opened rows by function
-    quint64 m_request = 0;                     ///< answers to an earlier one are dropped
+    TaskGroup m_reads;                         ///< of the frame on show; a reload cancels them
+    TaskGroup m_requests;                      ///< assignments, and the values that the user opens
 };
 
 } // namespace stopline::app

@@ -7,7 +7,6 @@
 #include "replay/analyses/session/api/call_stack_reader.h"
 
 #include <QEvent>
-#include <QPointer>
 #include <QTextBrowser>
 #include <QVBoxLayout>
 
@@ -67,10 +66,10 @@ void CallDock::readStack() {
     if (!call || !m_stack.empty() || !isVisible() || !replay::hasCall(m_session.recording().timeline(), *call)) {
         return;
     }
-    replay::readCallStack(m_session, *call, [self = QPointer(this), call](const Result<replay::CallStack>& stack) {
-        if (self && stack && self->m_look->call() == call) {
-            self->m_stack = stack.value();
-            self->reload();
+    m_requests.start(replay::readCallStack(m_session, *call), [this, call](const Result<replay::CallStack>& stack) {
+        if (stack && m_look->call() == call) {
+            m_stack = stack.value();
+            reload();
         }
     });
 }

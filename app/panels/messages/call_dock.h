@@ -35,6 +35,7 @@ class CallDock : public QDockWidget {
     QTextBrowser* m_view;
     replay::CallStack m_stack; ///< of the selected call
     QTimer m_stackDue;
+    TaskGroup m_requests;
 };
 
 } // namespace stopline::app

@@ -26,7 +26,7 @@ PayloadPreview::PayloadPreview(Access session, Look* look, QWidget* parent)
     connect(&m_due, &QTimer::timeout, this, &PayloadPreview::reload);
     connect(this, &QLabel::linkActivated, this, &PayloadPreview::onLink);
     connect(look, &Look::callChanged, this, [this] {
-        ++m_request;
+        m_reading.cancel();
         m_hasData = false;
         hide();
         m_due.start();
@@ -51,27 +51,24 @@ void PayloadPreview::reload() {
         return;
     }
     setText(tr("Reading the data…"));
-    readPayloads(m_session, {*call},
-                 [self = QPointer(this), request = ++m_request](const Result<QVector<Payload>>& payloads) {
-                     if (!self || self->m_request != request) {
-                         return;
-                     }
-                     self->m_hasData = payloads.ok();
-                     if (!payloads) {
-                         self->setText(tr("No data: %1.").arg(payloads.error().text.toHtmlEscaped()));
-                         return;
-                     }
-                     QString html;
-                     QStringList exact;
-                     for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {
-                         const QStringList lines = payload.lines(kShownValues);
-                         html += u"%1<br><code>%2</code><br>"_s.arg(
-                             lines.first().toHtmlEscaped(), withShortNumbers(lines.value(1)).toHtmlEscaped());
-                         exact << lines.value(1);
-                     }
-                     self->setToolTip(Qt::convertFromPlainText(exact.join(u'\n')));
-                     self->setText(html + tr("<a href='array'>Show all data in the array viewer</a>"));
-                 });
+    m_reading.cancel();
+    m_reading.start(readPayloads(m_session, {*call}), [this](const Result<QVector<Payload>>& payloads) {
+        m_hasData = payloads.ok();
+        if (!payloads) {
+            setText(tr("No data: %1.").arg(payloads.error().text.toHtmlEscaped()));
+            return;
+        }
+        QString html;
+        QStringList exact;
+        for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {
+            const QStringList lines = payload.lines(kShownValues);
+            html += u"%1<br><code>%2</code><br>"_s.arg(lines.first().toHtmlEscaped(),
+                                                       withShortNumbers(lines.value(1)).toHtmlEscaped());
+            exact << lines.value(1);
+        }
+        setToolTip(Qt::convertFromPlainText(exact.join(u'\n')));
+        setText(html + tr("<a href='array'>Show all data in the array viewer</a>"));
+    });
 }
 
 void PayloadPreview::onLink(const QString& link) {

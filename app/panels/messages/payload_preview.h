@@ -21,7 +21,7 @@ class PayloadPreview : public QLabel {
     Access m_session;
     Look* m_look;
     QTimer m_due;
-    quint64 m_request = 0;
+    TaskGroup m_reading;
     bool m_hasData = false;
 };
 

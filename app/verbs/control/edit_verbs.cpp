@@ -27,8 +27,7 @@ Task<> assignOnRanks(Context& c, QString expression) {
     if (!expression.contains(u'=') && !selectedLanguage(c.session).assigns(expression)) {
         co_return failure(u"needs an assignment, as in `set var n = 3`"_s);
     }
-    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>(
-        [&](const auto& done) { assignAcross(c.session.inspector(), ranks, expression, done); }));
+    const auto groups = co_await c.ask(assignAcross(c.session.inspector(), ranks, expression));
     co_return checkEveryRank(c, groups);
 }
 
@@ -65,8 +64,7 @@ Task<> callVerb(Context& c) {
         }
     }
     const QString command = u"call "_s + expression;
-    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>(
-        [&](const auto& done) { consoleAcross(c.session.inspector(), ranks, command, done); }));
+    const auto groups = co_await c.ask(consoleAcross(c.session.inspector(), ranks, command));
     QVector<AnswerGroup> results = groups;
     results.removeIf([](const AnswerGroup& group) { return group.failed; });
     for (const QString& line : answerLines(results)) {

@@ -17,16 +17,15 @@ QString whyNoStopActions(const Context& c) {
     return c.options().actsAtStops ? QString() : u"works only at the prompt and in scripts"_s;
 }
 
-Task<QVector<AnswerGroup>> evaluateDisplay(Context& c, QString display) {
+Task<QVector<AnswerGroup>> evaluateDisplay(Context& c, const QString& display) {
     QVector<RankId> ranks = focusRanks(c.session);
     ranks.removeIf([&c](RankId rank) { return !c.session.inspector().readable(rank); });
     const QString format = display.startsWith(u'/') ? display.section(u' ', 0, 0) : QString();
     const QString command = (format.contains(u'i') || format.contains(u's') ? u"x"_s : u"print"_s) + display;
-    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>([&](const auto& done) {
-        format.isEmpty() ? evaluateAcross(c.session.inspector(), ranks, {}, display, done)
-                         : consoleAcross(c.session.inspector(), ranks, command, done);
-    }));
-    co_return groups;
+    if (format.isEmpty()) {
+        return c.ask(evaluateAcross(c.session.inspector(), ranks, {}, display));
+    }
+    return c.ask(consoleAcross(c.session.inspector(), ranks, command));
 }
 
 void printDisplay(Context& c, int number, const QString& display, QVector<AnswerGroup> groups) {

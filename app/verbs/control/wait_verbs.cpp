@@ -23,12 +23,13 @@ Task<> waitForEvents(Context& c) {
     constexpr int kRanksPerLook = 4;
     const auto exists = [&] { return rank.value() < c.session.ranks().rankCount(); };
     int looks = 0;
+    TaskGroup reads;
     const auto look = [&] {
         if (!exists()) {
             return;
         }
         if (looks++ % std::max(c.session.ranks().rankCount() / kRanksPerLook, 1) == 0) {
-            c.session.recording().refreshTimeline();
+            reads.start(c.session.recording().refreshTimeline(), [&c](const Status&) { c.wake(); });
         } else {
             c.session.ranks().lookAt(rank);
         }
@@ -50,8 +51,7 @@ Task<> waitForEvents(Context& c) {
     if (view.place.event.value() < number) {
         co_return failure(u"rank %1 ended at event %2"_s.arg(rankText(rank)).arg(view.place.event.value()));
     }
-    co_await c.complete(fromCallback<Unit>(
-        [&](const auto& done) { c.session.recording().refreshTimeline(std::bind_front(done, Unit())); }));
+    co_await c.complete(c.session.recording().refreshTimeline());
     co_return Unit{};
 }
 

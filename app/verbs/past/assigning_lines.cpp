@@ -45,8 +45,7 @@ Task<> printAssigningLines(Context& c, RankId rank, QString expression) {
         co_return Unit{};
     }
     const seek::Query query = seek::PathRequest{.kind = seek::PathRequest::Kind::Files};
-    const seek::Answer answer = co_await c.complete(fromCallback<seek::Answer>(
-        [&](const auto& done) { c.session.searches().askSeeker(rank, query, done); }));
+    const seek::Answer answer = co_await c.complete(c.session.searches().askSeeker(rank, query));
     const seek::ProgramFiles files = answer.result.as<seek::ProgramFiles>().value_or(seek::ProgramFiles());
     QStringList lines;
     for (const std::string& path : files.sources) {

@@ -16,8 +16,7 @@ Task<> presentVerb(Context& c) {
 }
 
 Task<> refreshCheckpoints(Context& c) {
-    return c.complete(fromCallback<Unit>(
-        [&c](const auto& done) { c.session.checkpoints().refresh(std::bind_front(done, Unit())); }));
+    return c.complete(c.session.checkpoints().refresh());
 }
 
 Task<> checkpointsVerb(Context& c) {

@@ -44,7 +44,7 @@ Task<QStringList> findPiece(Context& c, HistorySource source, PieceSearch search
         [source, search] { return search(PieceFinder(source)); });
     std::future<std::optional<HistoryPiece>> found = task->get_future();
     c.progress(u"Reading the older images"_s);
-    Task<> searching = fromCallback<Unit>([task](const ResultCallback<Unit>& done) {
+    Task<> searching = fromCallback<Unit>([task](const ResultHandler<Unit>& done) {
         BackgroundTasks::ofProgram().start([task, done] {
             (*task)();
             if (QObject* application = QCoreApplication::instance()) {

@@ -194,8 +194,7 @@ Task<> payloadVerb(Context& c) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
-    const auto payloads = co_await c.ask(
-        fromCallback<QVector<Payload>>([&](const auto& done) { readPayloads(c.session, request, done); }));
+    const auto payloads = co_await c.ask(readPayloads(c.session, request));
     QJsonArray& list = c.reply.list(u"payloads");
     for (const Payload& payload : payloads) {
         c.reply.text << payload.lines(kShownValues);

@@ -121,8 +121,7 @@ Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::opti
 Task<> selectFunction(Context& c, QString function) {
     const QVector<RankId> ranks = ranksNearShown(c.session);
     for (const RankId rank : ranks) {
-        const auto frames = co_await c.ask(fromCallback<QVector<mi::Frame>>(
-            [&](const auto& done) { c.session.inspector().stack(rank, done); }));
+        const auto frames = co_await c.ask(c.session.inspector().stack(rank));
         const auto frame = std::find_if(frames.rbegin(), frames.rend(),
                                         [&](const mi::Frame& one) { return one.function == function; });
         if (frame != frames.rend()) {

@@ -44,8 +44,7 @@ Task<TimeSteps*> awaitSteps(Context& c, RankId rank, TimeSteps::Effort effort) {
 Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
     QVector<mi::Frame> frames;
     if (c.session.ranks().rank(rank).phase == RankPhase::Stopped) {
-        frames = co_await c.ask(fromCallback<QVector<mi::Frame>>(
-            [&](const auto& done) { c.session.inspector().stack(rank, done); }));
+        frames = co_await c.ask(c.session.inspector().stack(rank));
     }
     co_return frames;
 }
@@ -53,8 +52,7 @@ Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
 /// A worker's frames are followed by those of the main thread, which runs the time loop.
 Task<QVector<mi::Frame>> framesWithMainThread(Context& c, RankId rank) {
     const QVector<mi::Frame> own = co_await framesIfStopped(c, rank);
-    const auto outer = co_await c.ask(fromCallback<QVector<mi::Frame>>(
-        [&](const auto& done) { c.session.inspector().mainThreadStack(rank, done); }));
+    const auto outer = co_await c.ask(c.session.inspector().mainThreadStack(rank));
     co_return own + outer;
 }
 

@@ -95,8 +95,7 @@ Task<> verifyVerb(Context& c) {
     const auto stop = qScopeGuard([&c] { c.session.searches().stopVerifying(); });
     std::vector<Task<std::vector<Verdict>>> requests;
     for (const RankId rank : ranks) {
-        requests.push_back(fromCallback<std::vector<Verdict>>(
-            [&c, rank, whole](const auto& done) { c.session.searches().verify(rank, whole, done); }));
+        requests.push_back(c.session.searches().verify(rank, whole));
     }
     c.progress(u"verifying"_s);
     const auto answers = co_await c.complete(allOf(requests));

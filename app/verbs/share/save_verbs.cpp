@@ -26,8 +26,7 @@ Task<> bookmarkVerb(Context& c) {
     if (name.isEmpty()) {
         co_return failure(u"a bookmark needs a name"_s);
     }
-    co_await c.ask(
-        fromCallback<Unit>([&](const auto& done) { c.session.saving().addBookmark(name, note, done); }));
+    co_await c.ask(c.session.saving().addBookmark(name, note));
     c.print(u"Bookmark %1 at %2"_s.arg(name, c.session.saving().bookmarks().back().where));
     co_return Unit{};
 }
@@ -73,13 +72,8 @@ Task<> saveRun(Context& c, SavingApi::Request request) {
     auto stop = qScopeGuard([&c] { c.session.saving().cancelSave(); });
     request.progress = [&c](const QString& text) { c.progress(text); };
     request.hasFailed = !whyRunIsNotGood(c.session).isEmpty();
-    Task<QString> saving = fromCallback<QString>([&](const auto& done) {
-        request.done = done;
-        c.session.saving().save(request);
-        request.done = nullptr;
-    });
     const Error late = timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s);
-    const Result<QString> result = co_await c.resultOf(std::move(saving), late);
+    const Result<QString> result = co_await c.resultOf(c.session.saving().save(request), late);
     stop.dismiss();
     const QString text = co_await result;
     c.print(text);

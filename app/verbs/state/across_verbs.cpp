@@ -72,9 +72,8 @@ Task<> listCommunicators(Context& c, QString expression, QVector<AnswerGroup> gr
 Task<> acrossVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression, u"all"_s));
-    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>([&](const auto& done) {
-        evaluateAcross(c.session.inspector(), ranks, selectedFunction(c.session), expression, done);
-    }));
+    const auto groups =
+        co_await c.ask(evaluateAcross(c.session.inspector(), ranks, selectedFunction(c.session), expression));
     c.reply.set(u"expression", expression);
     co_await listAnswers(c, groups);
     for (const AnswerGroup& group : groups) {
@@ -194,8 +193,7 @@ Task<> modulesVerb(Context& c) {
     InspectorApi& inspector = c.session.inspector();
     const RankId rank = c.session.ranks().shownRank();
     if (c.line.words.isEmpty()) {
-        const auto modules = co_await c.ask(fromCallback<QVector<mi::Variable>>(
-            [&](const auto& done) { inspector.modules(rank, {}, done); }));
+        const auto modules = co_await c.ask(inspector.modules(rank, FrameId()));
         QJsonArray& list = c.reply.list(u"modules");
         for (const mi::Variable& found : modules) {
             c.print(u"%1: %2"_s.arg(found.name, found.value));
@@ -203,12 +201,10 @@ Task<> modulesVerb(Context& c) {
         }
         co_return Unit{};
     }
-    const auto whole = co_await c.ask(fromCallback<mi::ValueTree>([&](const auto& done) {
-        inspector.openValue(rank, {}, u"module "_s + c.line.rest.toLower(), done);
-    }));
+    const auto whole =
+        co_await c.ask(inspector.openValue(rank, FrameId(), u"module "_s + c.line.rest.toLower()));
     const auto close = qScopeGuard([&] { inspector.closeValue(rank, whole.handle); });
-    const auto parts = co_await c.ask(fromCallback<QVector<mi::ValueTree>>(
-        [&](const auto& done) { inspector.valueParts(rank, whole.handle, 0, whole.parts, done); }));
+    const auto parts = co_await c.ask(inspector.valueParts(rank, whole.handle, 0, whole.parts));
     QJsonArray& list = c.reply.list(u"variables");
     for (const mi::ValueTree& part : parts) {
         list << printPart(c, rank, part.name, part);

@@ -20,6 +20,7 @@ Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, F
                                             QString expression, Context::Limit patience) {
     LastValueApi& finder = c.session.pastValues().lastValues();
     std::vector<std::optional<Result<OptimisedVariables>>> answers(std::size_t(ranks.size()));
+    TaskGroup searches; // the finder cancels only the replays of tasks that still exist
     const auto cancel = [&] {
         for (std::size_t i = 0; i < answers.size(); ++i) {
             if (!answers[i]) {
@@ -31,12 +32,8 @@ Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, F
     const LastValueApi::Progress progress = [context = QPointer(&c)](const QString& text) {
         context ? context->progress(u"Last values: "_s + text) : void();
     };
-    TaskGroup searches;
     for (std::size_t i = 0; i < answers.size(); ++i) {
-        const auto request = [&](const auto& done) {
-            finder.find(ranks[qsizetype(i)], frame, expression, progress, done);
-        };
-        c.start(searches, fromCallback<OptimisedVariables>(request), answers[i]);
+        c.start(searches, finder.find(ranks[qsizetype(i)], frame, expression, progress), answers[i]);
     }
     const auto answered = [&] {
         return std::ranges::all_of(answers, [](const auto& one) { return one.has_value(); });

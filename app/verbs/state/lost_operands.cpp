@@ -25,8 +25,7 @@ bool mayRepeat(const QString& expression) {
 }
 
 Task<QString> valueOrNothing(Context& c, RankId rank, FrameId frame, QString expression) {
-    const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
-        [&](const auto& done) { c.session.inspector().evaluate(rank, frame, expression, done); }));
+    const Result<QString> answer = co_await c.tryAsk(c.session.inspector().evaluate(rank, frame, expression));
     co_return answer ? answer.value() : QString();
 }
 

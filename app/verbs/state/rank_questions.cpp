@@ -11,8 +11,7 @@ using namespace replay;
 
 Task<QVector<ThreadStack>> askStacks(Context& c, QString ranks, Threads threads) {
     const QVector<RankId> chosen = co_await readJobRanks(c.session, ranks);
-    const auto stacks = co_await c.ask(fromCallback<QVector<ThreadStack>>(
-        [&](const auto& done) { c.session.threads().collectStacks(chosen, threads, done); }));
+    const auto stacks = co_await c.ask(c.session.threads().collectStacks(chosen, threads));
     co_return stacks;
 }
 
@@ -41,8 +40,7 @@ QJsonObject printPart(Context& c, RankId rank, const QString& name, const mi::Va
 
 Task<> printConsole(Context& c, QString command, QString ranks) {
     const QVector<RankId> chosen = co_await readJobRanks(c.session, ranks);
-    const auto groups = co_await c.ask(fromCallback<QVector<AnswerGroup>>(
-        [&](const auto& done) { consoleAcross(c.session.inspector(), chosen, command, done); }));
+    const auto groups = co_await c.ask(consoleAcross(c.session.inspector(), chosen, command));
     co_await listAnswers(c, groups);
     for (const QString& line : answerLines(groups)) {
         c.print(c.tidy(line));

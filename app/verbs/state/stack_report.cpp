@@ -81,8 +81,7 @@ Task<> printFullStacks(Context& c, QString ranks) {
         QJsonArray frames;
         for (const mi::Frame& frame : shownFrames(c, stack.frames)) {
             const Result<QVector<mi::Variable>> answer =
-                co_await c.tryAsk(fromCallback<QVector<mi::Variable>>(
-                    [&](const auto& done) { c.session.inspector().variables(stack.rank, frame, done); }));
+                co_await c.tryAsk(c.session.inspector().variables(stack.rank, frame));
             QString text = numberedFrameText(c, frame, frames.size());
             QJsonArray variables;
             if (!answer) {

@@ -79,8 +79,7 @@ Task<> threadVerb(Context& c) {
         co_return failure(u"needs a thread number; `threads` lists them"_s);
     }
     for (const RankId rank : ranks) {
-        co_await c.ask(fromCallback<Unit>(
-            [&](const auto& done) { c.session.threads().selectThread(rank, number.toInt(), done); }));
+        co_await c.ask(c.session.threads().selectThread(rank, number.toInt()));
     }
     co_return Unit{};
 }

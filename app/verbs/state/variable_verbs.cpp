@@ -114,9 +114,7 @@ Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> pri
         if (!frameOf(c.session, one.rank).interpreted()) {
             const QByteArray arguments = QJsonDocument(QJsonArray{expression, one.text}).toJson().toHex();
             const QString command = u"stopline-call history.add "_s + QString::fromLatin1(arguments);
-            additions.push_back(fromCallback<QString>([&c, rank = one.rank, command](const auto& done) {
-                c.session.inspector().console(rank, command, done);
-            }));
+            additions.push_back(c.session.inspector().console(one.rank, command));
         }
     }
     co_await c.ask(allOf(additions));
@@ -134,13 +132,8 @@ Task<> printVerb(Context& c) {
     }
     std::vector<Task<QString>> requests;
     for (const RankId rank : ranks) {
-        requests.push_back(fromCallback<QString>([&c, rank, expression](const ResultHandler<QString>& done) {
-            c.session.inspector().print(
-                rank, frameOf(c.session, rank), expression,
-                [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
-                    value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);
-                });
-        }));
+        Task<QString> plain = c.session.inspector().print(rank, frameOf(c.session, rank), expression);
+        requests.push_back(withCalls(c.session.origin(), rank, expression, std::move(plain)));
     }
     const std::vector<Result<QString>> answers = co_await c.ask(allOf(requests));
     QVector<RankId> answered;
@@ -212,21 +205,15 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression, bool showsValue
     constexpr int kMost = 200;
     QJsonArray& list = c.reply.list(u"ranks");
     const Result<mi::ValueTree> opened = co_await answerOfRank(
-        c, rank, fromCallback<mi::ValueTree>([&](const auto& done) {
-            c.session.inspector().openValue(rank, frameOf(c.session, rank), expression, done);
-        }));
+        c, rank, c.session.inspector().openValue(rank, frameOf(c.session, rank), expression));
     if (!opened) {
         co_return rankFailure(list, rank, opened.error());
     }
     const mi::ValueTree& whole = opened.value();
     const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
-    const auto inside = co_await c.tryAsk(fromCallback<QVector<mi::ValueTree>>([&](const auto& done) {
-        if (showsValues) {
-            c.session.inspector().valueParts(rank, whole.handle, 0, kMost, done);
-        } else {
-            c.session.inspector().plainParts(rank, whole.handle, 0, kMost, done);
-        }
-    }));
+    auto request = showsValues ? c.session.inspector().valueParts(rank, whole.handle, 0, kMost)
+                               : c.session.inspector().plainParts(rank, whole.handle, 0, kMost);
+    const auto inside = co_await c.tryAsk(std::move(request));
     if (!inside) {
         co_return failure(inside.error().text);
     }
@@ -267,9 +254,7 @@ Task<> localsVerb(Context& c) {
     Status status = Unit{};
     for (const RankId rank : ranks) {
         const Result<QVector<mi::Variable>> answer =
-            co_await answerOfRank(c, rank, fromCallback<QVector<mi::Variable>>([&](const auto& done) {
-                                      c.session.inspector().variables(rank, frameOf(c.session, rank), done);
-                                  }));
+            co_await answerOfRank(c, rank, c.session.inspector().variables(rank, frameOf(c.session, rank)));
         if (!answer) {
             status = rankFailure(list, rank, answer.error());
             continue;
@@ -309,9 +294,7 @@ Task<> stackVerb(Context& c) {
     Status status = Unit{};
     for (const RankId rank : ranks) {
         const Result<QVector<mi::Frame>> answer =
-            co_await answerOfRank(c, rank, fromCallback<QVector<mi::Frame>>([&](const auto& done) {
-                                      c.session.inspector().stack(rank, done);
-                                  }));
+            co_await answerOfRank(c, rank, c.session.inspector().stack(rank));
         if (!answer) {
             status = rankFailure(list, rank, answer.error());
             continue;

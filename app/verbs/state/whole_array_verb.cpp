@@ -52,9 +52,8 @@ Task<> wholeArrayVerb(Context& c) {
     c.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
     co_await failureIfAny(reader.problems().join(u'\n'));
-    const WholeArrayPtr whole = co_await c.ask(fromCallback<WholeArrayPtr>([&](const auto& done) {
-        assembleArray(c.session, reader.arrays(), ranks, function, request, done);
-    }));
+    const WholeArrayPtr whole =
+        co_await c.ask(assembleArray(c.session, reader.arrays(), ranks, function, request));
     ArrayScan scan(whole, std::nullopt);
     co_await runAnalysis(c, scan);
     reportWholeArray(c, scan);

@@ -25,14 +25,13 @@ struct CommHandle {
 
 /// Empty if gdb refuses it.
 Task<QString> gdbOutput(Context& c, RankId rank, QString command) {
-    const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
-        [&](const auto& done) { c.session.inspector().gdbCommand(rank, command, done); }));
+    const Result<QString> answer = co_await c.tryAsk(c.session.inspector().gdbCommand(rank, command));
     co_return answer ? answer.value() : QString();
 }
 
 Task<QString> typeOfExpression(Context& c, RankId rank, QString expression) {
-    const Result<mi::ValueTree> opened = co_await c.tryAsk(fromCallback<mi::ValueTree>(
-        [&](const auto& done) { c.session.inspector().openValue(rank, {}, expression, done); }));
+    const Result<mi::ValueTree> opened =
+        co_await c.tryAsk(c.session.inspector().openValue(rank, FrameId(), expression));
     if (opened) {
         c.session.inspector().closeValue(rank, opened.value().handle);
     }
@@ -62,8 +61,8 @@ Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expres
         const QString question =
             u"(lambda c, m: 1 if c == m.COMM_WORLD else 2 if c == m.COMM_SELF else id(c))"
             u"((%1), __import__('sys').modules['mpi4py.MPI'])"_s.arg(expression);
-        const Result<QString> answer = co_await c.tryAsk(fromCallback<QString>(
-            [&](const auto& done) { c.session.inspector().evaluate(rank, {}, question, done); }));
+        const Result<QString> answer =
+            co_await c.tryAsk(c.session.inspector().evaluate(rank, FrameId(), question));
         const quint64 object = answer ? answer.value().toULongLong() : 0;
         if (object == 1 || object == 2) {
             co_return std::optional(CommHandle{0, object == 1 ? kCommWorld : kCommSelf});

@@ -238,8 +238,7 @@ Task<> callStackVerb(Context& c) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
-    const auto stack = co_await c.ask(
-        fromCallback<CallStack>([&](const auto& done) { readCallStack(c.session, call, done); }));
+    const auto stack = co_await c.ask(readCallStack(c.session, call));
     for (const QString& line : stackLines(stack, c.options().verbose)) {
         c.print(call.rank, line);
     }

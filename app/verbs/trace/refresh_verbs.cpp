@@ -7,8 +7,7 @@ namespace stopline::app {
 namespace {
 
 Task<> refreshVerb(Context& c) {
-    return c.complete(fromCallback<Unit>(
-        [&c](const auto& done) { c.session.recording().refreshTimeline(std::bind_front(done, Unit())); }));
+    return c.complete(c.session.recording().refreshTimeline());
 }
 
 Task<> followVerb(Context& c) {

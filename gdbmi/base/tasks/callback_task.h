@@ -7,12 +7,12 @@ namespace stopline {
 
 /// Receives the result of a request. It is called at most once.
 template <typename T>
-using ResultCallback = std::function<void(Result<T>)>;
+using ResultHandler = std::function<void(Result<T>)>;
 
 /// A task that calls `request` when it is awaited, and ends with the result that the callback gets. It fails
 /// if the callback is destroyed without a call. Destroying the task does not withdraw the request.
 template <typename T>
-Task<T> fromCallback(std::function<void(const ResultCallback<T>&)> request) {
+Task<T> fromCallback(std::function<void(const ResultHandler<T>&)> request) {
     Future<Result<T>> answer;
     request(answer.handler());
     Result<T> result = co_await answer;

@@ -273,12 +273,16 @@ void stage(const char* name, const std::function<void()>& begin, const std::func
     stage(
         "pause", [&] { session.api().control.pause(); }, [&] { return stopped; });
     QStringList tree;
+    TaskGroup requests;
     const auto merge = [&tree](const Result<QVector<replay::ThreadStack>>& stacks) {
         tree = replay::stackTreeLines(replay::mergeStacks(stacks.value()));
     };
     stage(
         "stacks",
-        [&] { api.threads.collectStacks(everyRank(api.ranks), replay::Threads::SelectedForMerging, merge); },
+        [&] {
+            requests.start(
+                api.threads.collectStacks(everyRank(api.ranks), replay::Threads::SelectedForMerging), merge);
+        },
         [&] { return !tree.isEmpty(); });
     for (const QString& line : QStringList(verdict) + tree) {
         std::puts(

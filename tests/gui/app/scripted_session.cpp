@@ -17,14 +17,15 @@ QString focusName(const Scripted& s) {
 }
 
 template <typename T>
-void answer(Scripted& s, const std::function<void(Result<T>)>& handler, Result<T> result) {
-    if (s.answers) {
-        // From the event loop, as the real one does.
-        QMetaObject::invokeMethod(
-            qApp, [handler, result] { handler(result); }, Qt::QueuedConnection);
-    } else {
-        s.unanswered.push_back([handler, result] { handler(result); });
-    }
+Task<T> answer(Scripted& s, Result<T> result) {
+    return fromCallback<T>([&s, result](const ResultHandler<T>& handler) {
+        const auto give = [handler, result] { handler(result); };
+        if (s.answers) {
+            QMetaObject::invokeMethod(qApp, give, Qt::QueuedConnection); // from the event loop, as the real one does
+        } else {
+            s.unanswered.push_back(give);
+        }
+    });
 }
 
 } // namespace
@@ -184,43 +185,42 @@ QVector<UserBreakpoint> ScriptedSession::list() const {
     return m_script.breakpoints;
 }
 
-void ScriptedSession::stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) {
-    answer<QVector<mi::Frame>>(m_script, handler, m_script.frames);
+Task<QVector<mi::Frame>> ScriptedSession::stack(RankId) {
+    return answer<QVector<mi::Frame>>(m_script, m_script.frames);
 }
 
-void ScriptedSession::variables(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) {
-    answer<QVector<mi::Variable>>(m_script, handler, m_script.variables);
+Task<QVector<mi::Variable>> ScriptedSession::variables(RankId, FrameId) {
+    return answer<QVector<mi::Variable>>(m_script, m_script.variables);
 }
 
-void ScriptedSession::evaluate(RankId, FrameId, const QString& expression, const ResultHandler<QString>& handler) {
+Task<QString> ScriptedSession::evaluate(RankId, FrameId, const QString& expression) {
     const auto found = m_script.values.find(expression);
     if (found == m_script.values.end()) {
-        answer<QString>(m_script, handler,
+        return answer<QString>(m_script,
                         Error{ErrorCode::GdbError,
                               QStringLiteral("No symbol \"%1\" in current context.").arg(expression)});
     } else {
-        answer<QString>(m_script, handler, found->second);
+        return answer<QString>(m_script, found->second);
     }
 }
 
-void ScriptedSession::openValue(RankId, FrameId, const QString& expression, const ResultHandler<mi::ValueTree>& handler) {
+Task<mi::ValueTree> ScriptedSession::openValue(RankId, FrameId, const QString& expression) {
     const auto found = m_script.trees.find(expression);
     m_script.calls << QStringLiteral("openValue ") + expression;
     if (found == m_script.trees.end()) {
-        answer<mi::ValueTree>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("unable to open")});
+        return answer<mi::ValueTree>(m_script, Error{ErrorCode::GdbError, QStringLiteral("unable to open")});
     } else {
-        answer<mi::ValueTree>(m_script, handler, found->second);
+        return answer<mi::ValueTree>(m_script, found->second);
     }
 }
 
-void ScriptedSession::valueParts(RankId, const QString& handle, int from, int to,
-                         const ResultHandler<QVector<mi::ValueTree>>& handler) {
+Task<QVector<mi::ValueTree>> ScriptedSession::valueParts(RankId, const QString& handle, int from, int to) {
     m_script.calls << QStringLiteral("valueParts %1 %2 %3").arg(handle).arg(from).arg(to);
-    answer<QVector<mi::ValueTree>>(m_script, handler, m_script.parts[handle].mid(from, to - from));
+    return answer<QVector<mi::ValueTree>>(m_script, m_script.parts[handle].mid(from, to - from));
 }
 
-void ScriptedSession::updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) {
-    answer<QVector<mi::ValueChange>>(m_script, handler, std::exchange(m_script.changes, {}));
+Task<QVector<mi::ValueChange>> ScriptedSession::updateValues(RankId) {
+    return answer<QVector<mi::ValueChange>>(m_script, std::exchange(m_script.changes, {}));
 }
 
 void ScriptedSession::closeValue(RankId, const QString& handle) {
@@ -247,8 +247,8 @@ bool ScriptedSession::settled(int) const {
     return m_script.settled;
 }
 
-void ScriptedSession::gdbCommand(RankId, const QString& command, ResultHandler<QString> handler) {
-    answer<QString>(m_script, handler, command + QStringLiteral(" done\n"));
+Task<QString> ScriptedSession::gdbCommand(RankId, const QString& command) {
+    return answer<QString>(m_script, command + QStringLiteral(" done\n"));
 }
 
 
@@ -271,11 +271,9 @@ QString ScriptedSession::heldFor(CallRef call) const {
     const auto held = m_script.held.find(call);
     return held == m_script.held.end() ? QString() : held->second;
 }
-void ScriptedSession::refreshTimeline(std::function<void()> done) {
+Task<> ScriptedSession::refreshTimeline() {
     m_script.calls << QStringLiteral("refresh");
-    if (done) {
-        done();
-    }
+    co_return Unit{};
 }
 void ScriptedSession::setFollowing(bool on) {
     if (on != m_script.following) {
@@ -461,16 +459,16 @@ void ScriptedSession::selectFrame(RankId rank, const std::optional<mi::Frame>& f
     }
 }
 
-void ScriptedSession::modules(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) {
-    answer<QVector<mi::Variable>>(m_script, handler, QVector<mi::Variable>());
+Task<QVector<mi::Variable>> ScriptedSession::modules(RankId, FrameId) {
+    return answer<QVector<mi::Variable>>(m_script, QVector<mi::Variable>());
 }
 
-void ScriptedSession::describeArray(RankId, FrameId, const QString&, const ResultHandler<QJsonValue>& handler) {
-    answer<QJsonValue>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("not an array")});
+Task<QJsonValue> ScriptedSession::describeArray(RankId, FrameId, const QString&) {
+    return answer<QJsonValue>(m_script, Error{ErrorCode::GdbError, QStringLiteral("not an array")});
 }
 
-void ScriptedSession::readMemory(RankId, quint64, qsizetype, const ResultHandler<QByteArray>& handler) {
-    answer<QByteArray>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("no memory")});
+Task<QByteArray> ScriptedSession::readMemory(RankId, quint64, qsizetype) {
+    return answer<QByteArray>(m_script, Error{ErrorCode::GdbError, QStringLiteral("no memory")});
 }
 
 } // namespace stopline::replay

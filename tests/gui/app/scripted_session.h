@@ -110,25 +110,25 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     QVector<int> hitBy(RankId) const override { return {}; }
     QString returnedValue(RankId) const override { return {}; }
     QVector<UserBreakpoint> list() const override;
-    void stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) override;
-    void variables(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void evaluate(RankId, FrameId, const QString& expression, const ResultHandler<QString>& handler) override;
-    void assign(RankId rank, FrameId frame, const QString& expression, const ResultHandler<QString>& handler) override {
-        evaluate(rank, frame, expression, handler);
+    Task<QVector<mi::Frame>> stack(RankId) override;
+    Task<QVector<mi::Variable>> variables(RankId, FrameId) override;
+    Task<QString> evaluate(RankId, FrameId, const QString& expression) override;
+    Task<QString> assign(RankId rank, FrameId frame, const QString& expression) override {
+        return evaluate(rank, frame, expression);
     }
-    void openValue(RankId, FrameId, const QString& expression, const ResultHandler<mi::ValueTree>& handler) override;
-    void valueParts(RankId, const QString& handle, int from, int to, const ResultHandler<QVector<mi::ValueTree>>& handler) override;
-    void updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) override;
+    Task<mi::ValueTree> openValue(RankId, FrameId, const QString& expression) override;
+    Task<QVector<mi::ValueTree>> valueParts(RankId, const QString& handle, int from, int to) override;
+    Task<QVector<mi::ValueChange>> updateValues(RankId) override;
     void closeValue(RankId, const QString& handle) override;
     RankView live(RankId rank) const override;
     void lookAt(RankId rank) override;
     bool settled(int) const override;
-    void gdbCommand(RankId, const QString& command, ResultHandler<QString> handler) override;
+    Task<QString> gdbCommand(RankId, const QString& command) override;
     const Timeline& timeline() const override;
     std::vector<OpenMessage> openMessages() const override;
     QStringList deadlocks() const override;
     QString heldFor(CallRef call) const override;
-    void refreshTimeline(std::function<void()> done = {}) override;
+    Task<> refreshTimeline() override;
     void setFollowing(bool on) override;
     bool following() const override;
     SourceLocation sourceOf(CallRef call) const override;
@@ -166,9 +166,9 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     QVector<ExecutionDifference> differences(int number) const override;
     int add(const BreakpointSpec& spec, const std::map<RankId, FrameId>& = {}) override;
     void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
-    void modules(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void describeArray(RankId, FrameId, const QString&, const ResultHandler<QJsonValue>& handler) override;
-    void readMemory(RankId, quint64, qsizetype, const ResultHandler<QByteArray>& handler) override;
+    Task<QVector<mi::Variable>> modules(RankId, FrameId) override;
+    Task<QJsonValue> describeArray(RankId, FrameId, const QString&) override;
+    Task<QByteArray> readMemory(RankId, quint64, qsizetype) override;
 
     void say(Severity severity, const QString& text, const QString& remedy) override { emit message(severity, text, remedy); }
     void setAsker(Asker) override {}
@@ -195,7 +195,7 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     std::optional<mi::Frame> selectedFrame(RankId rank) const override { return m_script.selected[rank]; }
     bool readable(RankId) const override { return false; }
     QStringList ownLibraries(RankId) const override { return {}; }
-    void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) override { gdbCommand(rank, command, handler); }
+    Task<QString> console(RankId rank, const QString& command) override { return gdbCommand(rank, command); }
     bool hasEvents() const override { return m_script.timeline->rankCount() > 0; }
     bool hasChecks() const override { return false; }
     const CommunicatorLog& communicators(RankId rank) const override { return m_idle.api().recording.communicators(rank); }

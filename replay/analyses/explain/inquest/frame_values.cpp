@@ -45,9 +45,8 @@ Task<FrameValues> evaluateInPython(Inquest& inquest, RankFrame at, FrameValues n
     constexpr qsizetype kMostNames = 12;
     names.resize(std::min(names.size(), kMostNames));
     for (explain::Fact::Value& name : names) {
-        Future<Result<QString>> reply;
-        inquest.session.inspector.evaluate(at.rank, at.frame, name.expression, reply.handler());
-        const Result<QString> value = co_await reply;
+        const Result<QString> value =
+            co_await attempt(inquest.session.inspector.evaluate(at.rank, at.frame, name.expression));
         name.text = value ? value.value() : QString();
     }
     names.removeIf([](const auto& one) { return !showsValue(one.text); });
@@ -57,9 +56,7 @@ Task<FrameValues> evaluateInPython(Inquest& inquest, RankFrame at, FrameValues n
 } // namespace
 
 Task<QVector<mi::Frame>> framesOfRank(Inquest& inquest, RankId rank) {
-    Future<Result<QVector<mi::Frame>>> reply;
-    inquest.session.inspector.stack(rank, reply.handler());
-    co_return co_await reply;
+    return inquest.session.inspector.stack(rank);
 }
 
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at) {
@@ -90,9 +87,8 @@ Task<FrameValues> operandsOfConditions(Inquest& inquest, RankFrame at) {
 }
 
 Task<FrameValues> variablesOfFrame(Inquest& inquest, RankFrame at, bool onlyArguments) {
-    Future<Result<QVector<mi::Variable>>> reply;
-    inquest.session.inspector.variables(at.rank, at.frame, reply.handler());
-    const Result<QVector<mi::Variable>> rows = co_await reply;
+    const Result<QVector<mi::Variable>> rows =
+        co_await attempt(inquest.session.inspector.variables(at.rank, at.frame));
     FrameValues values;
     for (const mi::Variable& row : rows ? rows.value() : QVector<mi::Variable>()) {
         if ((row.argument || !onlyArguments) && (!row.composite || at.frame.interpreted()) &&

@@ -53,9 +53,7 @@ Task<FrameValues> valuesAround(Inquest& inquest, StackNode::Member member,
     constexpr std::size_t kMostLines = 3;
     RankFrame at{member.rank, member.frame, {}};
     if (at.frame.level < 0) {
-        Future<FrameId> found;
-        findFrame(inquest.session.inspector, at.rank, nodes.front()->location.function, found.handler());
-        at.frame = co_await found;
+        at.frame = co_await inquest.session.inspector.findFrame(at.rank, nodes.front()->location.function);
     }
     FrameValues values;
     if (at.frame.level < 0) {
@@ -109,11 +107,8 @@ QStringList differingValues(const QVector<RankId>& ranks, const std::vector<Resu
 Task<> addPartedStacks(Inquest& inquest) {
     constexpr qsizetype kMostTreeLines = 60;
     constexpr qsizetype kMostVariables = 10;
-    Future<Result<QVector<ThreadStack>>> reply;
-    inquest.session.threads.collectStacks(everyRank(inquest.session.ranks), Threads::SelectedForMerging,
-                                          reply.handler());
-    const Result<QVector<ThreadStack>> collected = co_await reply;
-    const QVector<ThreadStack> stacks = co_await collected;
+    const QVector<ThreadStack> stacks = co_await inquest.session.threads.collectStacks(
+        everyRank(inquest.session.ranks), Threads::SelectedForMerging);
     const StackNode tree = mergeStacks(stacks);
     std::vector<Fact>& facts = inquest.result.facts;
     facts.push_back({Fact::Kind::Stacks,

@@ -61,9 +61,7 @@ Task<> settleJob(Inquest& inquest) {
 
 /// No search reaches behind a rank's first checkpoint.
 Task<> noteLostHistory(Inquest& inquest) {
-    Future<> refreshed;
-    inquest.session.checkpoints.refresh(refreshed.handler());
-    co_await refreshed;
+    co_await inquest.session.checkpoints.refresh();
     const Coverage history = inquest.history();
     const auto lost = std::ranges::find(history.gaps(), Coverage::Limit::LostStart, &Coverage::Gap::limit);
     if (lost != history.gaps().end()) {

@@ -8,29 +8,23 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-void readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call,
-                   const ResultHandler<CallStack>& handler) {
+Task<CallStack> readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call) {
     if (const CallStack recorded = session.findings().factsOf(call).stack; !recorded.empty()) {
-        handler(recorded);
-        return;
+        co_return recorded;
     }
     const QString why =
         session.searches().hasSeeker(call.rank)
             ? session.searches().whyNotSearch()
             : u"the run had no checks, and the rank has no process; replay the job to a stop after this call"_s;
-    if (!why.isEmpty()) {
-        handler(Error{ErrorCode::Unavailable, why});
-        return;
-    }
+    co_await failureIfAny(why);
     seek::CallStackRequest query;
     query.event = session.recording().timeline().call(call).begin.value();
-    session.searches().askSeeker(call.rank, query, [session, call, handler](const seek::Answer& answer) {
-        if (!answer.error.empty()) {
-            handler(Error{ErrorCode::Unavailable, rankSentence(call.rank, answer.error)});
-        } else {
-            handler(session.findings().stackAt(call.rank, {answer.stack.begin(), answer.stack.end()}));
-        }
-    });
+    Task<seek::Answer> request = session.searches().askSeeker(call.rank, query);
+    const seek::Answer answer = co_await request;
+    if (!answer.error.empty()) {
+        co_return failure(rankSentence(call.rank, answer.error));
+    }
+    co_return session.findings().stackAt(call.rank, {answer.stack.begin(), answer.stack.end()});
 }
 
 } // namespace stopline::replay

@@ -6,7 +6,6 @@
 namespace stopline::replay {
 
 /// The stack of a recorded call: at once from the check records, or else from a replay up to the call.
-void readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call,
-                   const ResultHandler<CallStack>& handler);
+Task<CallStack> readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call);
 
 } // namespace stopline::replay

@@ -33,7 +33,12 @@ void GoodChain::ask(RankId rank, const seek::Query& query,
     open(m_recording, rank);
     whenReady([this, rank, query, handler](const Result<OriginChain>& ready) {
         if (ready && m_session->searches.hasSeeker(rank)) {
-            m_session->searches.askSeeker(rank, query, handler);
+            m_queries.start(
+                m_session->searches.askSeeker(rank, query), [handler](const Result<seek::Answer>& answer) {
+                    if (answer) { // otherwise the replay has been closed, and the handler is dropped with it
+                        handler(answer.value());
+                    }
+                });
         } else {
             seek::Answer answer;
             answer.error = "cannot be replayed" + (ready ? "" : ": " + ready.error().text.toStdString());

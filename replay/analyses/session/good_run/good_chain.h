@@ -64,6 +64,7 @@ class GoodChain : public QObject {
     ResultHandler<OriginChain> m_handler;
     QTimer m_advance;
     std::unique_ptr<QObject> m_listener; ///< of the present session
+    TaskGroup m_queries;
 };
 
 } // namespace stopline::replay

@@ -18,8 +18,8 @@ struct DominoShare {
 /// The job's checkpoints and data logs.
 class CheckpointApi : public Interface {
   public:
-    /// Calls `done` when the figures below are up to date, unless the job is replaced.
-    virtual void refresh(const std::function<void()>& done) = 0;
+    /// Brings the figures below up to date. It fails if the job is replaced meanwhile.
+    virtual Task<> refresh() = 0;
     /// The ascending events of a rank's usable checkpoints.
     [[nodiscard]] virtual std::vector<EventIndex> checkpointEvents(RankId rank) const = 0;
     /// The place of the rank's live process, if it has one.

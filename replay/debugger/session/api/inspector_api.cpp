@@ -4,19 +4,32 @@
 
 namespace stopline::replay {
 
-void InspectorApi::peek(RankId /*rank*/, const QString& /*function*/, const QString& /*expression*/,
-                        const ResultHandler<QString>& handler,
-                        const std::function<void(const ResultHandler<QString>&)>& askGdb) {
-    askGdb(handler);
+Task<QString> InspectorApi::peek(RankId rank, QString function, QString expression) {
+    const FrameId frame = co_await findFrame(rank, function);
+    co_return co_await evaluate(rank, frame, expression);
 }
 
-void InspectorApi::print(RankId rank, FrameId frame, const QString& expression,
-                         const ResultHandler<QString>& handler) {
-    if (languageOf(frame).isAssignment(expression)) {
-        assign(rank, frame, expression, handler);
-    } else {
-        evaluate(rank, frame, expression, handler);
+Task<FrameId> InspectorApi::findFrame(RankId rank, QString function) {
+    FrameId found;
+    if (function.isEmpty()) {
+        co_return found;
     }
+    const std::optional<mi::Frame> selected = selectedFrame(rank);
+    const Result<QVector<mi::Frame>> frames = co_await attempt(stack(rank));
+    if (!frames) {
+        co_return found;
+    }
+    for (const mi::Frame& frame : frames.value()) {
+        if (frame.function == function && (found.level < 0 || (selected && FrameId(frame) == *selected))) {
+            found = frame;
+        }
+    }
+    co_return found;
+}
+
+Task<QString> InspectorApi::print(RankId rank, FrameId frame, const QString& expression) {
+    return languageOf(frame).isAssignment(expression) ? assign(rank, frame, expression)
+                                                      : evaluate(rank, frame, expression);
 }
 
 FrameId currentFrame(const InspectorApi& inspector, const RankView& rank) {

@@ -53,9 +53,9 @@ class LastValueApi : public Interface {
 
     /// `expression` names a local variable or a member of one; if it is empty, all are meant. A failed replay
     /// becomes the remark of each value.
-    virtual void find(RankId rank, FrameId frame, const QString& expression, const Progress& progress,
-                      const ResultHandler<OptimisedVariables>& handler) = 0;
-    /// Ends the replays of find() for a rank. The handlers are still called.
+    virtual Task<OptimisedVariables> find(RankId rank, FrameId frame, QString expression,
+                                          Progress progress) = 0;
+    /// Ends the replays of find() for a rank. Its tasks still give a result. Call it before destroying one.
     virtual void cancel(RankId rank) = 0;
 };
 

@@ -50,10 +50,13 @@ class OriginApi : public Interface {
     /// The operands of the last link are still being read, or the next search is about to begin.
     [[nodiscard]] virtual bool reading() const = 0;
     /// For an expression whose evaluation has failed with `plain`: makes its calls in a copy of the rank.
-    virtual void evaluateCalls(RankId rank, const QString& expression, const Error& plain,
-                               const ResultHandler<QString>& handler) = 0;
+    virtual Task<QString> evaluateCalls(RankId rank, QString expression, Error plain) = 0;
     /// The finder returns the path of a source file that has moved, or an empty one.
     virtual void setSourceFinder(std::function<QString(const QString&)> finder) = 0;
 };
+
+/// The result of `plain`, which evaluates the expression. If that fails, the result of
+/// OriginApi::evaluateCalls().
+Task<QString> withCalls(OriginApi& origin, RankId rank, QString expression, Task<QString> plain);
 
 } // namespace stopline::replay

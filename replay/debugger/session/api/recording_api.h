@@ -26,9 +26,8 @@ class RecordingApi : public Interface {
     /// The reference is valid until the next call.
     [[nodiscard]] virtual const CommunicatorLog& communicators(RankId rank) const = 0;
 
-    /// Reads the traces without stopping the ranks. Calls `done` when their events so far are in the
-    /// timeline.
-    virtual void refreshTimeline(std::function<void()> done = {}) = 0;
+    /// Reads the traces without stopping the ranks. It ends when their events so far are in the timeline.
+    virtual Task<> refreshTimeline() = 0;
     /// While on, running ranks are read about twice a second.
     virtual void setFollowing(bool on) = 0;
     [[nodiscard]] virtual bool following() const = 0;

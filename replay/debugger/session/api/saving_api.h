@@ -18,7 +18,7 @@ class SavingApi : public Interface {
     [[nodiscard]] virtual const std::vector<UserBookmark>& savedChain() const = 0;
     [[nodiscard]] virtual QString whyNoBookmark() const = 0;
     /// Names the present places of all ranks. It replaces a bookmark of that name.
-    virtual void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) = 0;
+    virtual Task<> addBookmark(const QString& name, const QString& note) = 0;
     virtual void removeBookmark(const QString& name) = 0;
     /// SessionEvents::operationFinished() ends the move.
     virtual void goToBookmark(const QString& name) = 0;
@@ -29,7 +29,6 @@ class SavingApi : public Interface {
         QString file;
         std::optional<QVector<RankId>> imaged; ///< by default as many as can be restored together
         std::function<void(const QString&)> progress;
-        ResultHandler<QString> done; ///< gets a sentence
         Data data = Data::None;
         QVector<OriginLink> chain = {};
         bool hasFailed = false; ///< the run has; a later recording then does not replace the file
@@ -37,8 +36,9 @@ class SavingApi : public Interface {
     [[nodiscard]] virtual QString whyNotSave() const = 0;
     /// A file has all events and bookmarks of the run on show.
     [[nodiscard]] virtual bool isSaved() const = 0;
-    virtual void save(const Request& request) = 0;
-    /// The handlers of the request are not called any more.
+    /// Gives a sentence about the file. The saving goes on when the task is destroyed.
+    virtual Task<QString> save(const Request& request) = 0;
+    /// Ends the saving. Its task fails, and reports no more progress.
     virtual void cancelSave() = 0;
 };
 

@@ -8,6 +8,8 @@
 
 namespace stopline::replay {
 
+using PartHandler = std::function<void(const seek::Answer&)>;
+
 /// Searches of the past. A function that returns a Status fails at once, or begins a search, which
 /// SessionEvents::operationFinished() ends.
 class SearchApi : public Interface {
@@ -41,18 +43,20 @@ class SearchApi : public Interface {
 
     /// Why no replay can be compared with the live run now; empty if one can.
     [[nodiscard]] virtual QString whyNotVerify() const = 0;
-    /// Calls `done` with the verdicts on the intervals that the rank's past process has replayed, or on all
-    /// of its history. There are none for a rank in the present. It is no operation, so the ranks may move
-    /// meanwhile.
-    virtual void verify(RankId rank, bool wholeHistory,
-                        const std::function<void(const std::vector<verify::Verdict>&)>& done) = 0;
-    /// Drops those calls. Verification goes on in the background.
+    /// The verdicts on the intervals that the rank's past process has replayed, or on all of its history.
+    /// There are none for a rank in the present. It is no operation, so the ranks may move meanwhile.
+    virtual Task<std::vector<verify::Verdict>> verify(RankId rank, bool wholeHistory) = 0;
+    /// Those tasks then fail. Verification goes on in the background.
     virtual void stopVerifying() = 0;
 
     [[nodiscard]] virtual bool hasSeeker(RankId rank) const = 0;
-    /// A query that moves no rank. The rank must have a seeker.
-    virtual void askSeeker(RankId rank, const seek::Query& query,
-                           const std::function<void(const seek::Answer&)>& handler) = 0;
+    /// A query that moves no rank. The rank must have a seeker. `onPart` gets the partial answers, if it is
+    /// not empty.
+    virtual Task<seek::Answer> askSeeker(RankId rank, const seek::Query& query,
+                                         const PartHandler& onPart) = 0;
+    Task<seek::Answer> askSeeker(RankId rank, const seek::Query& query) {
+        return askSeeker(rank, query, nullptr);
+    }
     /// A query has not been answered yet.
     [[nodiscard]] virtual bool seekerIsBusy(RankId rank) const = 0;
 };

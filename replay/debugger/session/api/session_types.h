@@ -1,6 +1,7 @@
 // Plain values that the session and its parts exchange with the window and scripts.
 #pragma once
 
+#include "gdbmi/base/tasks/callback_task.h"
 #include "replay/debugger/job/frames/frame_id.h"
 #include "replay/debugger/job/rank_view.h"
 #include "replay/debugger/session/api/breakpoint_spec.h"
@@ -127,9 +128,6 @@ struct ExecutionDifference {
     QString first;      ///< what follows in the one; empty: it ends there
     QString second;     ///< in the other
 };
-
-template <typename T>
-using ResultHandler = std::function<void(Result<T>)>;
 
 /// Why ranks cannot resume, worded for one rank and for several; %1 names them. Empty if they can.
 using Refusal = std::pair<QString, QString>;

@@ -22,11 +22,11 @@ enum class Threads {
 /// The threads of stopped ranks.
 class ThreadApi : public Interface {
   public:
-    /// The stacks are in the order of ranks and threads. A rank that cannot answer says why.
-    virtual void collectStacks(const QVector<RankId>& ranks, Threads threads,
-                               const ResultHandler<QVector<ThreadStack>>& handler) = 0;
+    /// The stacks are in the order of ranks and threads. A rank that cannot answer says why, so the task
+    /// never fails.
+    virtual Task<QVector<ThreadStack>> collectStacks(QVector<RankId> ranks, Threads threads) = 0;
     /// Stacks, variables and steps use this thread until the rank stops again.
-    virtual void selectThread(RankId rank, int thread, const ResultHandler<Unit>& handler) = 0;
+    virtual Task<> selectThread(RankId rank, int thread) = 0;
 };
 
 } // namespace stopline::replay

@@ -77,23 +77,27 @@ bool RunSaver::isSaved() const {
     return (!m_hasNewBookmark || bookmarks().empty()) && (showsFile() || m_savedExtent == extent());
 }
 
-void RunSaver::save(const Request& request) {
+Task<QString> RunSaver::save(const Request& request) {
+    return fromCallback<QString>(std::bind_front(&RunSaver::prepare, this, request));
+}
+
+void RunSaver::prepare(const Request& request, const ResultHandler<QString>& done) {
     if (const QString why = whyNotSave(); !why.isEmpty()) {
-        request.done(Error{ErrorCode::Unavailable, why});
+        done(Error{ErrorCode::Unavailable, why});
         return;
     }
     if (request.data == Data::Needed && !hasWholeLogs()) {
-        request.done(Error{ErrorCode::Unavailable,
-                           u"this run has no whole data log; use `stopline record --data=all`"_s});
+        done(Error{ErrorCode::Unavailable,
+                   u"this run has no whole data log; use `stopline record --data=all`"_s});
         return;
     }
     m_request = std::make_unique<QObject>();
-    m_stops.targets.refresh([this, request, wanted = QPointer(m_request.get())] {
+    m_stops.targets.refresh([this, request, done, wanted = QPointer(m_request.get())] {
         if (const QString why = wanted ? whyNoRun() : QString(); !why.isEmpty()) {
             cancelSave();
-            request.done(Error{ErrorCode::Unavailable, why});
+            done(Error{ErrorCode::Unavailable, why});
         } else if (wanted) {
-            begin(request);
+            begin(request, done);
         }
     });
 }
@@ -207,7 +211,7 @@ bool RunSaver::isFileOfThisRun(const QString& file) const {
            m_savedExtent.first == m_core.job.serial() && m_savedExtent.second <= extent().second;
 }
 
-void RunSaver::begin(const Request& request) {
+void RunSaver::begin(const Request& request, const ResultHandler<QString>& done) {
     if (const LoadedRecording* file = m_record.opener.file(); showsFile()) {
         m_save = std::make_unique<RecordingCopy>(
             file->path, file->file.seal, isOwnRecording(file->path, file->file),
@@ -219,7 +223,7 @@ void RunSaver::begin(const Request& request) {
                      [this](const QString& text) { m_core.notices.say(Severity::Warning, text); });
     QObject::connect(m_save.get(), &SessionSave::progressed, m_request.get(), request.progress);
     QObject::connect(m_save.get(), &SessionSave::finished, m_request.get(),
-                     [this, request, saved = extent()](const Result<QString>& contents) {
+                     [this, request, done, saved = extent()](const Result<QString>& contents) {
                          if (contents) {
                              m_savedExtent = saved;
                              m_savedFile = request.file;
@@ -229,8 +233,7 @@ void RunSaver::begin(const Request& request) {
                          m_save->disconnect();
                          m_save.release()->deleteLater();
                          m_request.release()->deleteLater();
-                         request.done(contents ? u"Saved %1 %2."_s.arg(request.file, contents.value())
-                                               : contents);
+                         done(contents ? u"Saved %1 %2."_s.arg(request.file, contents.value()) : contents);
                      });
     m_save->start({.file = request.file, .isSameRun = isFileOfThisRun(request.file)});
 }

@@ -23,16 +23,18 @@ class RunSaver final : public SavingApi {
     const std::vector<UserBookmark>& bookmarks() const override { return m_bookmarks.all(); }
     const std::vector<UserBookmark>& savedChain() const override { return m_bookmarks.chain(); }
     QString whyNoBookmark() const override { return m_bookmarks.whyNotAdd(); }
-    void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) override {
-        m_hasNewBookmark = true;
-        m_bookmarks.add(name, note, done);
+    Task<> addBookmark(const QString& name, const QString& note) override {
+        return fromCallback<Unit>([=, this](const auto& done) {
+            m_hasNewBookmark = true;
+            m_bookmarks.add(name, note, done);
+        });
     }
     void removeBookmark(const QString& name) override { m_bookmarks.remove(name); }
     void goToBookmark(const QString& name) override { m_bookmarks.goTo(name); }
 
     QString whyNotSave() const override;
     bool isSaved() const override;
-    void save(const Request& request) override;
+    Task<QString> save(const Request& request) override;
     void cancelSave() override;
 
   private:
@@ -45,7 +47,8 @@ class RunSaver final : public SavingApi {
     [[nodiscard]] std::vector<int> imagedRanks(const Request& request, const SavedPlaces& places) const;
     [[nodiscard]] RunToSave liveRun(const Request& request) const;
     [[nodiscard]] bool isFileOfThisRun(const QString& file) const;
-    void begin(const Request& request);
+    void prepare(const Request& request, const ResultHandler<QString>& done);
+    void begin(const Request& request, const ResultHandler<QString>& done);
 
     Core& m_core;
     RecordSystem& m_record;

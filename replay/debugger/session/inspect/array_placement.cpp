@@ -1,6 +1,5 @@
 #include "replay/debugger/session/inspect/array_placement.h"
 
-#include "replay/debugger/job/countdown.h"
 #include "replay/debugger/session/inspect/placement_search.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 #include "replay/debugger/session/language/language.h"
@@ -296,42 +295,36 @@ Result<WholeArrayPtr> placeArrays(const Arrays& arrays, const PlacementRequest& 
     return WholeArrayPtr(std::make_shared<WholeArray>(std::move(whole)));
 }
 
-void assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, const Arrays& arrays,
-                   const QVector<RankId>& ranks, const QString& function, const PlacementRequest& request,
-                   const ResultHandler<WholeArrayPtr>& handler) {
-    const auto facts = std::make_shared<PlacementFacts>(PlacementFacts{ranks});
-    const auto status = std::make_shared<Status>(Unit{});
+Task<WholeArrayPtr> assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, Arrays arrays,
+                                  QVector<RankId> ranks, QString function, PlacementRequest request) {
+    PlacementFacts facts{ranks};
     QVector<RankId> present;
     for (const auto& array : arrays) {
         present << array->rank();
     }
     if (!present.isEmpty() && !session.ranks().isExternal()) {
-        facts->cartesian =
+        facts.cartesian =
             cartesianGrid(session.recording().timeline(), session.recording().communicators(present.first()),
                           present.first(), ranks);
     }
-    const Countdown evaluated(
-        [=] { handler(*status ? fitArrays(arrays, request, *facts) : status->error()); });
     const QStringList offsets =
         request.offsets.isEmpty() || present.isEmpty() ? QStringList() : splitExpressions(request.offsets);
-    for (qsizetype subscript = 0; subscript < offsets.size(); ++subscript) {
-        const QString expression = offsets[subscript].trimmed();
+    std::vector<Task<QVector<AnswerGroup>>> evaluations;
+    for (const QString& offset : offsets) {
+        const QString expression = offset.trimmed();
         if (languageOf(currentFrame(session.inspector(), session.ranks().rank(present.first())))
                 .assigns(expression)) {
-            *status = badPlacement(u"The offset %1 would change the program."_s.arg(expression));
-            break;
+            co_return badPlacement(u"The offset %1 would change the program."_s.arg(expression));
         }
-        evaluated.begin();
-        evaluateAcross(session.inspector(), present, function, expression,
-                       [=](const Result<QVector<AnswerGroup>>& groups) {
-                           if (*status) {
-                               *status =
-                                   takeOffsets(*facts, std::size_t(subscript), expression, groups.value());
-                           }
-                           evaluated();
-                       });
+        evaluations.push_back(evaluateAcross(session.inspector(), present, function, expression));
     }
-    evaluated();
+    const auto values = co_await allOf(evaluations);
+    for (std::size_t subscript = 0; subscript < values.size(); ++subscript) {
+        const QVector<AnswerGroup> groups = co_await values[subscript];
+        const Status taken = takeOffsets(facts, subscript, offsets[qsizetype(subscript)].trimmed(), groups);
+        co_await taken;
+    }
+    co_return fitArrays(arrays, request, facts);
 }
 
 } // namespace stopline::replay

@@ -31,8 +31,7 @@ using WholeArrayPtr = std::shared_ptr<const WholeArray>;
                                                 const PlacementFacts& facts);
 
 /// Gathers the facts, and calls fitArrays(). `function` selects each rank's frame, as for evaluateAcross().
-void assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, const Arrays& arrays,
-                   const QVector<RankId>& ranks, const QString& function, const PlacementRequest& request,
-                   const ResultHandler<WholeArrayPtr>& handler);
+Task<WholeArrayPtr> assembleArray(Uses<RankApi, InspectorApi, RecordingApi> session, Arrays arrays,
+                                  QVector<RankId> ranks, QString function, PlacementRequest request);
 
 } // namespace stopline::replay

@@ -1,10 +1,8 @@
 #include "replay/debugger/session/inspect/array_reader.h"
 
-#include "replay/debugger/job/countdown.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 
 #include <QFile>
-#include <QPointer>
 #include <QTimer>
 
 #include <sys/stat.h>
@@ -36,31 +34,34 @@ std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype si
                                                                                        : std::nullopt;
 }
 
+Task<QJsonValue> describeInFunction(InspectorApi& inspector, RankId rank, QString function, QString slice) {
+    const FrameId frame = co_await inspector.findFrame(rank, function);
+    co_return co_await inspector.describeArray(rank, frame, slice);
+}
+
 } // namespace
 
 ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                          const QString& expression, const OwnSlices& own)
     : m_inspector(inspector) {
-    const auto descriptions = std::make_shared<std::map<RankId, Result<QJsonValue>>>();
-    const Countdown described([self = QPointer(this), descriptions] {
-        if (self) {
-            self->plan(*descriptions);
-        }
+    m_requests.start(describe(ranks, function, expression, own), [this](const Result<Descriptions>& found) {
+        // The owner connects to the signals after this constructor.
+        QTimer::singleShot(0, this, [this, descriptions = found.value()] { plan(descriptions); });
     });
-    for (const RankId rank : ranks) {
-        described.begin();
-        findFrame(
-            inspector, rank, function,
-            [&inspector, rank, slice = own.value(rank, expression), descriptions, described](FrameId frame) {
-                inspector.describeArray(
-                    rank, frame, slice,
-                    [rank, descriptions, described](const Result<QJsonValue>& description) {
-                        descriptions->emplace(rank, description);
-                        described();
-                    });
-            });
+}
+
+Task<ArrayReader::Descriptions> ArrayReader::describe(QVector<RankId> ranks, QString function,
+                                                      QString expression, OwnSlices own) {
+    std::vector<Task<QJsonValue>> requests;
+    for (const RankId rank : std::as_const(ranks)) {
+        requests.push_back(describeInFunction(m_inspector, rank, function, own.value(rank, expression)));
     }
-    QTimer::singleShot(0, this, described);
+    const std::vector<Result<QJsonValue>> answers = co_await allOf(requests);
+    Descriptions descriptions;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        descriptions.emplace(ranks[i], answers[std::size_t(i)]);
+    }
+    co_return descriptions;
 }
 
 QString ArrayReader::doubtAbout(RankId rank) const {
@@ -68,7 +69,7 @@ QString ArrayReader::doubtAbout(RankId rank) const {
     return found != m_doubts.end() ? found->text : QString();
 }
 
-void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions) {
+void ArrayReader::plan(const Descriptions& descriptions) {
     const QString here = pidNamespace();
     for (const auto& [rank, description] : descriptions) {
         if (description && description.value().toObject().contains(u"pointer")) {
@@ -127,12 +128,8 @@ void ArrayReader::readWindow() {
     } else if (const auto bytes = readDirectly(m_sources.front().pid, from, qsizetype(to - from))) {
         takeWindow(from, *bytes);
     } else {
-        m_inspector.readMemory(data.rank(), from, qsizetype(to - from),
-                               [self = QPointer(this), from](const Result<QByteArray>& read) {
-                                   if (self) {
-                                       self->takeWindow(from, read);
-                                   }
-                               });
+        m_requests.start(m_inspector.readMemory(data.rank(), from, qsizetype(to - from)),
+                         std::bind_front(&ArrayReader::takeWindow, this, from));
     }
 }
 

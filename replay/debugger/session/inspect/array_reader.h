@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/session/inspect/array_data.h"
 #include "replay/debugger/session/inspect/bare_pointer.h"
 #include "replay/debugger/session/inspect/rank_values.h"
@@ -44,7 +45,9 @@ class ArrayReader : public QObject {
         std::shared_ptr<ArrayData> data;
         qint64 pid = 0; ///< 0 if only gdb can read the memory: another host, or a core file
     };
-    void plan(const std::map<RankId, Result<QJsonValue>>& descriptions);
+    using Descriptions = std::map<RankId, Result<QJsonValue>>;
+    Task<Descriptions> describe(QVector<RankId> ranks, QString function, QString expression, OwnSlices own);
+    void plan(const Descriptions& descriptions);
     void readWindow();
     void takeWindow(quint64 address, const Result<QByteArray>& bytes);
 
@@ -57,6 +60,7 @@ class ArrayReader : public QObject {
     qint64 m_totalBytes = 0;
     qint64 m_readBytes = 0;
     bool m_done = false;
+    TaskGroup m_requests;
 };
 
 } // namespace stopline::replay

@@ -1,6 +1,5 @@
 #include "replay/debugger/session/inspect/message_data.h"
 
-#include "replay/debugger/job/countdown.h"
 #include "replay/debugger/queries/seek_client.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/search_requests.h"
@@ -83,8 +82,7 @@ bool movesData(const Timeline& timeline, CallRef call) {
     return !payloadSources(timeline, call).empty();
 }
 
-void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& request,
-                  const ResultHandler<QVector<Payload>>& handler) {
+Task<QVector<Payload>> readPayloads(Uses<RecordingApi, SearchApi> session, PayloadRequest request) {
     constexpr std::size_t kMostMessages = 64;
     const std::vector<PayloadSource> sources = payloadSources(session.recording().timeline(), request.call);
     const bool absent = std::ranges::any_of(
@@ -99,35 +97,25 @@ void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& r
     } else {
         why = session.searches().whyNotSearch();
     }
-    if (!why.isEmpty()) {
-        handler(Error{ErrorCode::Unavailable, why});
-        return;
+    co_await failureIfAny(why);
+    std::vector<Task<seek::Answer>> requests;
+    for (const PayloadSource& source : sources) {
+        const seek::CallDataRequest query{source.sender.element};
+        requests.push_back(session.searches().askSeeker(source.sender.rank, query));
     }
-    const auto answers = std::make_shared<std::vector<seek::Answer>>(sources.size());
-    const Countdown answered([sources, answers, request, handler] {
-        QVector<Payload> payloads;
-        for (std::size_t i = 0; i < sources.size(); ++i) {
-            if (const std::string& error = answers->at(i).error; !error.empty()) {
-                handler(Error{ErrorCode::Unavailable, rankSentence(sources[i].sender.rank, error)});
-                return;
-            }
-            payloads << payloadsOf(sources[i], answers->at(i), request.as);
-        }
-        handler(payloads.isEmpty()
-                    ? Result<QVector<Payload>>(
-                          Error{ErrorCode::Unavailable, u"the data of this kind of call is not kept"_s})
-                    : payloads);
-    });
+    const std::vector<Result<seek::Answer>> answers = co_await allOf(requests);
+    QVector<Payload> payloads;
     for (std::size_t i = 0; i < sources.size(); ++i) {
-        const seek::CallDataRequest query{sources[i].sender.element};
-        answered.begin();
-        session.searches().askSeeker(sources[i].sender.rank, query,
-                                     [answers, i, answered](const seek::Answer& answer) {
-                                         answers->at(i) = answer;
-                                         answered();
-                                     });
+        const seek::Answer answer = co_await answers[i];
+        if (!answer.error.empty()) {
+            co_return failure(rankSentence(sources[i].sender.rank, answer.error));
+        }
+        payloads << payloadsOf(sources[i], answer, request.as);
     }
-    answered();
+    if (payloads.isEmpty()) {
+        co_return failure(u"the data of this kind of call is not kept"_s);
+    }
+    co_return payloads;
 }
 
 std::shared_ptr<const ArrayData> payloadArray(const Payload& payload) {

@@ -17,10 +17,8 @@ struct PayloadRequest {
 };
 
 [[nodiscard]] bool movesData(const Timeline& timeline, CallRef call);
-/// The messages that the call sends, posts or completes, or both sides of its collective. The handler may be
-/// called at once.
-void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& request,
-                  const ResultHandler<QVector<Payload>>& handler);
+/// The messages that the call sends, posts or completes, or both sides of its collective.
+Task<QVector<Payload>> readPayloads(Uses<RecordingApi, SearchApi> session, PayloadRequest request);
 /// For the array viewer. A structure becomes a row of doubles.
 [[nodiscard]] std::shared_ptr<const ArrayData> payloadArray(const Payload& payload);
 

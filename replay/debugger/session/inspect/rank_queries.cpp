@@ -1,6 +1,5 @@
 #include "replay/debugger/session/inspect/rank_queries.h"
 
-#include "replay/debugger/job/countdown.h"
 #include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
@@ -11,20 +10,22 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-using AskRank = std::function<void(RankId, const ResultHandler<QString>&)>;
-
-void gatherAnswers(const QVector<RankId>& ranks, const AskRank& ask,
-                   const ResultHandler<QVector<AnswerGroup>>& handler) {
-    const auto answers = std::make_shared<QVector<RankAnswer>>(ranks.size());
-    const Countdown answered([answers, handler] { handler(groupAnswers(*answers)); });
-    for (qsizetype index = 0; index < ranks.size(); ++index) {
-        answered.begin();
-        ask(ranks[index], [answers, index, rank = ranks[index], answered](const Result<QString>& answer) {
-            (*answers)[index] = {rank, answer ? answer.value() : answer.error().text, !answer};
-            answered();
-        });
+Task<QVector<AnswerGroup>> gatherAnswers(QVector<RankId> ranks, std::function<Task<QString>(RankId)> ask) {
+    std::vector<Task<QString>> requests;
+    std::ranges::transform(ranks, std::back_inserter(requests), ask);
+    const std::vector<Result<QString>> results = co_await allOf(requests);
+    QVector<RankAnswer> answers;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        const Result<QString>& result = results[std::size_t(i)];
+        answers.append({ranks[i], result ? result.value() : result.error().text, !result});
     }
-    answered();
+    co_return groupAnswers(answers);
+}
+
+Task<QString> consoleOutput(InspectorApi& inspector, RankId rank, QString command) {
+    static const QRegularExpression historyNumber(u"^\\$\\d+ = "_s); // differs between ranks
+    QString output = co_await inspector.console(rank, command);
+    co_return output.remove(historyNumber);
 }
 
 QString whyNotInConsole(const QString& command) {
@@ -51,68 +52,22 @@ QVector<RankId> everyRank(const RankApi& job) {
     return ranks;
 }
 
-void findFrame(InspectorApi& inspector, RankId rank, const QString& function,
-               const std::function<void(FrameId)>& handler) {
-    if (function.isEmpty()) {
-        handler({});
-        return;
-    }
-    inspector.stack(rank, [function, handler, selected = inspector.selectedFrame(rank)](
-                              const Result<QVector<mi::Frame>>& frames) {
-        FrameId found;
-        for (const mi::Frame& frame : frames ? frames.value() : QVector<mi::Frame>()) {
-            if (frame.function == function &&
-                (found.level < 0 || (selected && FrameId(frame) == *selected))) {
-                found = frame;
-            }
-        }
-        handler(found);
-    });
+Task<QVector<AnswerGroup>> evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks,
+                                          const QString& function, const QString& expression) {
+    return gatherAnswers(ranks,
+                         [=, &inspector](RankId rank) { return inspector.peek(rank, function, expression); });
 }
 
-void evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
-                    const QString& expression, const ResultHandler<QVector<AnswerGroup>>& handler) {
-    gatherAnswers(
-        ranks,
-        [&](RankId rank, const ResultHandler<QString>& answer) {
-            const auto askGdb = [&inspector, rank, function, expression](const ResultHandler<QString>& done) {
-                findFrame(inspector, rank, function, [&inspector, rank, expression, done](FrameId frame) {
-                    inspector.evaluate(rank, frame, expression, done);
-                });
-            };
-            inspector.peek(rank, function, expression, answer, askGdb);
-        },
-        handler);
+Task<QVector<AnswerGroup>> assignAcross(InspectorApi& inspector, const QVector<RankId>& ranks,
+                                        const QString& expression) {
+    return gatherAnswers(ranks,
+                         [=, &inspector](RankId rank) { return inspector.assign(rank, {}, expression); });
 }
 
-void assignAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& expression,
-                  const ResultHandler<QVector<AnswerGroup>>& handler) {
-    gatherAnswers(
-        ranks,
-        [&](RankId rank, const ResultHandler<QString>& answer) {
-            inspector.assign(rank, {}, expression, answer);
-        },
-        handler);
-}
-
-void consoleAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& command,
-                   const ResultHandler<QVector<AnswerGroup>>& handler) {
-    if (const QString why = whyNotInConsole(command.trimmed()); !why.isEmpty()) {
-        handler(Error{ErrorCode::Unavailable, why});
-        return;
-    }
-    gatherAnswers(
-        ranks,
-        [&](RankId rank, const ResultHandler<QString>& answer) {
-            inspector.console(rank, command, [answer](Result<QString> output) {
-                static const QRegularExpression historyNumber(u"^\\$\\d+ = "_s); // differs between ranks
-                if (output) {
-                    output.value().remove(historyNumber);
-                }
-                answer(output);
-            });
-        },
-        handler);
+Task<QVector<AnswerGroup>> consoleAcross(InspectorApi& inspector, QVector<RankId> ranks, QString command) {
+    co_await failureIfAny(whyNotInConsole(command.trimmed()));
+    co_return co_await gatherAnswers(ranks,
+                                     [&](RankId rank) { return consoleOutput(inspector, rank, command); });
 }
 
 QVector<RankId> communicatorRanks(const Timeline& timeline, RankId rank, CommIndex comm) {

@@ -170,7 +170,14 @@ void CheckpointKeeper::prepareRewind() {
     }
 }
 
-void CheckpointKeeper::refresh(const std::function<void()>& done) {
+Task<> CheckpointKeeper::refresh() {
+    Future<> refreshed;
+    readAndPrune(refreshed.handler());
+    co_await refreshed;
+    co_return Unit{};
+}
+
+void CheckpointKeeper::readAndPrune(const std::function<void()>& done) {
     m_follower.refresh([this, done] {
         if (m_job->domino) {
             m_job->domino->prune([this, done] { m_follower.refresh(done); });
@@ -192,7 +199,7 @@ void CheckpointKeeper::pruneAndWait() {
     }
     if (m_rewind.state() == RewindControl::State::Idle &&
         std::exchange(m_job->prunedEvents, events) != events) {
-        refresh([] {});
+        readAndPrune([] {});
     }
     m_prune.start(kPruneMs + int(events / kEventsPerMs));
 }

@@ -31,12 +31,13 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
     [[nodiscard]] std::vector<EventIndex> checkpointEvents(RankId rank) const override;
     [[nodiscard]] std::optional<Place> logEnd(RankId rank) const override;
     [[nodiscard]] std::optional<DominoShare> domino() const override;
-    void refresh(const std::function<void()>& done) override;
+    Task<> refresh() override;
 
     [[nodiscard]] QString summary(RankId rank) const override;
     [[nodiscard]] QStringList dependenceSet(RankId rank, EventIndex event) const override;
 
   private:
+    void readAndPrune(const std::function<void()>& done);
     void beginJob();
     void warnOfDifferences(const SessionEvents& events);
     void prepareRewind();

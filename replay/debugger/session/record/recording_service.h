@@ -32,8 +32,11 @@ class RecordingService final : public RecordingApi {
     const CommunicatorLog& communicators(RankId rank) const override {
         return m_valueLogs.communicators(rank);
     }
-    void refreshTimeline(std::function<void()> done) override {
-        m_follower.refresh(done ? std::move(done) : [] {});
+    Task<> refreshTimeline() override {
+        Future<> read;
+        m_follower.refresh(read.handler());
+        co_await read;
+        co_return Unit{};
     }
     void setFollowing(bool on) override { m_follower.setOn(on); }
     bool following() const override { return m_follower.on(); }

@@ -36,16 +36,25 @@ class SearchService final : public SearchApi {
         return m_search.begin(Verb::Go, finishedTask(there));
     }
     QString whyNotVerify() const override { return m_verifier.whyNot(); }
-    void verify(RankId rank, bool wholeHistory, const ReplayVerifier::Handler& done) override {
-        m_verifier.verify(rank, wholeHistory, done);
+    Task<std::vector<verify::Verdict>> verify(RankId rank, bool wholeHistory) override {
+        return fromCallback<std::vector<verify::Verdict>>(
+            [=, this](const auto& done) { m_verifier.verify(rank, wholeHistory, done); });
     }
     void stopVerifying() override { m_verifier.cancel(); }
     bool hasSeeker(RankId rank) const override { return m_ranks.live(rank) != nullptr; }
     [[nodiscard]] bool seekerIsBusy(RankId rank) const override {
         return hasSeeker(rank) && SeekClient::of(*m_ranks.live(rank)).isBusy();
     }
-    void askSeeker(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) override {
-        SeekClient::of(*m_ranks.live(rank)).ask(query, handler);
+    Task<seek::Answer> askSeeker(RankId rank, const seek::Query& query, const PartHandler& onPart) override {
+        return fromCallback<seek::Answer>([=, this](const ResultHandler<seek::Answer>& done) {
+            SeekClient::of(*m_ranks.live(rank)).ask(query, [onPart, done](const seek::Answer& answer) {
+                if (!answer.partial) {
+                    done(answer);
+                } else if (onPart) {
+                    onPart(answer);
+                }
+            });
+        });
     }
 
   private:

@@ -18,16 +18,8 @@ Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query 
         if (!searches.hasSeeker(rank)) {
             co_return failure(QStringLiteral("the job has ended"));
         }
-        Future<seek::Answer> answered;
-        searches.askSeeker(rank, seek::inBackground(query),
-                           [onPart, done = answered.handler()](const seek::Answer& one) {
-                               if (!one.partial) {
-                                   done(one);
-                               } else if (onPart) {
-                                   onPart(one);
-                               }
-                           });
-        seek::Answer answer = co_await answered;
+        Task<seek::Answer> request = searches.askSeeker(rank, seek::inBackground(query), onPart);
+        seek::Answer answer = co_await request;
         const bool isOvertaken =
             answer.dropped == seek::Answer::Dropped::GaveWay && searches.seekerIsBusy(rank);
         if (!isOvertaken) {

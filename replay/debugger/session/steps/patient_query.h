@@ -6,8 +6,6 @@
 namespace stopline::replay {
 
 /// Gets the partial answers, again from the first one if the query is repeated.
-using PartHandler = std::function<void(const seek::Answer&)>;
-
 /// For a question that can wait. Other queries go first, such as that for the values in the source.
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query, PartHandler onPart);
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query);

@@ -1,6 +1,5 @@
 #include "replay/debugger/session/stops/thread_inspector.h"
 
-#include "replay/debugger/job/countdown.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/session/core/core.h"
@@ -25,87 +24,91 @@ bool mergesByPeek(const RankProcess& process) {
     return why != StopWhy::Breakpoint && why != StopWhy::Step && !runsPython(*process.gdb());
 }
 
+Task<QVector<mi::Frame>> stackOfThread(RankProcess* process, int thread) {
+    return fromCallback<QVector<mi::Frame>>(
+        [=](const auto& done) { readSourceStack(process, thread, kMergedDepth, done); });
+}
+
 } // namespace
 
 ThreadInspector::ThreadInspector(Core& core, RankTargets& targets, const RankViews& views,
                                  VariableInspector& inspector)
     : m_ranks(core.ranks), m_targets(targets), m_views(views), m_inspector(inspector) {}
 
-void ThreadInspector::collectStacks(const QVector<RankId>& ranks, Threads threads,
-                                    const ResultHandler<QVector<ThreadStack>>& handler) {
-    const auto stacks = std::make_shared<QVector<ThreadStack>>();
-    const Countdown read([stacks, handler] {
-        std::sort(stacks->begin(), stacks->end(), [](const ThreadStack& a, const ThreadStack& b) {
-            return std::pair(a.rank, a.thread) < std::pair(b.rank, b.thread);
-        });
-        handler(*stacks);
-    });
-    const auto isSpared = [this](RankId rank) {
-        return m_ranks.current(rank) != nullptr && Peeker::spares(*m_ranks.current(rank), m_ranks);
-    };
-    const bool peeks = threads == Threads::SelectedForMerging && std::ranges::any_of(ranks, isSpared);
-    for (const RankId rank : ranks) {
-        RankProcess* process = m_ranks.current(rank);
-        if (process == nullptr || !process->stopped()) {
-            stacks->append({rank, 0, {}, stateText(m_views.view(rank))});
-            continue;
-        }
-        const auto taker = [rank, stacks, read](int thread) {
-            read.begin();
-            return [rank, thread, stacks, read](const Result<QVector<mi::Frame>>& frames) {
-                stacks->append(
-                    {rank, thread, frames ? frames.value() : QVector<mi::Frame>(), frames.error().text});
-                read();
-            };
-        };
-        const auto unwind = [process, taker](int thread) {
-            readSourceStack(process, thread, kMergedDepth, taker(thread));
-        };
-        if (peeks && (isSpared(rank) || (m_ranks.live(rank) != nullptr && mergesByPeek(*process)))) {
-            Peeker::of(*process, m_ranks).stack(taker(process->thread()));
-            continue;
-        }
-        if (threads != Threads::All) {
-            unwind(process->thread());
-            continue;
-        }
-        read.begin();
-        process->gdb()->threads([rank, stacks, unwind, read](const Result<QVector<mi::Thread>>& listed) {
-            if (listed) {
-                for (const mi::Thread& thread : listed.value()) {
-                    unwind(thread.id);
-                }
-            } else {
-                stacks->append({rank, 0, {}, listed.error().text});
-            }
-            read();
-        });
-    }
-    read();
+bool ThreadInspector::isSpared(RankId rank) const {
+    return m_ranks.current(rank) != nullptr && Peeker::spares(*m_ranks.current(rank), m_ranks);
 }
 
-void ThreadInspector::selectThread(RankId rank, int thread, const ResultHandler<Unit>& handler) {
-    // Undo returns to the place of the thread that stopped, so that place is noted first.
-    m_targets.refresh([this, rank, thread, handler] {
-        RankProcess* process = m_ranks.current(rank);
-        if (process == nullptr || !process->stopped()) {
-            handler(Error{ErrorCode::NotStopped, u"Rank %1 is not stopped."_s.arg(rankText(rank))});
-            return;
+Task<QVector<ThreadStack>> ThreadInspector::collectStacks(QVector<RankId> ranks, Threads threads) {
+    const bool peeks = threads == Threads::SelectedForMerging &&
+                       std::ranges::any_of(ranks, std::bind_front(&ThreadInspector::isSpared, this));
+    std::vector<Task<QVector<ThreadStack>>> requests;
+    for (const RankId rank : std::as_const(ranks)) {
+        requests.push_back(stacksOfRank(rank, threads, peeks));
+    }
+    const auto answers = co_await allOf(requests);
+    QVector<ThreadStack> stacks;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        if (const auto& answer = answers[std::size_t(i)]) {
+            stacks += answer.value();
+        } else {
+            stacks.append({.rank = ranks[i], .thread = 0, .frames = {}, .problem = answer.error().text});
         }
-        readSourceStack(process, thread, kMergedDepth,
-                        [this, process, thread, handler](const Result<QVector<mi::Frame>>& frames) {
-                            if (!frames) {
-                                handler(frames.error());
-                                return;
-                            }
-                            const mi::Frame* user = innermostUserFrame(frames.value());
-                            const mi::Frame frame = user != nullptr ? *user : frames.value().value(0);
-                            m_inspector.selectFrame(process->rank(), std::nullopt);
-                            process->setLocation({frame.fullName, frame.line, frame.function, {}}, frame);
-                            process->selectThread(thread);
-                            handler(Unit{});
-                        });
-    });
+    }
+    std::ranges::sort(stacks, {}, [](const ThreadStack& one) { return std::pair(one.rank, one.thread); });
+    co_return stacks;
+}
+
+Task<QVector<ThreadStack>> ThreadInspector::stacksOfRank(RankId rank, Threads threads, bool peeks) {
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        co_return failure(stateText(m_views.view(rank)));
+    }
+    QVector<int> numbers;
+    std::vector<Task<QVector<mi::Frame>>> requests;
+    if (threads == Threads::All) {
+        const QVector<mi::Thread> listed = co_await fromCallback<QVector<mi::Thread>>(
+            [&](const auto& done) { process->gdb()->threads(done); });
+        for (const mi::Thread& thread : listed) {
+            numbers << thread.id;
+            requests.push_back(stackOfThread(process, thread.id));
+        }
+    } else if (peeks && (isSpared(rank) || (m_ranks.live(rank) != nullptr && mergesByPeek(*process)))) {
+        numbers << process->thread();
+        requests.push_back(fromCallback<QVector<mi::Frame>>(
+            [&](const auto& done) { Peeker::of(*process, m_ranks).stack(done); }));
+    } else {
+        numbers << process->thread();
+        requests.push_back(stackOfThread(process, process->thread()));
+    }
+    const auto answers = co_await allOf(requests);
+    QVector<ThreadStack> stacks;
+    for (qsizetype i = 0; i < numbers.size(); ++i) {
+        const Result<QVector<mi::Frame>>& frames = answers[std::size_t(i)];
+        stacks.append({.rank = rank,
+                       .thread = numbers[i],
+                       .frames = frames ? frames.value() : QVector<mi::Frame>(),
+                       .problem = frames.error().text});
+    }
+    co_return stacks;
+}
+
+Task<> ThreadInspector::selectThread(RankId rank, int thread) {
+    // Undo returns to the place of the thread that stopped, so that place is noted first.
+    Future<> noted;
+    m_targets.refresh(noted.handler());
+    co_await noted;
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        co_return Error{ErrorCode::NotStopped, u"Rank %1 is not stopped."_s.arg(rankText(rank))};
+    }
+    const QVector<mi::Frame> frames = co_await stackOfThread(process, thread);
+    const mi::Frame* user = innermostUserFrame(frames);
+    const mi::Frame frame = user != nullptr ? *user : frames.value(0);
+    m_inspector.selectFrame(process->rank(), std::nullopt);
+    process->setLocation({frame.fullName, frame.line, frame.function, {}}, frame);
+    process->selectThread(thread);
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

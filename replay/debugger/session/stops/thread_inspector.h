@@ -10,15 +10,19 @@ class RankTargets;
 class RankViews;
 class VariableInspector;
 
+/// Reads the stacks of threads for ThreadApi, and selects a thread. StopSystem owns it.
 class ThreadInspector final : public ThreadApi {
   public:
     ThreadInspector(Core& core, RankTargets& targets, const RankViews& views, VariableInspector& inspector);
 
-    void collectStacks(const QVector<RankId>& ranks, Threads threads,
-                       const ResultHandler<QVector<ThreadStack>>& handler) override;
-    void selectThread(RankId rank, int thread, const ResultHandler<Unit>& handler) override;
+    Task<QVector<ThreadStack>> collectStacks(QVector<RankId> ranks, Threads threads) override;
+    Task<> selectThread(RankId rank, int thread) override;
 
   private:
+    [[nodiscard]] bool isSpared(RankId rank) const;
+    /// `peeks`: a stack that can be read without gdb is read so.
+    Task<QVector<ThreadStack>> stacksOfRank(RankId rank, Threads threads, bool peeks);
+
     const RankTable& m_ranks;
     RankTargets& m_targets;
     const RankViews& m_views;

@@ -1,39 +1,48 @@
 #include "replay/debugger/session/stops/unknown_names.h"
 
-#include <QPointer>
+#include "gdbmi/base/tasks/task_group.h"
+
+#include <QScopeGuard>
+#include <QTimer>
 
 namespace stopline::replay {
 
-void UnknownNames::evaluate(const QString& question, const QObject& process, const AskGdb& askGdb,
-                            const ResultHandler<QString>& handler) {
-    if (const auto [known, isFirst] = m_questions.try_emplace(question); !isFirst) {
-        known->second.waiting.emplace_back(askGdb, handler);
-        if (known->second.answered) {
-            passOn(question);
-        }
-        return;
+Task<QString> UnknownNames::evaluate(const QString& question, Task<QString> askGdb) {
+    std::shared_ptr<Question>& state = m_questions[question];
+    if (state) {
+        return askLater(state, std::move(askGdb));
     }
-    // A process that is deleted drops its handlers.
-    connect(
-        &process, &QObject::destroyed, this, [this, question] { passOn(question); }, Qt::QueuedConnection);
-    askGdb([self = QPointer(this), question, handler](const Result<QString>& answer) {
-        if (self) {
-            if (!answer && answer.error().text.startsWith(u"No symbol")) {
-                self->m_questions[question].unknown = answer.error();
-            }
-            self->passOn(question);
-        }
-        handler(answer);
-    });
+    state = std::make_shared<Question>();
+    return askFirst(state, std::move(askGdb));
 }
 
-void UnknownNames::passOn(const QString& question) {
-    Question& state = m_questions[question];
-    state.answered = true;
-    const std::optional<Error> unknown = state.unknown;
-    for (const auto& [askGdb, handler] : std::exchange(state.waiting, {})) {
-        unknown ? handler(*unknown) : askGdb(handler);
+Task<QString> UnknownNames::askFirst(std::shared_ptr<Question> question, Task<QString> askGdb) {
+    // The others go on from the event loop. If this task is being cancelled, they may be next.
+    const auto release = qScopeGuard([&question] {
+        question->answered = true;
+        QTimer::singleShot(0, [waiting = std::exchange(question->waiting, {})] {
+            for (const auto& resume : waiting) {
+                resume();
+            }
+        });
+    });
+    Result<QString> answer = co_await attempt(std::move(askGdb));
+    if (!answer && answer.error().text.startsWith(u"No symbol")) {
+        question->unknown = answer.error();
     }
+    co_return std::move(answer);
+}
+
+Task<QString> UnknownNames::askLater(std::shared_ptr<Question> question, Task<QString> askGdb) {
+    if (!question->answered) {
+        Future<> turn;
+        question->waiting.emplace_back(turn.handler());
+        co_await turn;
+    }
+    if (question->unknown) {
+        co_return *question->unknown;
+    }
+    co_return co_await askGdb;
 }
 
 } // namespace stopline::replay

@@ -131,8 +131,8 @@ void collectChanges(RankProcess* process, QVector<const Language*> left,
 } // namespace
 
 template <typename T, typename Work>
-void VariableInspector::inFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler,
-                                const Work& work) {
+void VariableInspector::enterFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler,
+                                   const Work& work) {
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !process->stopped()) {
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
@@ -152,6 +152,16 @@ void VariableInspector::inFrame(RankId rank, FrameId frame, const ResultHandler<
     } else {
         findUserFrame(process, start);
     }
+}
+
+template <typename T, typename Work>
+Task<T> VariableInspector::inFrame(RankId rank, FrameId frame, const Work& work) {
+    return fromCallback<T>([=, this](const ResultHandler<T>& handler) {
+        enterFrame(rank, frame, handler,
+                   [work, handler](RankProcess* process, const Language& language, FrameContext in) {
+                       work(process, language, in, handler);
+                   });
+    });
 }
 
 VariableInspector::VariableInspector(Core& core)
@@ -189,139 +199,154 @@ ResultHandler<T> VariableInspector::loggingAssignment(RankProcess* rank, const L
     };
 }
 
-void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-        return;
-    }
-    readSourceStack(process, process->thread(), kDeepestStack, handler);
-}
-
-void VariableInspector::mainThreadStack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) {
-    const QPointer process = m_ranks.current(rank);
-    if (!process || !process->stopped() || process->thread() <= 1) {
-        handler(QVector<mi::Frame>());
-        return;
-    }
-    process->gdb()->threads([process, handler](const Result<QVector<mi::Thread>>& listed) {
-        if (!listed) {
-            handler(listed.error());
-        } else if (!process || listed.value().isEmpty() || listed.value().first().id == process->thread()) {
-            handler(QVector<mi::Frame>());
-        } else {
-            readSourceStack(process, listed.value().first().id, kDeepestStack, handler);
-        }
-    });
-}
-
-void VariableInspector::variables(RankId rank, FrameId frame,
-                                  const ResultHandler<QVector<mi::Variable>>& handler) {
-    inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
-        const auto doubts = askAbout(language, in, "statement_order.doubts");
-        const auto corrected = askAbout(language, in, "evaluation.corrected_variables");
-        const auto bounds = language.hasModules() ? askAbout(language, in, "fortran.bounds")
-                                                  : std::make_shared<QJsonObject>();
-        language.variables(in, [=](Result<QVector<mi::Variable>> rows) {
-            for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
-                mi::Variable& row = rows.value()[i];
-                row.bounds = bounds->take(row.name).toString();
-                row.value = corrected->take(row.name).toString(row.value);
-                row.value = withDoubt(row.value, doubts->value(row.name).toString());
-            }
-            handler(rows);
-        });
-    });
-}
-
-void VariableInspector::modules(RankId rank, FrameId frame,
-                                const ResultHandler<QVector<mi::Variable>>& handler) {
-    inFrame(rank, frame, handler,
-            [=](RankProcess*, const Language& language, FrameContext in) { language.modules(in, handler); });
-}
-
-void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression,
-                                 const ResultHandler<QString>& handler) {
-    inFrame(rank, frame, handler, [=, this](RankProcess*, const Language& language, FrameContext in) {
-        if (language.assigns(expression)) {
-            refuse(this, handler, refusedAssignment(expression));
-        } else {
-            lookAtValue(language, in, expression, handler);
-        }
-    });
-}
-
-void VariableInspector::assign(RankId rank, FrameId frame, const QString& expression,
-                               const ResultHandler<QString>& handler) {
-    inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
-        if (!language.assigns(expression)) { // such as n /= 0, which the caller has read as C
-            lookAtValue(language, in, expression, handler);
+Task<QVector<mi::Frame>> VariableInspector::stack(RankId rank) {
+    return fromCallback<QVector<mi::Frame>>([=, this](const ResultHandler<QVector<mi::Frame>>& handler) {
+        RankProcess* process = m_ranks.current(rank);
+        if (process == nullptr || !process->stopped()) {
+            refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
             return;
         }
-        language.qualifyChange(in, expression, [=, this, &language](const Result<QString>& text) {
-            if (text) {
-                language.assign(in, text.value(),
-                                loggingAssignment(process, language, in.scope, text.value(), handler));
+        readSourceStack(process, process->thread(), kDeepestStack, handler);
+    });
+}
+
+Task<QVector<mi::Frame>> VariableInspector::mainThreadStack(RankId rank) {
+    return fromCallback<QVector<mi::Frame>>([=, this](const ResultHandler<QVector<mi::Frame>>& handler) {
+        const QPointer process = m_ranks.current(rank);
+        if (!process || !process->stopped() || process->thread() <= 1) {
+            handler(QVector<mi::Frame>());
+            return;
+        }
+        process->gdb()->threads([process, handler](const Result<QVector<mi::Thread>>& listed) {
+            if (!listed) {
+                handler(listed.error());
+            } else if (!process || listed.value().isEmpty() ||
+                       listed.value().first().id == process->thread()) {
+                handler(QVector<mi::Frame>());
             } else {
-                handler(text);
+                readSourceStack(process, listed.value().first().id, kDeepestStack, handler);
             }
         });
     });
 }
 
-void VariableInspector::peek(RankId rank, const QString& function, const QString& expression,
-                             const ResultHandler<QString>& handler, const UnknownNames::AskGdb& askGdb) {
+Task<QVector<mi::Variable>> VariableInspector::variables(RankId rank, FrameId frame) {
+    return inFrame<QVector<mi::Variable>>(
+        rank, frame,
+        [=](RankProcess*, const Language& language, FrameContext in,
+            const ResultHandler<QVector<mi::Variable>>& handler) {
+            const auto doubts = askAbout(language, in, "statement_order.doubts");
+            const auto corrected = askAbout(language, in, "evaluation.corrected_variables");
+            const auto bounds = language.hasModules() ? askAbout(language, in, "fortran.bounds")
+                                                      : std::make_shared<QJsonObject>();
+            language.variables(in, [=](Result<QVector<mi::Variable>> rows) {
+                for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
+                    mi::Variable& row = rows.value()[i];
+                    row.bounds = bounds->take(row.name).toString();
+                    row.value = corrected->take(row.name).toString(row.value);
+                    row.value = withDoubt(row.value, doubts->value(row.name).toString());
+                }
+                handler(rows);
+            });
+        });
+}
+
+Task<QVector<mi::Variable>> VariableInspector::modules(RankId rank, FrameId frame) {
+    return inFrame<QVector<mi::Variable>>(
+        rank, frame,
+        [=](RankProcess*, const Language& language, FrameContext in,
+            const ResultHandler<QVector<mi::Variable>>& handler) { language.modules(in, handler); });
+}
+
+Task<QString> VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression) {
+    return inFrame<QString>(rank, frame,
+                            [=, this](RankProcess*, const Language& language, FrameContext in,
+                                      const ResultHandler<QString>& handler) {
+                                if (language.assigns(expression)) {
+                                    refuse(this, handler, refusedAssignment(expression));
+                                } else {
+                                    lookAtValue(language, in, expression, handler);
+                                }
+                            });
+}
+
+Task<QString> VariableInspector::assign(RankId rank, FrameId frame, const QString& expression) {
+    return inFrame<QString>(
+        rank, frame,
+        [=, this](RankProcess* process, const Language& language, FrameContext in,
+                  const ResultHandler<QString>& handler) {
+            if (!language.assigns(expression)) { // such as n /= 0, which the caller has read as C
+                lookAtValue(language, in, expression, handler);
+                return;
+            }
+            language.qualifyChange(in, expression, [=, this, &language](const Result<QString>& text) {
+                if (text) {
+                    language.assign(in, text.value(),
+                                    loggingAssignment(process, language, in.scope, text.value(), handler));
+                } else {
+                    handler(text);
+                }
+            });
+        });
+}
+
+Task<QString> VariableInspector::peek(RankId rank, QString function, QString expression) {
+    Task<QString> askGdb = InspectorApi::peek(rank, function, expression);
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !Peeker::spares(*process, m_ranks) || selectedFrame(rank) ||
         cLanguage().assigns(expression)) {
-        askGdb(handler);
-        return;
+        co_return co_await askGdb;
     }
-    Peeker::of(*process, m_ranks).value(function, expression, [=, this](const peek::Answer& answer) {
-        if (!answer.value.empty()) {
-            handler(QString::fromStdString(answer.value));
-        } else if (answer.scope.empty()) {
-            askGdb(handler);
-        } else {
-            m_unknownNames->evaluate(QString::fromStdString(answer.scope) + u' ' + expression, *process,
-                                     askGdb, handler);
-        }
-    });
+    Future<peek::Answer> peeked;
+    Peeker::of(*process, m_ranks).value(function, expression, peeked.handler());
+    const peek::Answer answer = co_await peeked;
+    if (!answer.value.empty()) {
+        co_return QString::fromStdString(answer.value);
+    }
+    if (answer.scope.empty()) {
+        co_return co_await askGdb;
+    }
+    const QString question = QString::fromStdString(answer.scope) + u' ' + expression;
+    Task<QString> shared = m_unknownNames->evaluate(question, std::move(askGdb));
+    co_return co_await shared;
 }
 
-void VariableInspector::openValue(RankId rank, FrameId frame, const QString& expression,
-                                  const ResultHandler<mi::ValueTree>& handler) {
-    inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& own, FrameContext in) {
-        const ResultHandler<mi::ValueTree> opened = [=, &own](const Result<mi::ValueTree>& answer) {
-            if (!answer) {
-                handler(answer);
+Task<mi::ValueTree> VariableInspector::openValue(RankId rank, FrameId frame, const QString& expression) {
+    return inFrame<mi::ValueTree>(
+        rank, frame,
+        [=, this](RankProcess* process, const Language& own, FrameContext in,
+                  const ResultHandler<mi::ValueTree>& handler) {
+            const ResultHandler<mi::ValueTree> opened = [=, &own](const Result<mi::ValueTree>& answer) {
+                if (!answer) {
+                    handler(answer);
+                    return;
+                }
+                const auto done = withHandlesOf<mi::ValueTree>(
+                    *process, [handler](const auto& all) { handler(all.first()); });
+                &own == &pythonLanguage() ? done({answer.value()})
+                                          : KeptValueDoubts::of(in.gdb).markOpened(
+                                                answer.value(), expression, in.scope, own.hasModules(), done);
+            };
+            const Language& language =
+                languageOfHandle(expression).hasModules() ? languageOfHandle(expression) : own;
+            if (language.assigns(expression)) {
+                refuse(this, handler, refusedAssignment(expression));
                 return;
             }
-            const auto done =
-                withHandlesOf<mi::ValueTree>(*process, [handler](const auto& all) { handler(all.first()); });
-            &own == &pythonLanguage() ? done({answer.value()})
-                                      : KeptValueDoubts::of(in.gdb).markOpened(
-                                            answer.value(), expression, in.scope, own.hasModules(), done);
-        };
-        const Language& language =
-            languageOfHandle(expression).hasModules() ? languageOfHandle(expression) : own;
-        if (language.assigns(expression)) {
-            refuse(this, handler, refusedAssignment(expression));
-            return;
-        }
-        language.qualify(in, expression, [=, &language](const Result<QString>& text) {
-            if (text) {
-                language.open(in, text.value(), opened);
-            } else {
-                opened(text.error());
-            }
+            language.qualify(in, expression, [=, &language](const Result<QString>& text) {
+                if (text) {
+                    language.open(in, text.value(), opened);
+                } else {
+                    opened(text.error());
+                }
+            });
         });
-    });
 }
 
-void VariableInspector::describeArray(RankId rank, FrameId frame, const QString& expression,
-                                      const ResultHandler<QJsonValue>& handler) {
-    callHelper(rank, frame, "arrays.describe", {expression}, handler);
+Task<QJsonValue> VariableInspector::describeArray(RankId rank, FrameId frame, const QString& expression) {
+    return fromCallback<QJsonValue>([=, this](const ResultHandler<QJsonValue>& handler) {
+        callHelper(rank, frame, "arrays.describe", {expression}, handler);
+    });
 }
 
 QString VariableInspector::returnedValue(RankId rank) const {
@@ -333,13 +358,14 @@ bool VariableInspector::readable(RankId rank) const {
     return process != nullptr && process->stopped();
 }
 
-void VariableInspector::readMemory(RankId rank, quint64 address, qsizetype size,
-                                   const ResultHandler<QByteArray>& handler) {
-    if (readable(rank)) {
-        mi::readMemory(*m_ranks.current(rank)->gdb(), address, size, handler);
-    } else {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-    }
+Task<QByteArray> VariableInspector::readMemory(RankId rank, quint64 address, qsizetype size) {
+    return fromCallback<QByteArray>([=, this](const ResultHandler<QByteArray>& handler) {
+        if (readable(rank)) {
+            mi::readMemory(*m_ranks.current(rank)->gdb(), address, size, handler);
+        } else {
+            refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
+        }
+    });
 }
 
 QStringList VariableInspector::ownLibraries(RankId rank) const {
@@ -356,40 +382,44 @@ QStringList VariableInspector::ownLibraries(RankId rank) const {
 
 void VariableInspector::callHelper(RankId rank, FrameId frame, const char* name, const QJsonArray& arguments,
                                    const ResultHandler<QJsonValue>& handler) {
-    inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
+    enterFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
         language.locate(in, name, arguments, handler);
     });
 }
 
-void VariableInspector::console(RankId rank, const QString& command, const ResultHandler<QString>& handler) {
-    inFrame(rank, {}, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
-        if (const QString hidden = hiddenAssignment(language, command); !hidden.isEmpty()) {
-            refuse(this, handler, refusedAssignment(hidden));
-            return;
-        }
-        const mi::Scope scope = language.gdbScope(in.scope);
-        in.gdb.loadCxxLibrary();
-        const auto run = [=, this, &gdb = in.gdb](const QString& qualified,
-                                                  const ResultHandler<QString>& done) {
-            const bool isCall = AssignmentLog::isCall(command);
-            const ResultHandler<QString> logging = loggingAssignment(
-                process, cLanguage(), scope, AssignmentLog::expressionOf(qualified), done, isCall);
-            if (!isCall) {
-                mi::runConsole(gdb, scope, qualified, logging);
+Task<QString> VariableInspector::console(RankId rank, const QString& command) {
+    return inFrame<QString>(
+        rank, {},
+        [=, this](RankProcess* process, const Language& language, FrameContext in,
+                  const ResultHandler<QString>& handler) {
+            if (const QString hidden = hiddenAssignment(language, command); !hidden.isEmpty()) {
+                refuse(this, handler, refusedAssignment(hidden));
                 return;
             }
-            mi::callHelper(gdb, scope, "edits.call", {qualified}, [logging](const Result<QJsonValue>& text) {
-                logging(text ? Result<QString>(text.value().toString()) : text.error());
+            const mi::Scope scope = language.gdbScope(in.scope);
+            in.gdb.loadCxxLibrary();
+            const auto run = [=, this, &gdb = in.gdb](const QString& qualified,
+                                                      const ResultHandler<QString>& done) {
+                const bool isCall = AssignmentLog::isCall(command);
+                const ResultHandler<QString> logging = loggingAssignment(
+                    process, cLanguage(), scope, AssignmentLog::expressionOf(qualified), done, isCall);
+                if (!isCall) {
+                    mi::runConsole(gdb, scope, qualified, logging);
+                    return;
+                }
+                mi::callHelper(gdb, scope, "edits.call", {qualified},
+                               [logging](const Result<QJsonValue>& text) {
+                                   logging(text ? Result<QString>(text.value().toString()) : text.error());
+                               });
+            };
+            if (&language == &pythonLanguage()) {
+                consoleInPython(in, command, std::bind_front(run, command), handler);
+                return;
+            }
+            mi::qualifyCommand(in.gdb, scope, command, [=](const Result<QString>& text) {
+                text ? run(text.value(), handler) : handler(text);
             });
-        };
-        if (&language == &pythonLanguage()) {
-            consoleInPython(in, command, std::bind_front(run, command), handler);
-            return;
-        }
-        mi::qualifyCommand(in.gdb, scope, command, [=](const Result<QString>& text) {
-            text ? run(text.value(), handler) : handler(text);
         });
-    });
 }
 
 void VariableInspector::selectFrame(RankId rank, const std::optional<mi::Frame>& frame) {
@@ -406,43 +436,49 @@ std::optional<mi::Frame> VariableInspector::selectedFrame(RankId rank) const {
     return selected == m_selected.end() ? std::nullopt : std::optional(selected->second);
 }
 
-void VariableInspector::valueParts(RankId rank, const QString& handle, int from, int to,
-                                   const ResultHandler<QVector<mi::ValueTree>>& handler) {
-    listParts(rank, handle, from, to, PartTexts::Summaries, handler);
+Task<QVector<mi::ValueTree>> VariableInspector::valueParts(RankId rank, const QString& handle, int from,
+                                                           int to) {
+    return listParts(rank, handle, from, to, PartTexts::Summaries);
 }
 
-void VariableInspector::plainParts(RankId rank, const QString& handle, int from, int to,
-                                   const ResultHandler<QVector<mi::ValueTree>>& handler) {
-    listParts(rank, handle, from, to, PartTexts::Placeholders, handler);
+Task<QVector<mi::ValueTree>> VariableInspector::plainParts(RankId rank, const QString& handle, int from,
+                                                           int to) {
+    return listParts(rank, handle, from, to, PartTexts::Placeholders);
 }
 
-void VariableInspector::listParts(RankId rank, const QString& handle, int from, int to, PartTexts texts,
-                                  const ResultHandler<QVector<mi::ValueTree>>& handler) {
-    RankProcess* process = m_ranks.current(rank);
-    const auto name = process != nullptr ? gdbNameOf(*process, handle) : std::nullopt;
-    if (!name || !process->stopped()) {
-        refuse(this, handler, name ? ErrorCode::NotStopped : ErrorCode::Unavailable,
-               name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
-        return;
-    }
-    const auto done = texts == PartTexts::Placeholders
-                          ? withHandlesOf<mi::ValueTree>(*process, handler)
-                          : withSummaries(*process, &PartSummaries::describe, handler);
-    const auto listed = [process, handler, done,
-                         whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
-        answer ? KeptValueDoubts::of(*process->gdb()).markParts(whole, answer.value(), done)
-               : handler(answer);
-    };
-    languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
+Task<QVector<mi::ValueTree>> VariableInspector::listParts(RankId rank, const QString& handle, int from,
+                                                          int to, PartTexts texts) {
+    return fromCallback<QVector<mi::ValueTree>>(
+        [=, this](const ResultHandler<QVector<mi::ValueTree>>& handler) {
+            RankProcess* process = m_ranks.current(rank);
+            const auto name = process != nullptr ? gdbNameOf(*process, handle) : std::nullopt;
+            if (!name || !process->stopped()) {
+                refuse(this, handler, name ? ErrorCode::NotStopped : ErrorCode::Unavailable,
+                       name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
+                return;
+            }
+            const auto done = texts == PartTexts::Placeholders
+                                  ? withHandlesOf<mi::ValueTree>(*process, handler)
+                                  : withSummaries(*process, &PartSummaries::describe, handler);
+            const auto listed = [process, handler, done,
+                                 whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
+                answer ? KeptValueDoubts::of(*process->gdb()).markParts(whole, answer.value(), done)
+                       : handler(answer);
+            };
+            languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
+        });
 }
 
-void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-        return;
-    }
-    collectChanges(process, {&cLanguage(), &fortranLanguage(), &pythonLanguage()}, {}, handler);
+Task<QVector<mi::ValueChange>> VariableInspector::updateValues(RankId rank) {
+    return fromCallback<QVector<mi::ValueChange>>(
+        [=, this](const ResultHandler<QVector<mi::ValueChange>>& handler) {
+            RankProcess* process = m_ranks.current(rank);
+            if (process == nullptr || !process->stopped()) {
+                refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
+                return;
+            }
+            collectChanges(process, {&cLanguage(), &fortranLanguage(), &pythonLanguage()}, {}, handler);
+        });
 }
 
 void VariableInspector::closeValue(RankId rank, const QString& handle) {
@@ -455,31 +491,33 @@ void VariableInspector::closeValue(RankId rank, const QString& handle) {
     }
 }
 
-void VariableInspector::gdbCommand(RankId rank, const QString& command, ResultHandler<QString> handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->attached()) {
-        refuse(this, handler, ErrorCode::Unavailable, tr("the rank has no gdb"));
-        return;
-    }
-    const auto run = [=, this] {
-        process->gdb()->console(command, loggingAssignment(process, cLanguage(), {},
-                                                           AssignmentLog::expressionOf(command), handler,
-                                                           AssignmentLog::isCall(command)));
-    };
-    if (hiddenAssignment(cLanguage(), command).isEmpty()) {
-        run();
-        return;
-    }
-    // No helper removes keyword arguments here, so in Fortran only /= differs from C.
-    findLanguage({*process->gdb(), {}}, LanguageId::Unknown, [=, this](const Language& used) {
-        const QString asC = &used == &cLanguage()
-                                ? command
-                                : QString(command).replace(QStringLiteral("/="), QStringLiteral("!="));
-        if (const QString hidden = hiddenAssignment(cLanguage(), asC); !hidden.isEmpty()) {
-            refuse(this, handler, refusedAssignment(hidden));
-        } else {
-            run();
+Task<QString> VariableInspector::gdbCommand(RankId rank, const QString& command) {
+    return fromCallback<QString>([=, this](const ResultHandler<QString>& handler) {
+        RankProcess* process = m_ranks.current(rank);
+        if (process == nullptr || !process->attached()) {
+            refuse(this, handler, ErrorCode::Unavailable, tr("the rank has no gdb"));
+            return;
         }
+        const auto run = [=, this] {
+            process->gdb()->console(command, loggingAssignment(process, cLanguage(), {},
+                                                               AssignmentLog::expressionOf(command), handler,
+                                                               AssignmentLog::isCall(command)));
+        };
+        if (hiddenAssignment(cLanguage(), command).isEmpty()) {
+            run();
+            return;
+        }
+        // No helper removes keyword arguments here, so in Fortran only /= differs from C.
+        findLanguage({*process->gdb(), {}}, LanguageId::Unknown, [=, this](const Language& used) {
+            const QString asC = &used == &cLanguage()
+                                    ? command
+                                    : QString(command).replace(QStringLiteral("/="), QStringLiteral("!="));
+            if (const QString hidden = hiddenAssignment(cLanguage(), asC); !hidden.isEmpty()) {
+                refuse(this, handler, refusedAssignment(hidden));
+            } else {
+                run();
+            }
+        });
     });
 }
 

@@ -19,46 +19,39 @@ class RankTable;
 class SessionEvents;
 class UnknownNames;
 
+/// Answers the questions of InspectorApi through a rank's gdb, in the language of the frame. StopSystem owns
+/// it. A request for a rank that is not stopped fails from the event loop.
 class VariableInspector final : public QObject, public InspectorApi {
     Q_OBJECT
 
   public:
     explicit VariableInspector(Core& core);
 
-    void stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) override;
-    void variables(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void evaluate(RankId rank, FrameId frame, const QString& expression,
-                  const ResultHandler<QString>& handler) override;
-    void assign(RankId rank, FrameId frame, const QString& expression,
-                const ResultHandler<QString>& handler) override;
-    void peek(RankId rank, const QString& function, const QString& expression,
-              const ResultHandler<QString>& handler,
-              const std::function<void(const ResultHandler<QString>&)>& askGdb) override;
-    void openValue(RankId rank, FrameId frame, const QString& expression,
-                   const ResultHandler<mi::ValueTree>& handler) override;
-    void valueParts(RankId rank, const QString& handle, int from, int to,
-                    const ResultHandler<QVector<mi::ValueTree>>& handler) override;
-    void plainParts(RankId rank, const QString& handle, int from, int to,
-                    const ResultHandler<QVector<mi::ValueTree>>& handler) override;
-    void updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) override;
+    Task<QVector<mi::Frame>> stack(RankId rank) override;
+    Task<QVector<mi::Variable>> variables(RankId rank, FrameId frame) override;
+    Task<QString> evaluate(RankId rank, FrameId frame, const QString& expression) override;
+    Task<QString> assign(RankId rank, FrameId frame, const QString& expression) override;
+    Task<QString> peek(RankId rank, QString function, QString expression) override;
+    Task<mi::ValueTree> openValue(RankId rank, FrameId frame, const QString& expression) override;
+    Task<QVector<mi::ValueTree>> valueParts(RankId rank, const QString& handle, int from, int to) override;
+    Task<QVector<mi::ValueTree>> plainParts(RankId rank, const QString& handle, int from, int to) override;
+    Task<QVector<mi::ValueChange>> updateValues(RankId rank) override;
     void closeValue(RankId rank, const QString& handle) override;
     [[nodiscard]] QString returnedValue(RankId rank) const override;
-    void gdbCommand(RankId rank, const QString& command, ResultHandler<QString> handler) override;
+    Task<QString> gdbCommand(RankId rank, const QString& command) override;
 
-    void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) override;
-    void modules(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    Task<QString> console(RankId rank, const QString& command) override;
+    Task<QVector<mi::Variable>> modules(RankId rank, FrameId frame) override;
     [[nodiscard]] bool readable(RankId rank) const override;
-    void readMemory(RankId rank, quint64 address, qsizetype size,
-                    const ResultHandler<QByteArray>& handler) override;
+    Task<QByteArray> readMemory(RankId rank, quint64 address, qsizetype size) override;
     [[nodiscard]] QStringList ownLibraries(RankId rank) const override;
 
     /// As Language::locate().
     void callHelper(RankId rank, FrameId frame, const char* name, const QJsonArray& arguments,
                     const ResultHandler<QJsonValue>& handler);
-    void describeArray(RankId rank, FrameId frame, const QString& expression,
-                       const ResultHandler<QJsonValue>& handler) override;
+    Task<QJsonValue> describeArray(RankId rank, FrameId frame, const QString& expression) override;
 
-    void mainThreadStack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) override;
+    Task<QVector<mi::Frame>> mainThreadStack(RankId rank) override;
     void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
     [[nodiscard]] std::optional<mi::Frame> selectedFrame(RankId rank) const override;
 
@@ -70,8 +63,8 @@ class VariableInspector final : public QObject, public InspectorApi {
   private:
     enum class PartTexts : std::uint8_t { Summaries, Placeholders };
 
-    void listParts(RankId rank, const QString& handle, int from, int to, PartTexts texts,
-                   const ResultHandler<QVector<mi::ValueTree>>& handler);
+    Task<QVector<mi::ValueTree>> listParts(RankId rank, const QString& handle, int from, int to,
+                                           PartTexts texts);
     /// Makes `handler` emit assigned() first, if the expression is an assignment and succeeds.
     template <typename T>
     ResultHandler<T> loggingAssignment(RankProcess* rank, const Language& language, mi::Scope scope,
@@ -80,7 +73,10 @@ class VariableInspector final : public QObject, public InspectorApi {
     /// Calls `work` with the stopped process and the frame's language and context, or else `handler` with the
     /// reason.
     template <typename T, typename Work>
-    void inFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler, const Work& work);
+    void enterFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler, const Work& work);
+    /// The same as a task. `work` also gets the handler that ends it.
+    template <typename T, typename Work>
+    Task<T> inFrame(RankId rank, FrameId frame, const Work& work);
     /// Unwinds to the user's innermost frame, once a stop; 0 where there is none.
     static void findUserFrame(RankProcess* rank, const std::function<void(FrameId)>& handler);
 

@@ -280,12 +280,9 @@ Task<Destinations> OriginCommands::followNan(qsizetype operation) {
     co_return co_await search;
 }
 
-void OriginCommands::evaluateCalls(RankId rank, const QString& expression, const Error& plain,
-                                   const ResultHandler<QString>& handler) {
-    m_evaluations.start(m_calls.evaluate(rank, expression, plain),
-                        [handler](const Result<CallEvaluator::Value>& value) {
-                            handler(value ? Result<QString>(value.value().text) : value.error());
-                        });
+Task<QString> OriginCommands::evaluateCalls(RankId rank, QString expression, Error plain) {
+    const CallEvaluator::Value value = co_await m_calls.evaluate(rank, expression, plain);
+    co_return value.text;
 }
 
 Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {

@@ -60,8 +60,7 @@ class OriginCommands final : public QObject, public OriginApi {
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] std::optional<qsizetype> current() const override { return m_current; }
     [[nodiscard]] bool reading() const override { return m_reading.active(); }
-    void evaluateCalls(RankId rank, const QString& expression, const Error& plain,
-                       const ResultHandler<QString>& handler) override;
+    Task<QString> evaluateCalls(RankId rank, QString expression, Error plain) override;
     void setSourceFinder(std::function<QString(const QString&)> finder) override {
         m_findSource = std::move(finder);
     }
@@ -127,7 +126,6 @@ class OriginCommands final : public QObject, public OriginApi {
     std::optional<ChainSearch::Outcome>
         m_outcome;       ///< of the search under way; it counts once the rank has arrived
     TaskGroup m_reading; ///< the work between two operations
-    TaskGroup m_evaluations;
 };
 
 } // namespace stopline::replay

@@ -79,14 +79,13 @@ void completeLastValue(LastValue& value, const seek::LastValue& found, const QJs
 
 } // namespace
 
-void LastValueFinder::find(RankId rank, FrameId frame, const QString& expression, const Progress& progress,
-                           const ResultHandler<OptimisedVariables>& handler) {
+Task<OptimisedVariables> LastValueFinder::find(RankId rank, FrameId frame, QString expression,
+                                               Progress progress) {
     const auto job = std::make_shared<Job>(Job{rank, frame, expression, false, progress});
     std::erase_if(m_jobs, [](const std::weak_ptr<Job>& one) { return one.expired(); });
     m_jobs.push_back(job);
-    m_tasks.start(search(job), [handler](const Result<Found>& found) {
-        handler(found ? Result<OptimisedVariables>(found.value().variables) : found.error());
-    });
+    const Found found = co_await search(job);
+    co_return found.variables;
 }
 
 Task<LastValueFinder::Found> LastValueFinder::findStart(RankId rank, const QString& expression) {

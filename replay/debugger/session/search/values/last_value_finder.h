@@ -27,8 +27,7 @@ class LastValueFinder final : public LastValueApi {
     LastValueFinder(const RankTable& ranks, const SearchOperation& search, VariableInspector& inspector)
         : m_ranks(ranks), m_search(search), m_inspector(inspector) {}
 
-    void find(RankId rank, FrameId frame, const QString& expression, const Progress& progress,
-              const ResultHandler<OptimisedVariables>& handler) override;
+    Task<OptimisedVariables> find(RankId rank, FrameId frame, QString expression, Progress progress) override;
     void cancel(RankId rank) override;
     /// During a search. It finds nothing unless the expression is a variable or member outside memory.
     Task<Found> findStart(RankId rank, const QString& expression);
@@ -45,7 +44,6 @@ class LastValueFinder final : public LastValueApi {
     const SearchOperation& m_search;
     VariableInspector& m_inspector;
     std::vector<std::weak_ptr<Job>> m_jobs; ///< of find()
-    TaskGroup m_tasks;
 };
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/session/stops/stop_system.h"
+#include "replay/debugger/session/stops/unknown_names.h"
 #include "tests/unit/replay/debugger/session/session_fixture.h"
 
 #include <QTemporaryFile>
@@ -189,11 +190,49 @@ TEST_F(SessionPart, OpenerDropsASupersededRead) {
     EXPECT_EQ(answered, std::vector{2});
 }
 
+/// Ranks that ask the same question. The test plays their gdbs.
+struct SameQuestion {
+    UnknownNames names;
+    std::vector<ResultHandler<QString>> gdbs;
+    QStringList answers;
+
+    void ask(TaskGroup& group) {
+        Task<QString> askGdb = fromCallback<QString>([this](const auto& done) { gdbs.push_back(done); });
+        group.start(names.evaluate(u"main x"_s, std::move(askGdb)), [this](const Result<QString>& answer) {
+            answers << (answer ? answer.value() : answer.error().text);
+        });
+    }
+};
+
+TEST_F(SessionPart, OneGdbReportsAnUnknownNameForAllRanks) {
+    SameQuestion ranks;
+    TaskGroup group;
+    ranks.ask(group);
+    ranks.ask(group);
+    ranks.gdbs.at(0)(failure(u"No symbol x"_s));
+    ASSERT_TRUE(eventually([&] { return ranks.answers.size() == 2; }));
+    EXPECT_EQ(ranks.answers.last(), u"No symbol x"_s);
+    EXPECT_EQ(ranks.gdbs.size(), 1U);
+}
+
+TEST_F(SessionPart, RanksAskThemselvesWhenTheFirstQuestionIsCancelled) {
+    SameQuestion ranks;
+    TaskGroup first;
+    TaskGroup second;
+    ranks.ask(first);
+    ranks.ask(second);
+    first.cancel();
+    ASSERT_TRUE(eventually([&] { return ranks.gdbs.size() == 2; }));
+    ranks.gdbs.at(1)(u"5"_s);
+    EXPECT_EQ(ranks.answers, QStringList{u"5"_s});
+}
+
 TEST_F(SessionPart, InspectorRefusesFromTheEventLoop) {
     VariableInspector inspector(core);
     QString error;
-    inspector.evaluate(RankId(0), {}, u"x"_s,
-                       [&](const Result<QString>& result) { error = result.error().text; });
+    TaskGroup requests;
+    requests.start(inspector.evaluate(RankId(0), {}, u"x"_s),
+                   [&](const Result<QString>& result) { error = result.error().text; });
     EXPECT_TRUE(error.isEmpty());
     ASSERT_TRUE(eventually([&] { return !error.isEmpty(); }));
     EXPECT_EQ(error, u"the rank is not stopped"_s);
