@@ -44,14 +44,10 @@ Task<QJsonValue> describeInFunction(InspectorApi& inspector, RankId rank, QStrin
 ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                          const QString& expression, const OwnSlices& own)
     : m_inspector(inspector) {
-    m_requests.start(describe(ranks, function, expression, own), [this](const Result<Descriptions>& found) {
-        // The owner connects to the signals after this constructor.
-        QTimer::singleShot(0, this, [this, descriptions = found.value()] { plan(descriptions); });
-    });
+    m_requests.start(describe(ranks, function, expression, own), [](const Status&) {});
 }
 
-Task<ArrayReader::Descriptions> ArrayReader::describe(QVector<RankId> ranks, QString function,
-                                                      QString expression, OwnSlices own) {
+Task<> ArrayReader::describe(QVector<RankId> ranks, QString function, QString expression, OwnSlices own) {
     std::vector<Task<QJsonValue>> requests;
     for (const RankId rank : std::as_const(ranks)) {
         requests.push_back(describeInFunction(m_inspector, rank, function, own.value(rank, expression)));
@@ -61,7 +57,9 @@ Task<ArrayReader::Descriptions> ArrayReader::describe(QVector<RankId> ranks, QSt
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         descriptions.emplace(ranks[i], answers[std::size_t(i)]);
     }
-    co_return descriptions;
+    // From the event loop, because the owner connects to the signals after the constructor.
+    QTimer::singleShot(0, this, [this, descriptions] { plan(descriptions); });
+    co_return Unit{};
 }
 
 QString ArrayReader::doubtAbout(RankId rank) const {

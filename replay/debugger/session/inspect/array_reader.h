@@ -46,7 +46,7 @@ class ArrayReader : public QObject {
         qint64 pid = 0; ///< 0 if only gdb can read the memory: another host, or a core file
     };
     using Descriptions = std::map<RankId, Result<QJsonValue>>;
-    Task<Descriptions> describe(QVector<RankId> ranks, QString function, QString expression, OwnSlices own);
+    Task<> describe(QVector<RankId> ranks, QString function, QString expression, OwnSlices own);
     void plan(const Descriptions& descriptions);
     void readWindow();
     void takeWindow(quint64 address, const Result<QByteArray>& bytes);
