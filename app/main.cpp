@@ -187,7 +187,7 @@ int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments,
 
 int main(int argc, char* argv[]) {
     const QStringList arguments = app::enterLibcBorder(argc, argv);
-    if (stopline::agent::freeTasks(1) == 0 && !stopline::replay::canStartThread()) {
+    if (stopline::process::freeTasks(1) == 0 && !stopline::replay::canStartThread()) {
         std::fputs("stopline: cannot start a thread. End other programs, or raise `ulimit -u` or the cgroup's pids.max.\n", stderr);
         return 1;
     }

@@ -1,5 +1,7 @@
 #include "app/cli/qt_platform.h"
 
+#include "gdbmi/base/process/proc_files.h"
+
 #include <QCoreApplication>
 #include <QDir>
 #include <QFileInfo>
@@ -13,7 +15,8 @@ using namespace Qt::StringLiterals;
 namespace {
 
 QString inBundle(const QString& name) {
-    return QDir::cleanPath(QFileInfo(u"/proc/self/exe"_s).canonicalPath() + u"/../lib/stopline/"_s + name);
+    return QDir::cleanPath(QFileInfo(QString::fromLatin1(process::kOwnProgramLink)).canonicalPath() +
+                           u"/../lib/stopline/"_s + name);
 }
 
 /// The system's configuration may be missing, or written for a much older Fontconfig. Qt Gui loads the

@@ -2,6 +2,7 @@
 
 #include "app/commands/process_session.h"
 #include "app/commands/record_main.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/debugger/job/launch/input_tee.h"
 #include "replay/debugger/job/launch/signal_relay.h"
 #include "replay/debugger/job/recorder/private_contents.h"
@@ -64,7 +65,8 @@ bool offerJob(const JobPost& post, int number, const QStringList& command, const
     QJsonObject job{{u"words"_s, QJsonArray::fromStringList(command)}};
     const bool chosen = byNumber ? number == wanted : command.join(u' ').contains(choice);
     if (chosen) {
-        const QFileInfo file(QFile::symLinkTarget(u"/proc/self/fd/0"_s));
+        const QFileInfo file(
+            QFile::symLinkTarget(QString::fromStdString(process::ownDescriptorLink(STDIN_FILENO))));
         if (!file.isFile()) {
             copyStandardInput(post.pathOf(u"input"_s));
         }
@@ -175,7 +177,9 @@ void ChosenJob::adopt(const QJsonObject& job, replay::LaunchSpec& launch) {
     m_input.setFileName(launch.inputFile);
     if (m_input.fileName().endsWith(u".input") && m_input.open(QIODevice::ReadOnly)) {
         launch.inputFile =
-            m_input.size() == 0 ? QString() : u"/proc/%1/fd/%2"_s.arg(::getpid()).arg(m_input.handle());
+            m_input.size() == 0
+                ? QString()
+                : QString::fromStdString(process::descriptorLink(::getpid(), m_input.handle()));
     }
     launch.environment.clear();
     QProcessEnvironment own = QProcessEnvironment::systemEnvironment();

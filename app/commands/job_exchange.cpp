@@ -1,6 +1,7 @@
 #include "app/commands/job_exchange.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "replay/debugger/job/job.h"
 #include "replay/model/output/output_file.h"
 #include "tracelib/format/each_job.h"
@@ -90,7 +91,7 @@ JobExchange::JobExchange(const QStringList& arguments)
         m_problem = u"%1 is missing. Build or install Stopline again."_s.arg(installed);
     } else if (!m_folder.isValid() || m_library.contains(separators) ||
                (m_library != installed && !QFile::link(installed, m_library)) ||
-               !QFile::link(QFile::symLinkTarget(u"/proc/self/exe"_s),
+               !QFile::link(QFile::symLinkTarget(QString::fromLatin1(process::kOwnProgramLink)),
                             m_folder.filePath(QLatin1StringView(jobs::kStoplineLink))) ||
                !create(jobs::kUnhandledFile, {}) || !create(jobs::kAllCountedFile, {}) ||
                !create(jobs::kLoaderFile, loaderFileContents()) || !m_request.open(QIODevice::WriteOnly) ||

@@ -1,9 +1,8 @@
 #include "app/commands/process_session.h"
 
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "tracelib/format/process_stat.h"
-
-#include <QDir>
-#include <QFile>
 
 #include <csignal>
 #include <set>
@@ -20,15 +19,14 @@ namespace {
 using SessionMembers = std::set<std::pair<quint64, pid_t>>;
 
 bool runsStopline(pid_t pid) {
-    return QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)) == QFile::symLinkTarget(u"/proc/self/exe"_s);
+    return process::programOf(pid) == process::ownProgram();
 }
 
 SessionMembers membersOfSession(pid_t session) {
     SessionMembers members;
-    for (const QString& name : QDir(u"/proc"_s).entryList({u"[1-9]*"_s}, QDir::Dirs, QDir::NoSort)) {
+    for (const pid_t pid : process::allProcesses()) {
         // A session outside our namespace has the number 0.
-        if (const pid_t pid = name.toInt();
-            pid > 0 && session > 0 && ::getsid(pid) == session && !runsStopline(pid)) {
+        if (session > 0 && ::getsid(pid) == session && !runsStopline(pid)) {
             members.emplace(trace::statOfProcess(pid).numberOrZero(trace::StatField::StartTime), pid);
         }
     }

@@ -1,5 +1,6 @@
 #include "app/source/source_watch.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_maps.h"
 
 #include <QFile>
@@ -13,8 +14,8 @@ namespace {
 constexpr int kSettleMs = 150;
 
 /// The file that a process of this machine has mapped at an address; its path is empty where that cannot be told.
-debuginfo::Mapping fileAt(qint64 pid, quint64 address) {
-    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(pid)) {
+process::Mapping fileAt(qint64 pid, quint64 address) {
+    for (const process::Mapping& mapping : process::mapsOf(pid)) {
         if (mapping.begin <= address && address < mapping.end && mapping.isFile()) {
             return mapping;
         }
@@ -113,10 +114,10 @@ void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
         process->libraries.contains(file) || !m_session.ranks().rank(rank).host.isEmpty()) {
         return;
     }
-    const debuginfo::Mapping mapping = fileAt(process->pid, address);
+    const process::Mapping mapping = fileAt(process->pid, address);
     const QString module = QString::fromLocal8Bit(mapping.path.c_str());
-    const QString executed = QFile::symLinkTarget(QStringLiteral("/proc/%1/exe").arg(process->pid));
-    if (module.isEmpty() || module == executed || !debuginfo::pathOfDeleted(process->pid, mapping).empty()) {
+    const QString executed = QFile::symLinkTarget(QString::fromStdString(process::programLink(pid_t(process->pid))));
+    if (module.isEmpty() || module == executed || !process::pathOfDeleted(process->pid, mapping).empty()) {
         return;
     }
     // One that has been replaced or written over since is not the one that is loaded, which is older than the

@@ -2,8 +2,10 @@
 
 #include "app/cli/command_line.h"
 #include "app/window/launch_memory.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "tracelib/format/process_stat.h"
 
-#include <QDir>
 #include <QFileDialog>
 #include <QFormLayout>
 #include <QListWidget>
@@ -20,13 +22,18 @@ using namespace replay;
 
 namespace {
 
-/// The first bytes of a file of a process; none if it has ended.
-QString readProcessFile(const QFileInfo& process, const QString& name) {
-    constexpr qint64 kMostBytes = 300;
-    QFile file(process.filePath() + u'/' + name);
-    return file.open(QIODevice::ReadOnly)
-               ? QString::fromLocal8Bit(file.read(kMostBytes).replace('\0', ' ')).trimmed()
-               : QString();
+/// The start of a process's command line. It is empty if the process has ended.
+QString commandLineOf(pid_t pid) {
+    constexpr std::size_t kMostBytes = 300;
+    std::string line;
+    for (const std::string& word : process::argumentsOf(pid)) {
+        line += word + ' ';
+    }
+    return QString::fromLocal8Bit(line.substr(0, kMostBytes).c_str()).trimmed();
+}
+
+QString processNameOf(pid_t pid) {
+    return QString::fromLocal8Bit(std::string(trace::statOfProcess(pid).name()).c_str()).trimmed();
 }
 
 } // namespace
@@ -59,9 +66,9 @@ ExternalDialog::ExternalDialog(Kind kind, QWidget* parent) : QDialog(parent), m_
 
 void ExternalDialog::addLaunchers(QFormLayout* form) {
     auto* list = new QListWidget(this);
-    for (const QFileInfo& process : QDir(u"/proc"_s).entryInfoList({u"[1-9]*"_s}, QDir::Dirs)) {
-        if (process.ownerId() == ::getuid() && isLauncherName(readProcessFile(process, u"comm"_s))) {
-            list->addItem(process.fileName() + u"  "_s + readProcessFile(process, u"cmdline"_s));
+    for (const pid_t pid : process::allProcesses()) {
+        if (process::belongsToThisUser(pid) && isLauncherName(processNameOf(pid))) {
+            list->addItem(QString::number(pid) + u"  "_s + commandLineOf(pid));
         }
     }
     form->addRow(tr("Your launchers"), list);

@@ -1,5 +1,6 @@
 #include "gdbmi/debuginfo/process_image.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
@@ -11,7 +12,6 @@
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <fcntl.h>
-#include <filesystem>
 #include <memory>
 
 namespace stopline::debuginfo {
@@ -27,8 +27,7 @@ int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_A
 }
 
 bool isReplacedProgram(const std::string& programLink, const char* module) {
-    std::error_code error;
-    return withoutDeleted(module) != module && std::filesystem::read_symlink(programLink, error) == module;
+    return process::withoutDeleted(module) != module && process::linkTarget(programLink) == module;
 }
 
 /// libdw would read a replaced program from memory, which has no debug information.
@@ -64,7 +63,7 @@ constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
 /// when a rebuild renames that module.
 Elf* ownProgram() {
     static Elf* const program = [] {
-        const int file = ::open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+        const int file = ::open(process::kOwnProgramLink, O_RDONLY | O_CLOEXEC);
         Elf* elf = elf_begin(file, ELF_C_READ_MMAP, nullptr);
         elf_cntl(elf, ELF_C_FDDONE);
         ::close(file);
@@ -74,7 +73,8 @@ Elf* ownProgram() {
 }
 
 std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* begin = nullptr) {
-    return withoutDeleted(dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr));
+    return process::withoutDeleted(
+        dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr));
 }
 
 std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most,
@@ -116,7 +116,7 @@ void ProcessImage::map(int pid) {
     dwfl_report_begin(m_dwfl);
     dwfl_linux_proc_report(m_dwfl, pid);
     dwfl_report_end(m_dwfl, nullptr, nullptr);
-    m_programLink = "/proc/" + std::to_string(pid) + "/exe";
+    m_programLink = process::programLink(pid);
     for (Dwfl_Module* module : modules()) {
         void** user = nullptr;
         if (isReplacedProgram(m_programLink, dwfl_module_info(module, &user, nullptr, nullptr, nullptr,

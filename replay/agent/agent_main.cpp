@@ -1,5 +1,7 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
+#include "gdbmi/base/process/host_facts.h"
 #include "replay/agent/containment/supervisor.h"
+#include "replay/protocol/host/launcher_files.h"
 #include "replay/protocol/optional_agent.h"
 #include "tracelib/format/mapping.h"
 #include "replay/agent/connection/agent_diagnostics.h"
@@ -8,7 +10,6 @@
 #include "replay/protocol/step_protocol.h"
 #include "replay/protocol/link_timeout.h"
 #include "tracelib/files/store_lease.h"
-#include "gdbmi/base/process/agent_process.h"
 #include "replay/agent/agent_session.h"
 #include "replay/protocol/history/joint_protocol.h"
 #include "replay/agent/history/rank_replay.h"
@@ -64,19 +65,6 @@ std::string hostName() {
 std::string workingDirectory() {
     char path[PATH_MAX] = {};
     return ::getcwd(path, sizeof path) != nullptr ? path : "";
-}
-
-/// Same value: same kernel, so the same clock.
-std::string bootId() {
-    char text[64] = {};
-    if (std::FILE* file = std::fopen("/proc/sys/kernel/random/boot_id", "re")) {
-        if (std::fgets(text, sizeof text, file) == nullptr) {
-            text[0] = '\0';
-        }
-        std::fclose(file);
-    }
-    text[std::strcspn(text, "\n")] = '\0';
-    return text;
 }
 
 /// Blocks what must not end the agent by surprise and gives it a descriptor. Synchronous faults stay deadly.
@@ -280,7 +268,7 @@ int main(int argc, char** argv) {
                            {"threads", openMpThreads()},
                            {"spawned", spawned.substr(0, spawned.find_last_of(' '))},
                            {"directory", workingDirectory()},
-                           {"boot", bootId()},
+                           {"boot", process::bootId()},
                            {"clock", std::to_string(monotonicNs())}};
         if (route.relayed || window.authenticated()) {
             window.keepFrames();

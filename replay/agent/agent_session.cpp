@@ -1,3 +1,5 @@
+#include "gdbmi/base/process/process_end.h"
+#include "replay/protocol/host/launcher_files.h"
 #include "replay/protocol/restore_fault.h"
 #include "replay/agent/agent_session.h"
 
@@ -144,7 +146,7 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
         return problem;
     }
     m_child = rank.pid;
-    m_childFd = openPidfd(m_child);
+    m_childFd = process::openPidfd(m_child);
     m_outputs = rank.outputs;
     if (m_rewind) {
         m_rewind->output().connect(m_outputs);
@@ -182,7 +184,7 @@ std::optional<FaultText> Session::startRestored(const Fields& config) {
         }
         fault(*problem);
     }
-    m_childFd = openPidfd(m_child);
+    m_childFd = process::openPidfd(m_child);
     return std::nullopt;
 }
 
@@ -385,7 +387,7 @@ void Session::retire() {
 }
 
 bool Session::launcherGone() const {
-    return ::getppid() != m_setup.launcher || hasEnded(m_setup.launcher);
+    return ::getppid() != m_setup.launcher || process::hasEnded(m_setup.launcher);
 }
 
 int Session::leave() {

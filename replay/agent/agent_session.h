@@ -6,7 +6,6 @@
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/agent_mapping.h"
 #include "replay/agent/live/agent_modules.h"
-#include "gdbmi/base/process/agent_process.h"
 #include "replay/agent/live/agent_spawn.h"
 #include "replay/protocol/host/descriptor_service.h"
 #include "replay/agent/plans/mpi_segments.h"

@@ -1,9 +1,11 @@
 // The session's dealings with its two processes: the rank and gdb.
 #include "replay/agent/agent_session.h"
 
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "replay/agent/live/gdb_watch.h"
 #include "replay/agent/live/rank_rescue.h"
-#include "gdbmi/base/process/background_processes.h"
+#include "replay/protocol/host/background_processes.h"
 #include "replay/protocol/wire.h"
 
 #include <algorithm>
@@ -179,7 +181,7 @@ void Session::gdbEnded(int status) {
         return;
     }
     if (m_gdbOutdated) {
-        if (m_attachAsked && !hasEnded(rankPid())) { // it runs on without a debugger
+        if (m_attachAsked && !process::hasEnded(rankPid())) { // it runs on without a debugger
             ::kill(rankPid(), rescueFromDeadGdb(rankPid(), !m_hold.stoppedByGdb()).empty() ? SIGCONT : SIGKILL);
         }
         return;
@@ -280,11 +282,11 @@ void Session::watchMpiProcess() {
     }
     // The rank's end will be that of this process: nobody else's number may stand there by mistake.
     const pid_t pid = m_mapping.guard().header().pid.load(std::memory_order_relaxed);
-    if (pid <= 0 || pid == m_child || pid == m_formerPid || !isDescendant(pid)) {
+    if (pid <= 0 || pid == m_child || pid == m_formerPid || !process::isDescendant(pid)) {
         return;
     }
     m_mpiPid = pid;
-    m_mpiFd = openPidfd(pid);
+    m_mpiFd = process::openPidfd(pid);
     guardAgainstOwnDeath(pid);
 }
 
@@ -377,7 +379,7 @@ void Session::checkRank() {
         m_lastCheck = now;
         const pid_t pid = rankPid();
         const bool isChild = m_mpiPid == 0;
-        const bool ended = isChild ? m_childReaped || hasEnded(pid) : m_mpiFdReadable || hasEnded(pid);
+        const bool ended = isChild ? m_childReaped || process::hasEnded(pid) : m_mpiFdReadable || process::hasEnded(pid);
         if (!ended) {
             return;
         }
@@ -386,11 +388,11 @@ void Session::checkRank() {
             return;
         }
         if (isChild) {
-            m_rankStatus = m_childReaped ? m_childStatus : zombieStatus(pid);
+            m_rankStatus = m_childReaped ? m_childStatus : process::zombieStatus(pid);
         } else {
-            m_rankStatus = m_mpiStatus != -1 ? m_mpiStatus : zombieStatus(pid);
+            m_rankStatus = m_mpiStatus != -1 ? m_mpiStatus : process::zombieStatus(pid);
             if (m_rankStatus == -1 && m_mpiFd >= 0) {
-                m_rankStatus = pidfdStatus(m_mpiFd);
+                m_rankStatus = process::pidfdStatus(m_mpiFd);
             }
         }
         m_rankEnded = true;
@@ -404,7 +406,7 @@ void Session::checkRank() {
 
 void Session::killRank() {
     if (m_mpiPid != 0 && !m_rankEnded) {
-        killProcess(m_mpiFd, m_mpiPid);
+        process::killProcess(m_mpiFd, m_mpiPid);
     }
     if (m_child > 0 && !m_childReaped) {
         ::kill(m_child, SIGKILL);
@@ -461,10 +463,10 @@ void Session::killAll() {
     killGdb();
     m_segments.remove();
     if (!finished) {
-        killOwnGroup();
+        process::killOwnGroup();
     }
     if (!endedWell) {
-        killDescendants();
+        process::killDescendants();
     }
 }
 

@@ -1,7 +1,10 @@
 // The session of a rank that is recorded without gdb: the agent keeps out of its way.
 #include "replay/agent/agent_session.h"
 
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/process_use.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/live/fail_safe.h"
 #include "replay/protocol/flight_protocol.h"
 #include "replay/protocol/link_timeout.h"
@@ -31,7 +34,7 @@ std::optional<FaultText> Session::startRecorded(RankStart start, int& exitCode) 
         return problem;
     }
     m_child = rank.pid;
-    m_childFd = openPidfd(m_child);
+    m_childFd = process::openPidfd(m_child);
     surviveOwnFaults();
     m_gateSoon = monotonicNs() + kGateSoonNs;
     // Whoever reads what the rank writes must see its end, and who feeds it that it has closed its input.
@@ -60,7 +63,7 @@ void Session::sendModules() {
     }
     const std::uint64_t length = m_mapping.header().dictionaryLength.load(std::memory_order_acquire);
     const pid_t pid = m_mapping.header().pid.load(std::memory_order_acquire);
-    if (pid <= 0 || (pid != m_child && !isDescendant(pid))) {
+    if (pid <= 0 || (pid != m_child && !process::isDescendant(pid))) {
         return;
     }
     const std::string modules = m_modules.read(pid);
@@ -93,7 +96,7 @@ void Session::letThroughGate() {
 void Session::surviveOwnFaults() {
     const auto freeRank = [this] {
         m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::None));
-        storeAndWake(m_mapping.header().gateOpen, 1);
+        process::storeAndWake(m_mapping.header().gateOpen, 1);
         if (m_rewind) {
             RankHolds::endHistory(m_rewind->control());
         }
@@ -145,7 +148,7 @@ void Session::tellRankSize() {
         return;
     }
     m_nextSizeLook = now + kLookNs;
-    const std::uint64_t bytes = ProcessUse::of(rankPid()).privateBytes;
+    const std::uint64_t bytes = process::ProcessUse::of(rankPid()).privateBytes;
     if (std::max(bytes, m_toldBytes) - std::min(bytes, m_toldBytes) > m_toldBytes / 16) {
         m_toldBytes = bytes;
         m_window.send(Channel::Data, encodeData({DataHeader::Kind::RankSize, bytes}, {}));

@@ -5,7 +5,7 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
-    const auto mappings = stopline::debuginfo::parseMaps(text);
+    const auto mappings = stopline::process::parseMaps(text);
     if (std::ssize(mappings) > std::ranges::count(text, '\n') + 1) {
         std::abort();
     }

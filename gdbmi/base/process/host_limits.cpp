@@ -1,7 +1,9 @@
 #include "gdbmi/base/process/host_limits.h"
 
 #include "gdbmi/base/process/file_descriptor.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/host_facts.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_use.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -10,7 +12,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-namespace stopline::agent {
+namespace stopline::process {
 
 namespace {
 
@@ -65,13 +67,6 @@ std::uint64_t numberInVariable(const char* name) {
     return text != nullptr ? std::strtoull(text, nullptr, 10) : 0;
 }
 
-std::uint64_t tasksOfHost() {
-    std::ifstream load("/proc/loadavg");
-    std::uint64_t tasks = 0;
-    load.ignore(64, '/') >> tasks;
-    return tasks;
-}
-
 } // namespace
 
 HostMemory HostMemory::read(const std::string& root) {
@@ -105,7 +100,7 @@ CommitRoom CommitRoom::read(const std::string& root) {
 }
 
 std::uint64_t CommitRoom::chargeOf(pid_t process) {
-    const KernelNumbers status("/proc/" + std::to_string(process) + "/status");
+    const KernelNumbers status(folderOf(process) + "/status");
     return (status.after("VmData:").value_or(0) + status.after("VmStk:").value_or(0)) * 1024;
 }
 
@@ -136,10 +131,11 @@ std::uint64_t freeTasks(std::uint64_t enough, const std::string& root) {
             narrow(*limit, numberInFile(group + "/pids.current").value_or(0));
         }
     });
-    if (rlimit limit{}; ::getrlimit(RLIMIT_NPROC, &limit) == 0 && limit.rlim_cur < tasksOfHost() + enough) {
+    if (rlimit limit{}; ::getrlimit(RLIMIT_NPROC, &limit) == 0 &&
+                        limit.rlim_cur < std::uint64_t(HostTasks::count().total) + enough) {
         narrow(limit.rlim_cur, tasksOfUser());
     }
     return free;
 }
 
-} // namespace stopline::agent
+} // namespace stopline::process

@@ -6,7 +6,7 @@
 #include <string>
 #include <sys/types.h>
 
-namespace stopline::agent {
+namespace stopline::process {
 
 /// Memory of this host, narrowed by the limits of this process's cgroup and its ancestors.
 struct HostMemory {
@@ -38,4 +38,4 @@ struct CommitRoom {
 /// How many more processes and threads RLIMIT_NPROC and the cgroups allow. It counts only up to `enough`.
 [[nodiscard]] std::uint64_t freeTasks(std::uint64_t enough, const std::string& root = {});
 
-} // namespace stopline::agent
+} // namespace stopline::process

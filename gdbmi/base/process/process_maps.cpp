@@ -1,13 +1,12 @@
 #include "gdbmi/base/process/process_maps.h"
 
+#include "gdbmi/base/process/proc_files.h"
+
 #include <algorithm>
 #include <charconv>
-#include <filesystem>
-#include <fstream>
 #include <optional>
-#include <sstream>
 
-namespace stopline::debuginfo {
+namespace stopline::process {
 
 namespace {
 
@@ -59,17 +58,12 @@ std::vector<Mapping> parseMaps(std::string_view text) {
 }
 
 std::vector<Mapping> mapsOf(long pid) {
-    std::ostringstream text;
-    text << std::ifstream("/proc/" + std::to_string(pid) + "/maps").rdbuf();
-    return parseMaps(text.view());
+    return parseMaps(readWholeFile(folderOf(pid_t(pid)) + "/maps"));
 }
 
 std::string pathOfDeleted(long pid, const Mapping& mapping) {
-    const std::string program = "/proc/" + std::to_string(pid) + "/exe";
-    std::error_code error;
-    return std::filesystem::read_symlink(program, error).native() == mapping.path + std::string(kDeleted)
-               ? program
-               : "";
+    const std::string program = programLink(pid_t(pid));
+    return linkTarget(program) == mapping.path + std::string(kDeleted) ? program : "";
 }
 
-} // namespace stopline::debuginfo
+} // namespace stopline::process

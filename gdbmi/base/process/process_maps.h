@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace stopline::debuginfo {
+namespace stopline::process {
 
 struct Mapping {
     std::uint64_t begin = 0;
@@ -32,4 +32,4 @@ struct Mapping {
 /// A path that still leads to a deleted file of the process. Only its program has one; otherwise it is empty.
 [[nodiscard]] std::string pathOfDeleted(long pid, const Mapping& mapping);
 
-} // namespace stopline::debuginfo
+} // namespace stopline::process

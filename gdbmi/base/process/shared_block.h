@@ -1,4 +1,3 @@
-// A zeroed control block in memory that the rank's processes open through /proc.
 #pragma once
 
 #include <atomic>
@@ -9,13 +8,15 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-namespace stopline::agent {
+namespace stopline::process {
 
 inline void storeAndWake(std::atomic<std::uint32_t>& word, std::uint32_t value) {
     word.store(value);
     ::syscall(SYS_futex, &word, FUTEX_WAKE, INT_MAX, nullptr, nullptr, 0);
 }
 
+/// A zeroed control block in shared memory. Its creator owns it, and other processes open it by
+/// descriptorPath(). Only a valid() block may be dereferenced.
 template <typename Block>
 class SharedBlock {
   public:
@@ -43,4 +44,4 @@ class SharedBlock {
     void* m_memory = MAP_FAILED;
 };
 
-} // namespace stopline::agent
+} // namespace stopline::process

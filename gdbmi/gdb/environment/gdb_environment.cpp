@@ -1,5 +1,8 @@
 #include "gdbmi/gdb/environment/gdb_environment.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/process_facts.h"
+
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
@@ -45,8 +48,7 @@ std::string pythonCache() {
 
 /// The library of gdbmi/gdb/preload, as LD_PRELOAD can name it. Empty if it is missing.
 std::string libraryForGdb() {
-    std::error_code error;
-    const auto here = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
+    const auto here = std::filesystem::path(process::ownProgram()).parent_path();
     for (const auto& folder : {here, here.parent_path() / "lib/stopline"}) {
         std::string path = folder / "libstopline-gdb.so";
         if (::access(path.c_str(), R_OK) != 0) {
@@ -56,7 +58,7 @@ std::string libraryForGdb() {
             return path;
         }
         static const int held = ::open(path.c_str(), O_PATH | O_CLOEXEC);
-        return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(held);
+        return process::descriptorLink(::getpid(), held);
     }
     return {};
 }

@@ -1,6 +1,6 @@
 #include "replay/agent/connection/host_relay.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/link_timeout.h"
 #include "replay/protocol/rewind_protocol.h"
@@ -198,7 +198,7 @@ void detachFromRank(int listener, int debugger) {
     ::setsid();
     ::prctl(PR_SET_NAME, "stopline-relay");
     const int last = std::max(listener, debugger);
-    closeDescriptorsFrom(last + 1);
+    process::closeDescriptorsFrom(last + 1);
     for (int fd = 0; fd < last; ++fd) {
         if (fd != listener && fd != debugger) {
             ::close(fd);

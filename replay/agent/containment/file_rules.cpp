@@ -1,5 +1,6 @@
 #include "replay/agent/containment/file_rules.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "replay/agent/containment/job_processes.h"
 
 #include <algorithm>
@@ -26,11 +27,7 @@ bool isHarmlessDevice(const FileTarget& file) {
 }
 
 bool isInOwnProcFolder(const FileTarget& file) {
-    constexpr std::string_view kProc = "/proc/";
-    if (!file.path.native().starts_with(kProc)) {
-        return false;
-    }
-    const auto process = static_cast<pid_t>(std::strtol(file.path.c_str() + kProc.size(), nullptr, 10));
+    const pid_t process = process::processOfPath(file.path);
     return process > 0 && JobProcesses::includes(process);
 }
 

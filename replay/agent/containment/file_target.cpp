@@ -1,5 +1,7 @@
 #include "replay/agent/containment/file_target.h"
 
+#include "gdbmi/base/process/proc_files.h"
+
 #include <algorithm>
 #include <cerrno>
 #include <deque>
@@ -38,7 +40,7 @@ class PathWalk {
         m_pending.pop_front();
         if (name == "..") {
             m_at.path = m_at.path.parent_path();
-        } else if (m_at.path == "/proc" && (name == "self" || name == "thread-self")) {
+        } else if (m_at.path == process::kProcRoot && (name == "self" || name == "thread-self")) {
             m_at.path /= std::to_string(m_thread);
         } else if (!name.empty() && name != ".") {
             m_at.path /= name;
@@ -65,7 +67,7 @@ class PathWalk {
         }
         // The text of a descriptor's link need not lead to its file.
         struct stat opened {};
-        if (m_at.isWithin("/proc") && ::stat(m_at.path.c_str(), &opened) == 0 &&
+        if (m_at.isWithin(process::kProcRoot) && ::stat(m_at.path.c_str(), &opened) == 0 &&
             !fs::exists(m_at.path.parent_path() / target, error)) {
             const bool hasOtherName = target.is_absolute() && opened.st_nlink != 0;
             m_at.mode = opened.st_mode;

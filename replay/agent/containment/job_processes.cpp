@@ -1,6 +1,7 @@
 #include "replay/agent/containment/job_processes.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/threads.h"
 
 #include <csignal>
 #include <sys/shm.h>
@@ -15,7 +16,7 @@ void JobProcesses::add(pid_t thread) {
 }
 
 bool JobProcesses::includes(pid_t process) {
-    return agent::tracerOf(process) == ::getpid() || agent::hasEnded(process);
+    return process::tracerOf(process) == ::getpid() || process::hasEnded(process);
 }
 
 Objection JobProcesses::checkTarget(pid_t target) const {
@@ -36,7 +37,7 @@ Objection JobProcesses::checkSegment(int id) const {
 
 void JobProcesses::killAll() {
     for (const pid_t thread : m_living) {
-        if (agent::tracerOf(thread) == ::getpid()) { // a thread that has called exec has given up its id
+        if (process::tracerOf(thread) == ::getpid()) { // a thread that has called exec has given up its id
             ::kill(thread, SIGKILL);
         }
     }

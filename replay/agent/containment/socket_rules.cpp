@@ -1,14 +1,14 @@
 #include "replay/agent/containment/socket_rules.h"
 
+#include "gdbmi/base/process/host_facts.h"
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <fcntl.h>
-#include <fstream>
 #include <ifaddrs.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <sstream>
 #include <sys/stat.h>
 #include <sys/un.h>
 
@@ -48,23 +48,6 @@ bool isNameService(const FileTarget& socket) {
                                       "/run/systemd/userdb", "/run/systemd/resolve", "/run/samba/winbindd",
                                       "/run/avahi-daemon"};
     return std::ranges::any_of(kPaths, [&socket](const char* path) { return socket.isWithin(path); });
-}
-
-using SocketRow = std::array<std::string, 10>;
-
-/// The first columns of a table in /proc/net, without its heading.
-std::vector<SocketRow> socketTable(const std::string& name) {
-    std::ifstream file("/proc/net/" + name);
-    std::vector<SocketRow> rows;
-    std::string line;
-    std::getline(file, line);
-    while (std::getline(file, line)) {
-        std::istringstream words(line);
-        for (std::string& word : rows.emplace_back()) {
-            words >> word;
-        }
-    }
-    return rows;
 }
 
 } // namespace
@@ -175,23 +158,31 @@ bool SocketRules::hasForeignServer(unsigned port) const {
     const auto portOf = [](const std::string& address) {
         return std::strtoul(address.substr(address.find(':') + 1).c_str(), nullptr, 16);
     };
-    for (const char* table : {"tcp", "tcp6", "udp", "udp6"}) {
-        for (const SocketRow& row : socketTable(table)) {
+    for (const char* name : {"tcp", "tcp6", "udp", "udp6"}) {
+        const auto table = process::socketTable(name);
+        if (!table && name == std::string_view("tcp")) {
+            return true; // the system hides its sockets, whereas the other protocols may just be absent
+        }
+        for (const process::SocketRow& row : table.value_or(std::vector<process::SocketRow>())) {
             const bool serves = portOf(row[LocalAddress]) == port && portOf(row[RemoteAddress]) == 0;
             if (serves && !m_sockets.contains(std::strtoull(row[Inode].c_str(), nullptr, 10))) {
                 return true;
             }
         }
     }
-    return !std::ifstream("/proc/net/tcp").is_open();
+    return false;
 }
 
 bool SocketRules::hasForeignServer(const std::string& abstractName) const {
     enum Column : std::uint8_t { Inode = 6, Name = 7 };
+    const auto table = process::socketTable("unix");
+    if (!table) {
+        return true;
+    }
     // Accepted connections have the name of their server too.
-    bool isInUse = !std::ifstream("/proc/net/unix").is_open();
+    bool isInUse = false;
     const std::string firstWord = abstractName.substr(0, abstractName.find_first_of(" \t\n"));
-    for (const SocketRow& row : socketTable("unix")) {
+    for (const process::SocketRow& row : *table) {
         if (row[Name] != firstWord) {
             continue;
         }

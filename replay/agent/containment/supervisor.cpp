@@ -1,6 +1,7 @@
 #include "replay/agent/containment/supervisor.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/agent/containment/call_rules.h"
 #include "replay/protocol/agent_protocol.h"
 
@@ -10,7 +11,6 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/prctl.h>
-#include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -83,8 +83,8 @@ class Supervisor {
   private:
     /// Returns an exit code if it fails.
     std::optional<int> start(char** command) {
-        constexpr long kOptions = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
-                                  PTRACE_O_TRACEVFORK | PTRACE_O_EXITKILL;
+        constexpr process::TraceOptions kOptions{
+            .clones = true, .forks = true, .vforks = true, .seccompCalls = true, .diesWithTracer = true};
         std::array<int, 2> gate{};
         if (::pipe2(gate.data(), O_CLOEXEC) != 0) {
             return refuseStart(m_report, "pipe");
@@ -100,7 +100,7 @@ class Supervisor {
         }
         m_processes.add(m_launcher);
         std::optional<int> failure;
-        if (::ptrace(PTRACE_SEIZE, m_launcher, nullptr, kOptions) != 0 || ::write(gate[1], "!", 1) != 1) {
+        if (!process::TracedThread(m_launcher).seize(kOptions) || ::write(gate[1], "!", 1) != 1) {
             failure = refuseStart(m_report, "ptrace");
         }
         ::close(gate[0]);
@@ -129,7 +129,7 @@ class Supervisor {
             }
             if (WIFSTOPPED(status)) {
                 m_processes.add(thread);
-                handleStop(thread, status >> 16, WSTOPSIG(status));
+                handleStop(thread, process::WaitStatus(status));
                 continue;
             }
             m_processes.noteEnd(thread);
@@ -139,13 +139,10 @@ class Supervisor {
         }
     }
 
-    void handleStop(pid_t thread, int event, long signal) {
-        if (event == PTRACE_EVENT_SECCOMP && !allowsCallOf(thread)) {
-            return;
+    void handleStop(pid_t thread, process::WaitStatus stop) {
+        if (stop.event() != process::WaitStatus::Event::Seccomp || allowsCallOf(thread)) {
+            process::TracedThread(thread).passOn(stop);
         }
-        const bool isGroupStop = event == PTRACE_EVENT_STOP && signal != SIGTRAP;
-        const long delivered = event == 0 ? signal : 0;
-        ::ptrace(isGroupStop ? PTRACE_LISTEN : PTRACE_CONT, thread, nullptr, delivered);
     }
 
     bool allowsCallOf(pid_t thread) {
@@ -177,7 +174,7 @@ class Supervisor {
 } // namespace
 
 int runContained(const char* store, const char* report, char** command) {
-    agent::closeDescriptorsFrom(STDERR_FILENO + 1); // writes to open files are not checked
+    process::closeDescriptorsFrom(STDERR_FILENO + 1); // writes to open files are not checked
     const int reportFile = ::open(report, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     std::error_code error;
     const std::filesystem::path storeFolder = std::filesystem::canonical(store, error);

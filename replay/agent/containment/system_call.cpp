@@ -1,16 +1,17 @@
 #include "replay/agent/containment/system_call.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_memory.h"
+
 #include <climits>
 #include <fcntl.h>
 #include <string_view>
-#include <sys/uio.h>
 
 namespace stopline::containment {
 
 bool SystemCall::read(std::uint64_t address, void* to, std::size_t bytes) const {
-    const iovec local{to, bytes};
-    const iovec remote{reinterpret_cast<void*>(address), bytes};
-    return ::process_vm_readv(thread, &local, 1, &remote, 1, 0) == static_cast<ssize_t>(bytes);
+    return process::readDirectly(thread, address, to, bytes);
 }
 
 std::optional<std::string> SystemCall::text(std::size_t index) const {
@@ -33,8 +34,8 @@ std::optional<std::string> SystemCall::text(std::size_t index) const {
 }
 
 std::string SystemCall::linkOf(int descriptor) const {
-    const std::string folder = "/proc/" + std::to_string(thread);
-    return descriptor == AT_FDCWD ? folder + "/cwd" : folder + "/fd/" + std::to_string(descriptor);
+    return descriptor == AT_FDCWD ? process::directoryLink(thread)
+                                  : process::descriptorLink(thread, descriptor);
 }
 
 } // namespace stopline::containment

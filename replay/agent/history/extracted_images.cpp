@@ -19,7 +19,7 @@ namespace {
 /// A restored process can have temporary copies of the job's files. This gives their paths in the job.
 std::map<std::string, std::string> recordedPathsOf(pid_t process, const CheckpointImage& original) {
     std::map<std::string, std::string> paths;
-    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(process)) {
+    for (const process::Mapping& mapping : process::mapsOf(process)) {
         const auto region = std::ranges::find_if(original.regions, [&](const ImageRegion& one) {
             return one.range.begin == mapping.begin && one.file != ImageRegion::kNoFile;
         });

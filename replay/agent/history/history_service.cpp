@@ -1,6 +1,8 @@
 #include "replay/agent/history/history_service.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/wire.h"
 
@@ -72,7 +74,7 @@ HistoryService::~HistoryService() {
 void HistoryService::askForLastBlock() {
     feedWriter();
     m_shared->isLast = 1;
-    storeAndWake(m_shared->bell, m_shared->bell + 1);
+    process::storeAndWake(m_shared->bell, m_shared->bell + 1);
 }
 
 void HistoryService::obey(const history::Order& order) {
@@ -115,7 +117,7 @@ void HistoryService::endPause() {
     }
     const pid_t rank = m_mapping.guard().header().pid.load();
     for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
-         isPaused() && !hasEnded(rank) && monotonicNs() < deadline;) {
+         isPaused() && !process::hasEnded(rank) && monotonicNs() < deadline;) {
         ::usleep(kLookUs);
     }
 }
@@ -124,7 +126,7 @@ void HistoryService::storeLog() {
     if (m_logWriter) {
         feedWriter();
         ++m_shared->storeRequests;
-        storeAndWake(m_shared->bell, m_shared->bell + 1);
+        process::storeAndWake(m_shared->bell, m_shared->bell + 1);
     }
     m_reportTime = 0;
 }
@@ -134,7 +136,7 @@ void HistoryService::feedWriter() {
     m_shared->flushedBytes[trace::kContentStream] = end.bytes[trace::kContentStream];
     m_shared->flushedBytes[trace::kCallStream] = end.bytes[trace::kCallStream];
     m_shared->flushedCalls = end.calls;
-    storeAndWake(m_shared->bell, m_shared->bell + 1);
+    process::storeAndWake(m_shared->bell, m_shared->bell + 1);
 }
 
 void HistoryService::update(std::uint64_t mostBacklogBytes) {
@@ -288,14 +290,14 @@ void HistoryService::release() {
     // The rank takes a slot that is free after its fork for a refusal.
     if (slot.state.load() == CheckpointSlot::State::Ready && forked == m_control.history.takenCut.load()) {
         // The program can overwrite the slot.
-        if (const pid_t pid = slot.pid.load(); pid > 0 && isDescendant(pid)) {
+        if (const pid_t pid = slot.pid.load(); pid > 0 && process::isDescendant(pid)) {
             ::kill(pid, SIGKILL);
         }
         slot.request = 0;
         slot.state = CheckpointSlot::State::Free;
     }
     if (m_control.history.releasedCut.load() < forked) {
-        storeAndWake(m_control.history.releasedCut, forked);
+        process::storeAndWake(m_control.history.releasedCut, forked);
     }
 }
 

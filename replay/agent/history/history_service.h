@@ -2,6 +2,7 @@
 // It never touches the history's disk itself. See resources/docs/internals/history.md.
 #pragma once
 
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/connection/agent_connection.h"
 #include "replay/agent/history/log_writer.h"
 #include "replay/agent/history/pause_watch.h"
@@ -58,7 +59,7 @@ class HistoryService {
     const OwnLibraries& m_libraries;
     files::DiskFlag m_holdsLog;
     files::DiskFlag m_needsRoom;
-    SharedBlock<LogWriterControl> m_shared{"stopline-history"};
+    process::SharedBlock<LogWriterControl> m_shared{"stopline-history"};
     std::optional<WriterProcess> m_logWriter;
     std::optional<SetImage> m_image;
     PauseWatch m_pauseWatch{m_control, m_mapping};

@@ -32,7 +32,7 @@ void requireMemoryForRecord(std::uint64_t bytes) {
     constexpr std::uint64_t kCopies = 4;
     constexpr std::uint64_t kNegligibleBytes = std::uint64_t{4} << 20;
     const std::uint64_t onHost = kCopies * bytes * std::uint64_t(launcherPlace().localSize);
-    if (bytes > kNegligibleBytes && onHost > HostMemory::read().available / 2) {
+    if (bytes > kNegligibleBytes && onHost > process::HostMemory::read().available / 2) {
         throw HistoryError("it has read " + std::to_string(bytes >> 20) +
                            " MiB at once, and the host has no spare memory to store them");
     }

@@ -48,7 +48,8 @@ std::string PauseWatch::look() {
     if (m_control.pause.urgentSignals.load() != m_signalsAtBegin && !m_getsManySignals) {
         return "has got a signal";
     }
-    if (m_control.room.commitIsLimited != 0 && CommitRoom::read().freeBytes < CommitRoom::chargeOf(rank)) {
+    if (m_control.room.commitIsLimited != 0 &&
+        process::CommitRoom::read().freeBytes < process::CommitRoom::chargeOf(rank)) {
         return "runs on a host that is near its commit limit";
     }
     return {};

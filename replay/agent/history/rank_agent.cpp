@@ -1,6 +1,6 @@
 #include "replay/agent/history/rank_agent.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/wire.h"
 
@@ -50,7 +50,7 @@ RankAgent::~RankAgent() {
 
 const std::optional<history::ReplayResult>& RankAgent::result() {
     if (!m_result && ::waitpid(m_pid, nullptr, WNOHANG) != 0) {
-        std::ifstream answer(descriptorPath(m_answer.get()));
+        std::ifstream answer(process::descriptorPath(m_answer.get()));
         m_result =
             wire::decode<history::ReplayResult>(std::string(std::istreambuf_iterator<char>(answer), {}))
                 .value_or(history::ReplayResult{.error = "its agent was killed"});

@@ -1,6 +1,5 @@
 #include "replay/agent/history/rank_replay.h"
 
-#include "gdbmi/base/process/agent_process.h"
 #include "replay/agent/history/extracted_images.h"
 #include "replay/agent/history/restored_cut.h"
 #include "replay/agent/history/unpacked_log.h"

@@ -1,6 +1,6 @@
 #include "replay/agent/history/replay_group.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/host_limits.h"
 #include "replay/agent/history/message_relay.h"
 #include "replay/agent/history/rank_agent.h"
@@ -36,7 +36,7 @@ std::string temporaryDirectoryOr(const char* usual) {
 
 /// Only the pages that are used take memory. Blocks are up to twice as large as their messages.
 FileDescriptor createExchangeFile(std::int32_t ranks) {
-    std::uint64_t bytes = 2 * HostMemory::read().total;
+    std::uint64_t bytes = 2 * process::HostMemory::read().total;
     for (const auto resource : {RLIMIT_AS, RLIMIT_FSIZE}) {
         if (rlimit limit{}; ::getrlimit(resource, &limit) == 0) {
             bytes = std::min<std::uint64_t>(bytes, limit.rlim_cur / 4);
@@ -127,7 +127,7 @@ class ReplayGroup {
 
     void checkMemory(std::size_t replayed) const {
         const std::uint64_t needed = history::replayBytes(m_plan.imageBytes, replayed, m_saved.size());
-        if (const std::uint64_t free = HostMemory::read().available; needed > free) {
+        if (const std::uint64_t free = process::HostMemory::read().available; needed > free) {
             const auto text = [](std::uint64_t bytes) { return std::to_string(bytes >> 20U) + " MiB"; };
             throw HistoryError("the replay needs at least " + text(needed) +
                                " of memory on a host that has " + text(free) +
@@ -140,7 +140,7 @@ class ReplayGroup {
         history::ReplayPlan plan = m_plan.common;
         plan.rank = rank;
         plan.host = m_plan.hostOfRank[std::size_t(rank)];
-        plan.exchange = descriptorPath(m_file.get());
+        plan.exchange = process::descriptorPath(m_file.get());
         plan.program = m_plan.programs.empty() ? std::string() : m_plan.programs[std::size_t(rank)];
         if (plan.logDirectory.empty()) {
             plan.logDirectory = temporaryDirectoryOr("/var/tmp"); // /tmp is often in memory

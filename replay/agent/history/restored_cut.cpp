@@ -1,6 +1,6 @@
 #include "replay/agent/history/restored_cut.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "replay/agent/images/image_restorer.h"
 #include "replay/protocol/history/history_error.h"
 
@@ -49,7 +49,7 @@ void RestoredCut::restore() {
 }
 
 void RestoredCut::drop(CheckpointSlot& slot) {
-    if (slot.state.load() == CheckpointSlot::State::Ready && isDescendant(slot.pid)) {
+    if (slot.state.load() == CheckpointSlot::State::Ready && process::isDescendant(slot.pid)) {
         ::kill(slot.pid, SIGKILL);
     }
     slot.request = 0;

@@ -30,7 +30,7 @@ class RestoredCut {
     const history::ReplayPlan& m_plan;
     std::uint64_t m_set;
     history::StoredState m_state;
-    SharedBlock<trace::DataControl> m_control{"stopline-data"};
+    process::SharedBlock<trace::DataControl> m_control{"stopline-data"};
     DataLogFiles m_files{*m_control};
 };
 

@@ -1,15 +1,14 @@
 #include "replay/agent/history/set_image.h"
 
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/float_flags.h"
 #include "replay/agent/history/shared_pieces.h"
 #include "replay/agent/images/checkpoint_description.h"
-#include "replay/agent/live/traced_thread.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/wire.h"
 
 #include <fcntl.h>
-#include <sys/ptrace.h>
 #include <sys/wait.h>
 
 namespace stopline::agent {
@@ -66,13 +65,12 @@ class PieceAppender {
 
 /// Of the sleeping copy whose memory is the image, so the rank itself is not touched. Nothing without ptrace.
 std::optional<bool> floatFlagsOf(pid_t copy) {
-    const TracedThread thread(copy);
-    if (!thread.request(PTRACE_SEIZE) || !thread.request(PTRACE_INTERRUPT) ||
-        ::waitpid(copy, nullptr, __WALL) != copy) {
+    const process::TracedThread thread(copy);
+    if (!thread.seize() || !thread.interrupt() || !thread.awaitStatus().isStop()) {
         return std::nullopt;
     }
     const bool hasRaised = processor::hasRaisedFloatException(copy);
-    thread.request(PTRACE_DETACH);
+    thread.detach();
     return hasRaised;
 }
 
@@ -118,7 +116,7 @@ void SetImage::write(const Source& source) {
                                wire::encode(*hasRaised), false);
     }
     // This comes last, because the rank compares the memory with its log right after it.
-    const ProcessMemory live({.process = rank});
+    const MemorySaver live({.process = rank});
     const auto readAgain = [&](std::uint64_t address, std::span<char> bytes) {
         ++m_shared->steps;
         return live.read(address, bytes);

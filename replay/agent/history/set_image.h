@@ -1,6 +1,7 @@
 // A rank's image on its way into a set, while the rank waits.
 #pragma once
 
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/history/writer_process.h"
 #include "replay/agent/images/image_writer.h"
 #include "replay/agent/logs/data_log_files.h"
@@ -48,7 +49,7 @@ class SetImage {
     std::vector<ImageRange> writeData(const history::RankSettings& settings, ImageWriter& writer);
 
     history::Order m_order;
-    SharedBlock<Shared> m_shared{"stopline-image"};
+    process::SharedBlock<Shared> m_shared{"stopline-image"};
     ReplayProcess m_process;
     std::optional<WriterProcess> m_writer;
     std::string m_whyFailed;

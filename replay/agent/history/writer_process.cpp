@@ -1,12 +1,12 @@
 #include "replay/agent/history/writer_process.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/agent_hold.h"
 
 #include <csignal>
 #include <cstdio>
 #include <fcntl.h>
-#include <filesystem>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -22,9 +22,7 @@ void dropChannels() {
     if (null < 0) {
         throw history::HistoryError::ofSystem("/dev/null cannot be opened");
     }
-    std::error_code error;
-    for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
-        const int descriptor = std::stoi(entry.path().filename());
+    for (const int descriptor : process::ownDescriptors()) {
         if (struct stat status{};
             ::fstat(descriptor, &status) == 0 &&
             (S_ISSOCK(status.st_mode) || S_ISFIFO(status.st_mode) || ::isatty(descriptor) != 0)) {

@@ -1,7 +1,10 @@
 #include "replay/agent/images/blank_process.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "gdbmi/base/processor/thread_state.h"
 #include "replay/agent/images/image_error.h"
@@ -13,10 +16,8 @@
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
-#include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
@@ -30,10 +31,17 @@ constexpr std::uint64_t kBlankScratchBytes = 2 * machine::kLargestPageBytes;
 constexpr std::uint64_t kBlankKeptBytes = 256 << 10;
 constexpr std::uint64_t kBlankVdsoBytes = 256 << 10;
 
+void requireForImage(process::RequestResult result) {
+    if (!result) {
+        throw ImageError::ofSystem("ptrace request " + std::to_string(result.request) + " failed",
+                                   result.error);
+    }
+}
+
 /// The exit code is an errno.
 [[noreturn]] void executeTraced(const ImageProcess& process, const std::string& program) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    closeDescriptorsFrom(0);
+    process::closeDescriptorsFrom(0);
     // These two decide where the kernel puts later mappings.
     ::personality(ADDR_NO_RANDOMIZE);
     rlimit limit{};
@@ -48,7 +56,7 @@ constexpr std::uint64_t kBlankVdsoBytes = 256 << 10;
     sigfillset(&mask);
     sigdelset(&mask, SIGTRAP);
     ::sigprocmask(SIG_SETMASK, &mask, nullptr);
-    if (::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) == 0) {
+    if (process::TracedThread::letParentTrace()) {
         ::execl(program.c_str(), program.c_str(), nullptr);
     }
     ::_exit(errno);
@@ -80,20 +88,14 @@ void BlankProcess::end() {
     }
 }
 
-void BlankProcess::trace(int request, Word address, const void* data) const {
-    if (::syscall(SYS_ptrace, request, m_pid, address, data) != 0) {
-        throw ImageError::ofSystem("ptrace request " + std::to_string(request) + " failed");
-    }
-}
-
 void BlankProcess::readRegisters() {
-    if (!m_registers.read(m_pid)) {
+    if (!mainThread().readRegisters(m_registers)) {
         throw ImageError::ofSystem("the registers of its new process cannot be read");
     }
 }
 
 void BlankProcess::writeRegisters() const {
-    if (!m_registers.write(m_pid)) {
+    if (!mainThread().setRegisters(m_registers)) {
         throw ImageError::ofSystem("the registers of its new process cannot be set");
     }
 }
@@ -122,17 +124,17 @@ void BlankProcess::execute(const ImageProcess& process, const std::string& progr
     }
     awaitStop(SIGTRAP);
     m_instruction = m_registers.pc();
-    const void* code = nullptr;
-    std::memcpy(static_cast<void*>(&code), processor::kSystemCall.data(), processor::kSystemCall.size());
-    trace(PTRACE_POKETEXT, m_instruction, code);
+    Word code = 0;
+    std::memcpy(&code, processor::kSystemCall.data(), processor::kSystemCall.size());
+    requireForImage(mainThread().writeWord(m_instruction, code));
 }
 
 void BlankProcess::clearMemory(const CheckpointImage& image) {
-    const std::vector<debuginfo::Mapping> own = debuginfo::mapsOf(m_pid);
+    const std::vector<process::Mapping> own = process::mapsOf(m_pid);
     std::vector<ImageRange> used{
         {image.entry.control, image.entry.control + image.controlBytes + machine::pageBytes()}};
     std::ranges::transform(image.regions, std::back_inserter(used), &ImageRegion::range);
-    for (const debuginfo::Mapping& mapping : own) {
+    for (const process::Mapping& mapping : own) {
         used.push_back({mapping.begin, mapping.end});
     }
     std::ranges::sort(used, {}, &ImageRange::begin);
@@ -149,7 +151,7 @@ void BlankProcess::clearMemory(const CheckpointImage& image) {
     write(m_scratch, processor::kSystemCall);
     call(failure, SYS_mprotect, {m_scratch, machine::pageBytes(), PROT_READ | PROT_EXEC});
     m_instruction = m_scratch;
-    for (const debuginfo::Mapping& mapping : own) {
+    for (const process::Mapping& mapping : own) {
         if (mapping.path == "[vdso]" && !processor::kVdsoSignalReturn.empty()) {
             // Signal handlers need it. The kernel follows it to its new place.
             const Word bytes = mapping.end - mapping.begin;
@@ -167,7 +169,7 @@ long BlankProcess::tryCall(long number, const std::array<Word, 6>& arguments) {
     processor::prepareSystemCall(m_registers, m_instruction, number, arguments);
     writeRegisters();
     for (int stop = 0; stop < 2; ++stop) { // at the call's entry, and at its exit
-        trace(PTRACE_SYSCALL, 0, nullptr);
+        requireForImage(mainThread().resume(process::TracedThread::Until::SystemCall));
         awaitStop(SIGTRAP);
     }
     return processor::systemCallResult(m_registers);
@@ -205,17 +207,13 @@ BlankProcess::Word BlankProcess::keep(std::string_view bytes) {
 }
 
 void BlankProcess::read(Word address, std::span<std::byte> bytes) const {
-    const iovec to{bytes.data(), bytes.size()};
-    const iovec from{reinterpret_cast<void*>(address), bytes.size()};
-    if (::process_vm_readv(m_pid, &to, 1, &from, 1, 0) != std::ssize(bytes)) {
+    if (!process::readDirectly(m_pid, address, bytes.data(), bytes.size())) {
         throw ImageError::ofSystem("its restored memory cannot be read");
     }
 }
 
 void BlankProcess::write(Word address, std::string_view bytes) const {
-    const iovec from{const_cast<char*>(bytes.data()), bytes.size()};
-    const iovec to{reinterpret_cast<void*>(address), bytes.size()};
-    if (::process_vm_writev(m_pid, &from, 1, &to, 1, 0) != std::ssize(bytes)) {
+    if (!process::writeDirectly(m_pid, address, bytes)) {
         throw ImageError::ofSystem("its memory cannot be filled");
     }
 }
@@ -227,13 +225,13 @@ std::optional<BlankProcess::Word> BlankProcess::callFunction(const trace::ImageE
     write(m_registers.sp(), {reinterpret_cast<const char*>(&kReturnAddress), sizeof kReturnAddress});
     writeRegisters();
     // The kernel would reset the action of one of these if it came while it is blocked.
-    const std::uint64_t mask = ~(std::uint64_t{1} << (SIGSEGV - 1) | std::uint64_t{1} << (SIGSYS - 1) |
-                                 std::uint64_t{1} << (SIGTRAP - 1));
-    trace(PTRACE_SETSIGMASK, sizeof mask, &mask);
+    const std::uint64_t mask =
+        ~(process::signalBit(SIGSEGV) | process::signalBit(SIGSYS) | process::signalBit(SIGTRAP));
+    requireForImage(mainThread().setBlockedSignals(mask));
     const std::int64_t deadline = monotonicNs() + kPatienceNs;
     int signal = 0;
     do {
-        trace(PTRACE_CONT, 0, reinterpret_cast<const void*>(std::intptr_t{signal}));
+        requireForImage(mainThread().resume(process::TracedThread::Until::Signal, signal));
         int status = 0;
         while (::waitpid(m_pid, &status, WNOHANG) == 0) {
             if (monotonicNs() > deadline) {
@@ -269,18 +267,18 @@ void BlankProcess::removeScratch() {
 }
 
 void BlankProcess::leaveSystemCall() {
-    ::syscall(SYS_tgkill, m_pid, m_pid, SIGSTOP);
-    trace(PTRACE_CONT, 0, nullptr);
+    process::signalThread(m_pid, m_pid, SIGSTOP);
+    requireForImage(mainThread().resume());
     awaitStop(SIGSTOP);
 }
 
 pid_t BlankProcess::leaveStopped() {
     m_threads.push_back(m_pid);
     for (const pid_t thread : m_threads) { // each finds its signal before it can run an instruction
-        ::syscall(SYS_tgkill, m_pid, thread, SIGSTOP);
+        process::signalThread(m_pid, thread, SIGSTOP);
     }
     for (const pid_t thread : std::exchange(m_threads, {})) {
-        ::ptrace(PTRACE_DETACH, thread, nullptr, nullptr);
+        process::TracedThread(thread).detach();
     }
     return std::exchange(m_pid, 0);
 }
@@ -289,9 +287,9 @@ pid_t BlankProcess::start(const trace::ImageEntry& entry, Word argument) {
     removeScratch();
     processor::prepareEntry(m_registers, entry.entry, argument, entry.stack, entry.threadPointer);
     writeRegisters();
-    const std::uint64_t mask = ~(std::uint64_t{1} << (SIGSYS - 1)); // as Checkpointer::take() has it
-    trace(PTRACE_SETSIGMASK, sizeof mask, &mask);
-    trace(PTRACE_DETACH, 0, nullptr);
+    const std::uint64_t mask = ~process::signalBit(SIGSYS); // as Checkpointer::take() has it
+    requireForImage(mainThread().setBlockedSignals(mask));
+    requireForImage(mainThread().detach());
     return std::exchange(m_pid, 0);
 }
 

@@ -1,6 +1,7 @@
 // A child without memory of its own, whose system calls the agent makes through ptrace.
 #pragma once
 
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/registers.h"
 #include "replay/protocol/checkpoint_image.h"
 
@@ -53,7 +54,7 @@ class BlankProcess {
   private:
     void execute(const ImageProcess& process, const std::string& program);
     void clearMemory(const CheckpointImage& image);
-    void trace(int request, Word address, const void* data) const;
+    [[nodiscard]] process::TracedThread mainThread() const { return process::TracedThread(m_pid); }
     void readRegisters();
     void writeRegisters() const;
     void awaitStop(int signal);

@@ -1,6 +1,6 @@
 #include "replay/agent/images/checkpoint_description.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/agent/images/image_error.h"
 #include "replay/agent/images/process_description.h"
@@ -12,7 +12,7 @@ CheckpointImage describeCheckpoint(const ReplayProcess& process, const trace::Ch
     constexpr std::int64_t kPatienceNs = 30'000'000'000;
     for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
          process.replay().image.ready.load() == 0;) {
-        if (process.pid() <= 0 || hasEnded(process.pid()) || monotonicNs() > deadline) {
+        if (process.pid() <= 0 || process::hasEnded(process.pid()) || monotonicNs() > deadline) {
             throw ImageError("its checkpoint could not be forked: the host is out of memory or processes");
         }
         ::usleep(1000);

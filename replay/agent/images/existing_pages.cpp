@@ -1,70 +1,22 @@
 #include "replay/agent/images/existing_pages.h"
 
 #include "gdbmi/base/process/file_descriptor.h"
+#include "gdbmi/base/process/mapping_details.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/agent/images/image_error.h"
-#include "replay/agent/process_bytes.h"
 
 #include <cstring>
 #include <fcntl.h>
-#include <fstream>
-#include <sstream>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/sysmacros.h>
 
 namespace stopline::agent {
 
 namespace {
 
-/// Reads "MAJOR:MINOR".
-dev_t readDeviceNumber(std::istream& text) {
-    unsigned majorNumber = 0;
-    unsigned minorNumber = 0;
-    char colon = 0;
-    text >> majorNumber >> colon >> minorNumber;
-    return makedev(majorNumber, minorNumber);
-}
-
-SavedMapping parseMappingLine(const std::string& line) {
-    const std::vector<debuginfo::Mapping> parsed = debuginfo::parseMaps(line + '\n');
-    if (parsed.empty()) {
-        throw ImageError("its memory map has an unknown form: " + line);
-    }
-    SavedMapping mapping{parsed.front()};
-    std::istringstream fields(line);
-    std::string range;
-    std::string permissions;
-    std::string offset;
-    fields >> range >> permissions >> offset >> std::hex;
-    mapping.device = readDeviceNumber(fields);
-    fields >> std::dec >> mapping.inode;
-    mapping.readable = permissions.starts_with('r');
-    return mapping;
-}
-
-std::set<dev_t> memoryDevicesOf(pid_t process) {
-    std::set<dev_t> devices;
-    // The kernel's own tmpfs is mounted nowhere.
-    const FileDescriptor unnamed(::memfd_create("stopline-device", MFD_CLOEXEC));
-    if (struct stat status{}; ::fstat(unnamed.get(), &status) == 0) {
-        devices.insert(status.st_dev);
-    }
-    std::ifstream mounts("/proc/" + std::to_string(process) + "/mountinfo");
-    for (std::string line; std::getline(mounts, line);) {
-        if (line.find(" - tmpfs ") != std::string::npos || line.find(" - devtmpfs ") != std::string::npos) {
-            std::istringstream fields(line);
-            std::string id;
-            fields >> id >> id;
-            devices.insert(readDeviceNumber(fields));
-        }
-    }
-    return devices;
-}
-
 /// Nothing if the mapping's path no longer leads to its file.
-std::optional<std::vector<ImageRange>> askFileForData(const SavedMapping& mapping) {
+std::optional<std::vector<ImageRange>> askFileForData(const process::DetailedMapping& mapping) {
     struct stat status {};
     if (::stat(mapping.path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) ||
         status.st_dev != mapping.device || status.st_ino != mapping.inode) {
@@ -92,46 +44,27 @@ std::optional<std::vector<ImageRange>> askFileForData(const SavedMapping& mappin
 
 } // namespace
 
-std::vector<SavedMapping> readDetailedMaps(pid_t process) {
-    std::vector<SavedMapping> mappings;
-    std::ifstream file("/proc/" + std::to_string(process) + "/smaps");
-    for (std::string line; std::getline(file, line);) {
-        const std::string_view name = std::string_view(line).substr(0, line.find(' '));
-        if (!name.ends_with(':')) {
-            mappings.push_back(parseMappingLine(line));
-            continue;
-        }
-        if (mappings.empty()) {
-            continue;
-        }
-        SavedMapping& mapping = mappings.back();
-        const std::uint64_t bytes = std::strtoull(line.c_str() + name.size(), nullptr, 10) * 1024;
-        const bool isHuge = name.ends_with("_Hugetlb:");
-        if (name == "VmFlags:") {
-            mapping.flags = line + ' ';
-        }
-        if (name == "Anonymous:" || name == "Swap:" || isHuge) {
-            mapping.hasOwnPages = mapping.hasOwnPages || bytes != 0;
-        }
-        mapping.mappedBytes += name == "Rss:" || isHuge ? bytes : 0;
-        mapping.swappedBytes += name == "Swap:" ? bytes : 0;
+std::vector<process::DetailedMapping> readDetailedMaps(pid_t process) {
+    process::DetailedMaps maps = process::detailedMapsOf(process);
+    if (!maps.unknownLine.empty()) {
+        throw ImageError("its memory map has an unknown form: " + maps.unknownLine);
     }
-    return mappings;
+    return std::move(maps.mappings);
 }
 
 ExistingPages::ExistingPages(pid_t process, StoppedRank* stopped, const CheckpointImage& image)
-    : m_process(process), m_stopped(stopped), m_memoryDevices(memoryDevicesOf(process)) {
+    : m_process(process), m_stopped(stopped), m_memoryDevices(process::memoryDevicesOf(process)) {
     constexpr std::uint64_t kOffset = offsetof(trace::DataControl, residency);
     if (image.controlBytes >= kOffset + sizeof(trace::ResidencyControl)) {
         m_residencyAddress = image.entry.control + kOffset;
     }
 }
 
-bool ExistingPages::isInMemory(const SavedMapping& mapping) const {
+bool ExistingPages::isInMemory(const process::DetailedMapping& mapping) const {
     return mapping.isFile() && (mapping.hasFlag("ht") || m_memoryDevices.contains(mapping.device));
 }
 
-std::optional<std::vector<ImageRange>> ExistingPages::of(const SavedMapping& mapping) {
+std::optional<std::vector<ImageRange>> ExistingPages::of(const process::DetailedMapping& mapping) {
     if (mapping.mappedBytes == mapping.end - mapping.begin) {
         return std::vector<ImageRange>{{mapping.begin, mapping.end}};
     }
@@ -146,12 +79,10 @@ std::optional<std::vector<ImageRange>> ExistingPages::of(const SavedMapping& map
 }
 
 /// Another process could open an unnamed file through /proc only with privileges.
-std::optional<std::vector<ImageRange>> ExistingPages::askProcess(const SavedMapping& mapping) {
+std::optional<std::vector<ImageRange>> ExistingPages::askProcess(const process::DetailedMapping& mapping) {
     using trace::ResidencyControl;
-    const ProcessBytes memory(m_process);
-    std::uint64_t callEnd = 0;
-    memory.read(m_residencyAddress + offsetof(ResidencyControl, systemCallEnd), sizeof callEnd)
-        .copy(reinterpret_cast<char*>(&callEnd), sizeof callEnd);
+    const process::ProcessMemory memory(m_process);
+    const std::uint64_t callEnd = memory.word(m_residencyAddress + offsetof(ResidencyControl, systemCallEnd));
     const std::uint64_t call = callEnd - processor::kSystemCall.size();
     if (m_residencyAddress == 0 ||
         memory.read(call, processor::kSystemCall.size()) != processor::kSystemCall) {

@@ -2,6 +2,7 @@
 // page, and the process's page table lacks the pages that only other processes have used.
 #pragma once
 
+#include "gdbmi/base/process/mapping_details.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "replay/agent/images/stopped_rank.h"
 
@@ -10,23 +11,8 @@
 
 namespace stopline::agent {
 
-/// An entry of /proc/PID/smaps.
-struct SavedMapping : debuginfo::Mapping {
-    dev_t device = 0;
-    ino_t inode = 0;
-    bool readable = false;
-    bool hasOwnPages = false;
-    std::uint64_t mappedBytes = 0; ///< in the page table
-    std::uint64_t swappedBytes = 0;
-    std::string flags = {};
-
-    [[nodiscard]] bool hasFlag(const std::string& flag) const {
-        return flags.find(' ' + flag + ' ') != std::string::npos;
-    }
-};
-
 /// Throws ImageError.
-[[nodiscard]] std::vector<SavedMapping> readDetailedMaps(pid_t process);
+[[nodiscard]] std::vector<process::DetailedMapping> readDetailedMaps(pid_t process);
 
 class ExistingPages {
   public:
@@ -34,13 +20,13 @@ class ExistingPages {
     ExistingPages(pid_t process, StoppedRank* stopped, const CheckpointImage& image);
 
     /// True for tmpfs and hugetlbfs, which includes anonymous shared memory, memfd and System V segments.
-    [[nodiscard]] bool isInMemory(const SavedMapping& mapping) const;
+    [[nodiscard]] bool isInMemory(const process::DetailedMapping& mapping) const;
     /// The ascending runs of such a mapping whose pages exist. Nothing if the kernel does not tell. Throws
     /// ImageError.
-    [[nodiscard]] std::optional<std::vector<ImageRange>> of(const SavedMapping& mapping);
+    [[nodiscard]] std::optional<std::vector<ImageRange>> of(const process::DetailedMapping& mapping);
 
   private:
-    [[nodiscard]] std::optional<std::vector<ImageRange>> askProcess(const SavedMapping& mapping);
+    [[nodiscard]] std::optional<std::vector<ImageRange>> askProcess(const process::DetailedMapping& mapping);
 
     pid_t m_process;
     StoppedRank* m_stopped;

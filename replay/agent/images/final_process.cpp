@@ -1,7 +1,8 @@
 #include "replay/agent/images/final_process.h"
 
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/agent/images/image_error.h"
-#include "replay/agent/live/traced_thread.h"
 
 #include <algorithm>
 #include <csignal>
@@ -105,10 +106,11 @@ class FinalProcess {
         for (std::size_t i = 0; i < m_ids.size(); ++i) {
             const ImageThread& saved = m_state.threads[i];
             // The kernel kills a process whose filter traps a system call while SIGSYS is blocked.
-            const std::uint64_t blocked = saved.blockedSignals & ~(std::uint64_t{1} << (SIGSYS - 1));
-            if (!TracedThread(m_ids[i]).setRegisters(registersOf(saved)) ||
+            const std::uint64_t blocked = saved.blockedSignals & ~process::signalBit(SIGSYS);
+            const process::TracedThread thread(m_ids[i]);
+            if (!thread.setRegisters(registersOf(saved)) ||
                 !processor::writeVectorRegisters(m_ids[i], saved.vectors) ||
-                ::ptrace(PTRACE_SETSIGMASK, m_ids[i], sizeof blocked, &blocked) != 0) {
+                !thread.setBlockedSignals(blocked)) {
                 throw ImageError::ofSystem("its registers cannot be set");
             }
         }

@@ -1,7 +1,7 @@
 #include "replay/agent/images/flight_service.h"
 
-#include "gdbmi/base/process/agent_process.h"
 #include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/agent/images/checkpoint_description.h"
 #include "replay/agent/images/image_error.h"
@@ -93,7 +93,7 @@ void FlightService::watchTimers() {
         letRankGoOn(true);
     }
     if (m_mustGoOn && m_live.holdsAtNan()) {
-        storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
+        process::storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
     }
 }
 
@@ -107,9 +107,9 @@ void FlightService::resume(const flight::ResumeRequest& request) {
     m_kept.clear();
     if (request.releasesFailures) {
         m_pmixConnection.emplace();
-        storeAndWake(m_control.holdsFailure, 0);
+        process::storeAndWake(m_control.holdsFailure, 0);
     } else if (request.releasesNans) {
-        storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
+        process::storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
     }
 }
 
@@ -256,9 +256,9 @@ void FlightService::stopRank(const flight::KeepRequest& request, flight::Kept& a
 void FlightService::keepCheckpoints(std::uint64_t nearEvent, flight::Kept& answer) {
     trace::LogPosition end = m_logEnd;
     const std::vector<pid_t> pids = m_checkpoints.pids();
-    const std::uint64_t charge = pids.empty() ? 0 : CommitRoom::chargeOf(pids.back());
+    const std::uint64_t charge = pids.empty() ? 0 : process::CommitRoom::chargeOf(pids.back());
     for (const trace::CheckpointInfo& checkpoint : chooseCheckpoints(nearEvent)) {
-        if (!CommitRoom::read().allows(charge * std::uint64_t(launcherPlace().localSize))) {
+        if (!process::CommitRoom::read().allows(charge * std::uint64_t(launcherPlace().localSize))) {
             answer.whyNoCheckpoint = "the host's commit limit has no room to fork its checkpoint";
             return;
         }
@@ -274,7 +274,7 @@ void FlightService::keepCheckpoints(std::uint64_t nearEvent, flight::Kept& answe
 
 std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveRequest& request) {
     CheckpointImage image;
-    ProcessMemory::Source source;
+    MemorySaver::Source source;
     m_jobLimit = m_pauseBegin + std::min(request.mostPauseNs, TimerLimit::kNever - m_pauseBegin);
     if (request.finalState) {
         if (m_live.stopped() == nullptr) {

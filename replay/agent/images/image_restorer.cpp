@@ -2,8 +2,9 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/file_descriptor.h"
+#include "gdbmi/base/process/process_end.h"
 #include "replay/agent/images/blank_process.h"
 #include "replay/agent/images/final_process.h"
 #include "replay/agent/images/image_error.h"
@@ -189,7 +190,7 @@ void awaitRestoredCheckpoint(const trace::CheckpointSlot& slot, pid_t process) {
     constexpr std::int64_t kPatienceNs = 30'000'000'000;
     for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
          slot.state.load() != trace::CheckpointSlot::State::Ready; ::usleep(500)) {
-        if (hasEnded(process) || monotonicNs() > deadline) {
+        if (process::hasEnded(process) || monotonicNs() > deadline) {
             throw ImageError("its restored checkpoint does not run");
         }
     }
@@ -241,7 +242,7 @@ class RankRestorer {
   public:
     RankRestorer(trace::DataControl& control, int controlDescriptor, DataLogFiles& files, ImagePlaces places,
                  std::string folder)
-        : m_control(control), m_controlPath(descriptorPath(controlDescriptor)), m_files(files),
+        : m_control(control), m_controlPath(process::descriptorPath(controlDescriptor)), m_files(files),
           m_places(std::move(places)), m_folder(std::move(folder)) {}
 
     std::unique_ptr<FillingProcess> begin(CheckpointImage image, ImageSource source) {

@@ -38,7 +38,7 @@ void sendImagePiece(Connection& recorder, std::string_view bytes, std::uint64_t 
 
 } // namespace
 
-ImageWriter::ImageWriter(CheckpointImage image, std::string key, const ProcessMemory::Source& source,
+ImageWriter::ImageWriter(CheckpointImage image, std::string key, const MemorySaver::Source& source,
                          const OwnLibraries& libraries, const DataLogFiles& log)
     : m_image(std::move(image)), m_key(std::move(key)), m_memory(source), m_libraries(libraries), m_log(log) {
     if (m_image.age == 0) {

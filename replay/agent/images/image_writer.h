@@ -15,7 +15,7 @@ class ImageWriter {
   public:
     /// Completes the description from the process, which must not run until the writer is over. Throws
     /// ImageError.
-    ImageWriter(CheckpointImage image, std::string key, const ProcessMemory::Source& source,
+    ImageWriter(CheckpointImage image, std::string key, const MemorySaver::Source& source,
                 const OwnLibraries& libraries, const DataLogFiles& log);
     ~ImageWriter();
     ImageWriter(const ImageWriter&) = delete;
@@ -44,7 +44,7 @@ class ImageWriter {
 
     CheckpointImage m_image;
     std::string m_key;
-    ProcessMemory m_memory;
+    MemorySaver m_memory;
     const OwnLibraries& m_libraries;
     const DataLogFiles& m_log;
     std::string m_sourceOfPiece;

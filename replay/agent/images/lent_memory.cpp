@@ -2,6 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/process/file_descriptor.h"
+#include "gdbmi/base/process/mapping_details.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/agent/images/existing_pages.h"
 #include "replay/agent/images/image_error.h"
 #include "tracelib/format/logs/data_log.h"
@@ -31,10 +33,9 @@ std::vector<trace::LentRange> readLentRanges(pid_t rank, const trace::PauseContr
         throw ImageError("its shared memory is too fragmented");
     }
     std::vector<trace::LentRange> ranges(control.lentCount);
-    const FileDescriptor memory(
-        ::open(("/proc/" + std::to_string(rank) + "/mem").c_str(), O_RDONLY | O_CLOEXEC));
+    const process::ProcessMemory memory(rank, process::ProcessMemory::Access::ReadOnly);
     const std::size_t bytes = std::span(ranges).size_bytes();
-    if (::pread(memory.get(), ranges.data(), bytes, off_t(control.lentAddress)) != ssize_t(bytes)) {
+    if (memory.readInto(control.lentAddress, {reinterpret_cast<char*>(ranges.data()), bytes}) != bytes) {
         throw ImageError::ofSystem("its memory cannot be opened");
     }
     std::ranges::sort(ranges, {}, &trace::LentRange::begin);
@@ -78,10 +79,11 @@ void LentMemory::nameSources(pid_t rank) {
     if (bytesOfMapping.empty()) {
         return;
     }
-    const std::vector<SavedMapping> mappings = readDetailedMaps(rank);
+    const std::vector<process::DetailedMapping> mappings = readDetailedMaps(rank);
     std::map<std::uint64_t, std::string> sources; // the first part names its whole mapping
     for (Part& part : m_parts) {
-        const auto found = std::ranges::upper_bound(mappings, part.range.begin, {}, &SavedMapping::end);
+        const auto found =
+            std::ranges::upper_bound(mappings, part.range.begin, {}, &process::DetailedMapping::end);
         if (bytesOfMapping.contains(part.mapping) && found != mappings.end()) {
             const std::uint64_t offset = found->offset + (part.range.begin - found->begin);
             const std::string name = std::to_string(found->device) + '-' + std::to_string(found->inode) +

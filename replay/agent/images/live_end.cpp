@@ -1,7 +1,9 @@
 #include "replay/agent/images/live_end.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/stopped_process.h"
 #include "replay/agent/images/image_error.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "tracelib/format/control/recorder_holds.h"
@@ -18,7 +20,7 @@ void LiveEnd::stop(bool jobGoesOn) {
     constexpr useconds_t kBetweenAttemptsUs = 500;
     const trace::MappingHeader& header = m_mapping.guard().header();
     const pid_t pid = header.pid.load();
-    if (pid <= 0 || hasEnded(pid) || !isDescendant(pid)) {
+    if (pid <= 0 || process::hasEnded(pid) || !process::isDescendant(pid)) {
         throw ImageError("its process has ended");
     }
     if (m_control.end.entry == 0) {
@@ -67,7 +69,7 @@ bool LiveEnd::holdsAtNan() const {
 
 bool LiveEnd::handlesTermination() const {
     const pid_t pid = m_mapping.guard().header().pid.load();
-    return !isAtEnd() && pid > 0 && !hasEnded(pid) &&
+    return !isAtEnd() && pid > 0 && !process::hasEnded(pid) &&
            (m_control.end.handlesTermination.load() != 0 || awaitsTermination(pid));
 }
 
@@ -88,7 +90,7 @@ std::string LiveEnd::whyRelease() const {
 }
 
 void LiveEnd::update() {
-    StoppedRank::releaseLate(m_lateThreads);
+    process::StoppedProcess::releaseLate(m_lateThreads);
     reportBlockedHandler();
 }
 
@@ -99,7 +101,7 @@ void LiveEnd::reportBlockedHandler() {
     const pid_t thread = m_control.end.handlingThread.load();
     const bool mayBeBlocked = thread > 0 && m_stopped == nullptr && !isAtEnd() &&
                               (m_control.holdsFailure.load() & trace::kHoldAtFailure) != 0 &&
-                              isDescendant(thread);
+                              process::isDescendant(thread);
     const int signal = mayBeBlocked ? signalOfBlockedHandler(thread, m_control.end.handledFrame.load()) : 0;
     if (!isCrashSignal(signal)) {
         m_blockedSince = 0;

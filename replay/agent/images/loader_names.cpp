@@ -1,16 +1,16 @@
 #include "replay/agent/images/loader_names.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/agent/images/image_error.h"
-#include "replay/agent/process_bytes.h"
 
 #include <algorithm>
 #include <climits>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <link.h>
-#include <sstream>
 
 namespace stopline::agent {
 
@@ -27,28 +27,15 @@ T readObject(const BlankProcess& process, Word address) {
 
 /// Zeros where the memory cannot be read.
 template <typename T>
-T readObject(const ProcessBytes& process, Word address) {
-    T value{};
-    process.read(address, sizeof value).copy(reinterpret_cast<char*>(&value), sizeof value);
-    return value;
-}
-
-Word auxiliaryValue(const std::string& bytes, Word type) {
-    for (std::size_t at = 0; at + sizeof(Elf64_auxv_t) <= bytes.size(); at += sizeof(Elf64_auxv_t)) {
-        Elf64_auxv_t entry{};
-        std::memcpy(&entry, bytes.data() + at, sizeof entry);
-        if (entry.a_type == type) {
-            return entry.a_un.a_val;
-        }
-    }
-    return 0;
+T readObject(const process::ProcessMemory& process, Word address) {
+    return process.object<T>(address);
 }
 
 /// The address of the first link_map, which the program's DT_DEBUG entry leads to; 0 if there is none.
 Word findLoaderList(const auto& process, const std::string& auxiliary) {
-    const Word headers = auxiliaryValue(auxiliary, AT_PHDR);
+    const Word headers = process::auxiliaryValue(auxiliary, AT_PHDR);
     Word bias = 0;
-    for (Word i = 0, count = auxiliaryValue(auxiliary, AT_PHNUM); i < count; ++i) {
+    for (Word i = 0, count = process::auxiliaryValue(auxiliary, AT_PHNUM); i < count; ++i) {
         const auto header = readObject<Elf64_Phdr>(process, headers + i * sizeof(Elf64_Phdr));
         bias = header.p_type == PT_PHDR ? headers - header.p_vaddr : bias; // it precedes the other entries
         for (Word at = 0; header.p_type == PT_DYNAMIC && at < header.p_memsz; at += sizeof(Elf64_Dyn)) {
@@ -77,7 +64,7 @@ std::string loaderNameOf(const BlankProcess& process, Word entry) {
 /// A name in /proc goes with its process, and an update can turn a symbolic link to another version.
 bool leadsTo(const std::string& name, const std::string& file) {
     std::error_code ignored;
-    return name.starts_with('/') && !name.starts_with("/proc/") &&
+    return name.starts_with('/') && !process::isInProc(name) &&
            std::filesystem::equivalent(name, file, ignored);
 }
 
@@ -85,11 +72,9 @@ bool leadsTo(const std::string& name, const std::string& file) {
 
 std::vector<std::string> loadedLibraries(pid_t process) {
     constexpr int kMostEntries = 10'000; // damage can make a cycle
-    const ProcessBytes memory(process);
-    std::ostringstream auxiliary;
-    auxiliary << std::ifstream("/proc/" + std::to_string(process) + "/auxv").rdbuf();
+    const process::ProcessMemory memory(process);
     std::vector<std::string> names;
-    Word address = findLoaderList(memory, auxiliary.str());
+    Word address = findLoaderList(memory, process::auxiliaryVectorOf(process));
     for (int seen = 0; address != 0 && seen < kMostEntries; ++seen) {
         const auto entry = readObject<link_map>(memory, address);
         const std::string bytes = memory.read(reinterpret_cast<Word>(entry.l_name), PATH_MAX);

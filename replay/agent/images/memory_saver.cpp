@@ -1,6 +1,6 @@
 #include "replay/agent/images/memory_saver.h"
 
-#include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/mapping_details.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/agent/images/existing_pages.h"
@@ -87,11 +87,10 @@ bool isTransportSegment(const std::string& path) {
 /// Decides which pages an image has.
 class MemorySurvey {
   public:
-    MemorySurvey(const ProcessMemory& memory, const OwnLibraries& own, CheckpointImage& image,
+    MemorySurvey(const MemorySaver& memory, const OwnLibraries& own, CheckpointImage& image,
                  StoppedRank* stopped = nullptr)
         : m_memory(memory), m_own(own), m_image(image), m_existing(memory.pid(), stopped, image),
-          m_pageMap(
-              ::open(("/proc/" + std::to_string(memory.pid()) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)) {
+          m_pageMap(memory.pid()) {
         if (!m_pageMap.valid()) {
             throw ImageError::ofSystem("its memory cannot be opened");
         }
@@ -100,7 +99,7 @@ class MemorySurvey {
     /// Returns the place of the vDSO.
     ImageRange run() {
         ImageRange vdso;
-        for (const SavedMapping& mapping : readDetailedMaps(m_memory.pid())) {
+        for (const process::DetailedMapping& mapping : readDetailedMaps(m_memory.pid())) {
             if (mapping.path == "[vdso]") {
                 vdso = {mapping.begin, mapping.end};
             } else if (mapping.path == "[heap]" && m_image.isFinalState()) {
@@ -119,7 +118,7 @@ class MemorySurvey {
         const std::vector<ImageRegion> ofChild = m_image.regions;
         const auto beginOf = [](const ImageRegion& region) { return region.range.begin; };
         std::vector<ImageRange> added;
-        for (const SavedMapping& mapping : readDetailedMaps(m_memory.pid())) {
+        for (const process::DetailedMapping& mapping : readDetailedMaps(m_memory.pid())) {
             // The child can have used the addresses for mappings of its own.
             const auto after = std::ranges::lower_bound(ofChild, mapping.end, {}, beginOf);
             const bool isFree = after == ofChild.begin() || std::prev(after)->range.end <= mapping.begin;
@@ -167,7 +166,7 @@ class MemorySurvey {
     static constexpr off_t kMostCopiedFileBytes = 16 << 20;
 
     /// A checkpoint has private copies of these, but the live process shares them.
-    [[nodiscard]] static Contents contentsOfShared(const SavedMapping& mapping) {
+    [[nodiscard]] static Contents contentsOfShared(const process::DetailedMapping& mapping) {
         const bool isDevice = mapping.flags.find(" io ") != std::string::npos ||
                               mapping.flags.find(" pf ") != std::string::npos;
         if (!mapping.readable || !mapping.isFile() || isDevice || isTransportSegment(mapping.path)) {
@@ -182,7 +181,7 @@ class MemorySurvey {
         return S_ISREG(status.st_mode) && isSmall ? Contents::Whole : Contents::None;
     }
 
-    [[nodiscard]] Contents contentsOf(const SavedMapping& mapping) const {
+    [[nodiscard]] Contents contentsOf(const process::DetailedMapping& mapping) const {
         if (mapping.path.starts_with("[vvar")) {
             return Contents::None;
         }
@@ -213,20 +212,20 @@ class MemorySurvey {
         return mapping.readable ? Contents::Whole : Contents::OwnPages;
     }
 
-    std::uint64_t fileOf(const SavedMapping& mapping) {
+    std::uint64_t fileOf(const process::DetailedMapping& mapping) {
         const auto known = std::ranges::find(m_image.files, mapping.path, &ImageFile::path);
         if (known != m_image.files.end()) {
             return static_cast<std::uint64_t>(known - m_image.files.begin());
         }
         std::string source = m_own.sourceOf(mapping.path);
         if (source.empty()) {
-            source = mapping.deleted ? debuginfo::pathOfDeleted(m_memory.pid(), mapping) : mapping.path;
+            source = mapping.deleted ? process::pathOfDeleted(m_memory.pid(), mapping) : mapping.path;
         }
         m_image.files.push_back({mapping.path, fileIdentity(source)});
         return m_image.files.size() - 1;
     }
 
-    void addMapping(const SavedMapping& mapping) {
+    void addMapping(const process::DetailedMapping& mapping) {
         Contents contents = contentsOf(mapping);
         std::optional<std::vector<ImageRange>> existing;
         if (contents == Contents::Whole && m_existing.isInMemory(mapping)) {
@@ -310,20 +309,14 @@ class MemorySurvey {
     }
 
     [[nodiscard]] std::vector<std::uint64_t> ownPages(ImageRange block) const {
-        constexpr std::uint64_t kPresent = std::uint64_t{1} << 63;
-        constexpr std::uint64_t kSwapped = std::uint64_t{1} << 62;
-        constexpr std::uint64_t kOfFile = std::uint64_t{1} << 61;
-        constexpr std::uint64_t kGuard = std::uint64_t{1} << 58; // counts as swapped, and cannot be read
-        std::array<std::uint64_t, kBlockPages> entries{};
-        const std::size_t bytes = block.bytes() / machine::pageBytes() * sizeof entries[0];
-        const auto offset = static_cast<off_t>(block.begin / machine::pageBytes() * sizeof entries[0]);
-        if (::pread(m_pageMap.get(), entries.data(), bytes, offset) != ssize_t(bytes)) {
+        std::array<process::PageState, kBlockPages> states{};
+        if (!m_pageMap.read(block.begin, std::span(states).first(block.bytes() / machine::pageBytes()))) {
             throw ImageError("its process has ended while it was read");
         }
         std::vector<std::uint64_t> pages = allPages(block);
         std::erase_if(pages, [&](std::uint64_t page) {
-            const std::uint64_t entry = entries[(page - block.begin) / machine::pageBytes()];
-            return (entry & (kPresent | kSwapped)) == 0 || (entry & (kOfFile | kGuard)) != 0;
+            const process::PageState state = states[(page - block.begin) / machine::pageBytes()];
+            return !state.isPresentOrSwapped() || state.isOfFile() || state.isGuard();
         });
         return pages;
     }
@@ -352,26 +345,25 @@ class MemorySurvey {
         pages = std::move(needed);
     }
 
-    const ProcessMemory& m_memory;
+    const MemorySaver& m_memory;
     const OwnLibraries& m_own;
     CheckpointImage& m_image;
     ExistingPages m_existing;
-    FileDescriptor m_pageMap;
+    process::PageMap m_pageMap;
 };
 
 } // namespace
 
-ProcessMemory::ProcessMemory(const Source& source)
-    : m_source(source),
-      m_file(::open(("/proc/" + std::to_string(source.process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)),
-      m_parent(source.parent != 0 ? std::make_unique<ProcessMemory>(Source{.process = source.parent})
+MemorySaver::MemorySaver(const Source& source)
+    : m_source(source), m_memory(source.process, process::ProcessMemory::Access::ReadOnly),
+      m_parent(source.parent != 0 ? std::make_unique<MemorySaver>(Source{.process = source.parent})
                                   : nullptr) {
-    if (!m_file.valid()) {
+    if (!m_memory.valid()) {
         throw ImageError::ofSystem("its memory cannot be opened");
     }
 }
 
-void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
+void MemorySaver::describe(const OwnLibraries& own, CheckpointImage& image) {
     const ImageRange vdso = MemorySurvey(*this, own, image, m_source.stopped).run();
     if (vdso.bytes() != 0) {
         std::string bytes(vdso.bytes(), '\0');
@@ -387,14 +379,13 @@ void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
     }
 }
 
-/// process_vm_readv is faster, but it pins the pages. Since Linux 5.19 that copies each page that the process
-/// shares with a fork, which would double the memory of the job.
-std::size_t ProcessMemory::read(std::uint64_t address, std::span<char> bytes) const {
-    const ssize_t got = ::pread(m_file.get(), bytes.data(), bytes.size(), off_t(address));
-    return static_cast<std::size_t>(std::max<ssize_t>(got, 0));
+/// readQuickly() would copy each page that the process shares with a fork, and so double the memory of the
+/// job.
+std::size_t MemorySaver::read(std::uint64_t address, std::span<char> bytes) const {
+    return m_memory.readInto(address, bytes);
 }
 
-void ProcessMemory::copy(std::uint64_t address, std::span<char> bytes) const {
+void MemorySaver::copy(std::uint64_t address, std::span<char> bytes) const {
     const auto excluded = std::ranges::upper_bound(m_excluded, address, {}, &ImageRange::end);
     if (m_vdso.begin <= address && address < m_vdso.end) {
         m_portableVdso.copy(bytes.data(), bytes.size(), address - m_vdso.begin);

@@ -1,6 +1,6 @@
-// Reads the memory of a process that does not run, for its image.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/agent/images/lent_memory.h"
 #include "replay/agent/images/own_libraries.h"
 #include "replay/agent/images/stopped_rank.h"
@@ -11,8 +11,9 @@
 
 namespace stopline::agent {
 
-/// All members throw ImageError.
-class ProcessMemory {
+/// Reads the memory of a process for its image. The writer of that image owns it. The process must not run
+/// meanwhile. All members throw ImageError.
+class MemorySaver {
   public:
     struct Source {
         pid_t process = 0;
@@ -25,7 +26,7 @@ class ProcessMemory {
         std::function<void()> checkTime = [] {};
     };
 
-    explicit ProcessMemory(const Source& source);
+    explicit MemorySaver(const Source& source);
 
     /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
     void describe(const OwnLibraries& own, CheckpointImage& image);
@@ -42,10 +43,10 @@ class ProcessMemory {
 
   private:
     Source m_source;
-    FileDescriptor m_file;
+    process::ProcessMemory m_memory;
     ImageRange m_vdso;
     std::string m_portableVdso; ///< takes its place
-    std::unique_ptr<ProcessMemory> m_parent;
+    std::unique_ptr<MemorySaver> m_parent;
     std::vector<ImageRange> m_excluded; ///< ascending
 };
 

@@ -1,6 +1,7 @@
 #include "replay/agent/images/own_libraries.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "replay/agent/images/image_error.h"
 
@@ -22,7 +23,7 @@ void OwnLibraries::hold(const std::string& path) {
 std::string OwnLibraries::sourceOf(const std::string& mapped) const {
     for (const auto* files : {&m_files, &m_usersFiles}) {
         if (const auto found = files->find(mapped); found != files->end()) {
-            return descriptorPath(found->second.get());
+            return process::descriptorPath(found->second.get());
         }
     }
     return {};
@@ -30,12 +31,12 @@ std::string OwnLibraries::sourceOf(const std::string& mapped) const {
 
 void OwnLibraries::holdUsersCode(pid_t process) {
     constexpr std::size_t kMostFiles = 384; // each takes a descriptor
-    for (const debuginfo::Mapping& code : debuginfo::mapsOf(process)) {
+    for (const process::Mapping& code : process::mapsOf(process)) {
         if (!code.isCode() || code.deleted || m_usersFiles.size() >= kMostFiles ||
             !sourceOf(code.path).empty()) {
             continue;
         }
-        const std::string path = "/proc/" + std::to_string(process) + "/root" + code.path;
+        const std::string path = process::pathSeenBy(process, code.path);
         if (debuginfo::ElfFile(path).valid()) {
             m_usersFiles[code.path] = FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
         }
@@ -44,11 +45,11 @@ void OwnLibraries::holdUsersCode(pid_t process) {
 
 std::vector<CarriedFile> OwnLibraries::save(pid_t process,
                                             const std::function<void(std::string_view)>& sink) const {
-    const std::vector<debuginfo::Mapping> mappings = debuginfo::mapsOf(process);
+    const std::vector<process::Mapping> mappings = process::mapsOf(process);
     std::vector<CarriedFile> carried;
     std::string block(std::size_t{1} << 20, '\0');
     for (const auto& [path, file] : m_files) {
-        if (std::ranges::find(mappings, path, &debuginfo::Mapping::path) == mappings.end()) {
+        if (std::ranges::find(mappings, path, &process::Mapping::path) == mappings.end()) {
             continue;
         }
         std::uint64_t bytes = 0;

@@ -1,6 +1,7 @@
 #include "replay/agent/live/agent_modules.h"
 
-#include "gdbmi/base/process/held_file.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/base/process/process_maps.h"
 
@@ -14,11 +15,11 @@ namespace {
 
 /// The code that two looks in a row have seen; empty when the process is ending, or maps code all the time. The kernel
 /// gives a map out in pieces: that of a process that ends meanwhile breaks off between them.
-std::vector<debuginfo::Mapping> steadyCode(pid_t pid, std::vector<debuginfo::Mapping> before) {
+std::vector<process::Mapping> steadyCode(pid_t pid, std::vector<process::Mapping> before) {
     constexpr int kLooks = 4;
     for (int look = 0; look < kLooks; ++look) {
-        std::vector<debuginfo::Mapping> code = debuginfo::mapsOf(pid);
-        std::erase_if(code, [](const debuginfo::Mapping& mapping) { return !mapping.isCode(); });
+        std::vector<process::Mapping> code = process::mapsOf(pid);
+        std::erase_if(code, [](const process::Mapping& mapping) { return !mapping.isCode(); });
         if ((look > 0 || !code.empty()) && code == before) {
             return code;
         }
@@ -52,16 +53,16 @@ std::optional<std::string> ModuleReader::buildIdAt(const std::string& path) {
 }
 
 std::string ModuleReader::read(pid_t pid) {
-    std::vector<debuginfo::Mapping> mappings = steadyCode(pid, m_lastCode);
+    std::vector<process::Mapping> mappings = steadyCode(pid, m_lastCode);
     if (mappings == m_lastCode) {
         return m_lastText;
     }
     std::ostringstream text;
     text << std::hex << std::setfill('0');
-    for (const debuginfo::Mapping& code : mappings) {
-        const std::string held = code.deleted ? heldFileOf(::getpid(), code.path) : std::string(); // see OwnLibraries
-        const auto build = code.deleted ? debuginfo::ElfFile(held.empty() ? debuginfo::pathOfDeleted(pid, code) : held).buildId()
-                                        : buildIdAt("/proc/" + std::to_string(pid) + "/root" + code.path);
+    for (const process::Mapping& code : mappings) {
+        const std::string held = code.deleted ? process::heldFileOf(::getpid(), code.path) : std::string(); // see OwnLibraries
+        const auto build = code.deleted ? debuginfo::ElfFile(held.empty() ? process::pathOfDeleted(pid, code) : held).buildId()
+                                        : buildIdAt(process::pathSeenBy(pid, code.path));
         if (!build) {
             return {}; // the way through a process that is just ending leads nowhere: what was seen of it before stays
         }

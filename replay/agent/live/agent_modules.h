@@ -24,7 +24,7 @@ class ModuleReader {
     [[nodiscard]] std::optional<std::string> buildIdAt(const std::string& path);
 
     std::map<std::string, std::string> m_known; ///< by path, device, inode, size and time
-    std::vector<debuginfo::Mapping> m_lastCode;
+    std::vector<process::Mapping> m_lastCode;
     std::string m_lastText; ///< describes m_lastCode
 };
 

@@ -1,9 +1,11 @@
 #include "replay/agent/live/agent_spawn.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/gdb/environment/gdb_environment.h"
 #include "tracelib/format/mapping.h"
 #include "gdbmi/base/process/host_limits.h"
-#include "gdbmi/base/process/agent_process.h"
 #include "replay/protocol/agent_protocol.h"
 
 #include <cerrno>
@@ -184,9 +186,9 @@ void dieWithParent(pid_t parent) {
 /// The guard's work on a kernel without pidfds.
 [[noreturn]] void guardByPolling(pid_t agent, pid_t victim) {
     constexpr int kStepMs = 100;
-    closeDescriptorsFrom(0);
-    while (!hasEnded(victim)) {
-        if (hasEnded(agent)) {
+    process::closeDescriptorsFrom(0);
+    while (!process::hasEnded(victim)) {
+        if (process::hasEnded(agent)) {
             ::kill(victim, SIGKILL);
             break;
         }
@@ -303,11 +305,11 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
                                             "-iex",    "set debug-file-directory /nonexistent"};
     // gdb starts a thread for each processor, and the host may have two gdbs for each of them.
     const auto processors = static_cast<std::uint64_t>(::sysconf(_SC_NPROCESSORS_ONLN));
-    if (const std::uint64_t ample = 4 * processors * processors + 256; freeTasks(ample) < ample) {
+    if (const std::uint64_t ample = 4 * processors * processors + 256; process::freeTasks(ample) < ample) {
         texts.insert(texts.end(), {"-iex", "maintenance set worker-threads 0"});
     }
     std::error_code ignored;
-    const auto printers = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline_init.py");
+    const std::string printers = process::besideOwnProgram("stopline_init.py");
     if (std::filesystem::exists(printers, ignored)) {
         texts.insert(texts.end(), {"-ix", printers});
     }
@@ -325,7 +327,7 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
         ::dup2(mi[1], STDOUT_FILENO);
         ::dup2(errors[1], STDERR_FILENO);
         // What the launcher passes on to the rank must see its end when the rank closes it.
-        closeDescriptorsFrom(3);
+        process::closeDescriptorsFrom(3);
         // A gdb that aborts leaves no core file in the user's directory.
         const rlimit noCore{0, 0};
         ::setrlimit(RLIMIT_CORE, &noCore);
@@ -347,9 +349,9 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
 }
 
 void guardAgainstOwnDeath(pid_t victim) {
-    const int victimFd = openPidfd(victim);
+    const int victimFd = process::openPidfd(victim);
     const pid_t own = ::getpid();
-    const int ownFd = openPidfd(own);
+    const int ownFd = process::openPidfd(own);
     // Two forks, so that the guard is nobody's child to wait for and lives on when the agent's group is
     // killed.
     const pid_t middle = ::fork();
@@ -363,14 +365,14 @@ void guardAgainstOwnDeath(pid_t victim) {
         }
         ::dup2(victimFd, 0);
         ::dup2(ownFd, 1);
-        closeDescriptorsFrom(2);
+        process::closeDescriptorsFrom(2);
         while (true) {
             pollfd waits[2] = {{0, POLLIN, 0}, {1, POLLIN, 0}};
             if (::poll(waits, 2, -1) < 0) {
                 continue;
             }
             if (waits[1].revents != 0 && waits[0].revents == 0) {
-                killProcess(0, victim);
+                process::killProcess(0, victim);
             }
             if (waits[0].revents != 0 || waits[1].revents != 0) {
                 ::_exit(0);

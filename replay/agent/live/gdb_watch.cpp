@@ -1,12 +1,13 @@
 #include "replay/agent/live/gdb_watch.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/agent/live/rank_rescue.h"
 
 #include <csignal>
 #include <cstring>
 #include <map>
-#include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,7 +25,7 @@ std::map<pid_t, pid_t>& debuggees() {
 
 void watchGdb(pid_t gdb, pid_t debuggee) {
     if (gdb > 0 && debuggees().insert_or_assign(gdb, debuggee).second) {
-        ::ptrace(PTRACE_SEIZE, gdb, nullptr, long{PTRACE_O_TRACEEXIT});
+        process::TracedThread(gdb).seize({.exits = true});
     }
 }
 
@@ -33,31 +34,28 @@ bool isWatchedGdb(pid_t pid) {
 }
 
 void resumeWatchedGdb(pid_t gdb, int status) {
-    const int event = status >> 16;
-    long signal = event == 0 ? WSTOPSIG(status) : 0;
-    if (event == PTRACE_EVENT_STOP && WSTOPSIG(status) != SIGTRAP) {
-        ::ptrace(PTRACE_LISTEN, gdb, nullptr, nullptr); // it stays stopped until SIGCONT
-        return;
-    }
-    if (event == PTRACE_EVENT_EXIT) {
-        if (const auto entry = debuggees().extract(gdb); entry && tracerOf(entry.mapped()) == gdb) {
+    const process::WaitStatus stop(status);
+    const process::TracedThread traced(gdb);
+    if (stop.event() == process::WaitStatus::Event::Exit) {
+        if (const auto entry = debuggees().extract(gdb); entry && process::tracerOf(entry.mapped()) == gdb) {
             stopAllThreads(entry.mapped());
         }
     }
-    if (signal == SIGTERM || signal == SIGHUP) {
-        signal = SIGKILL; // gdb would detach before it exits
+    if (stop.undeliveredSignal() == SIGTERM || stop.undeliveredSignal() == SIGHUP) {
+        traced.resume(process::TracedThread::Until::Signal, SIGKILL); // gdb would detach before it exits
+    } else {
+        traced.passOn(stop);
     }
-    ::ptrace(PTRACE_CONT, gdb, nullptr, signal);
 }
 
 void killWatchedGdb(pid_t gdb) {
     constexpr int kLooks = 2000;
     constexpr useconds_t kLookUs = 250;
-    const bool watched = debuggees().erase(gdb) > 0 && tracerOf(gdb) == ::getpid();
+    const bool watched = debuggees().erase(gdb) > 0 && process::tracerOf(gdb) == ::getpid();
     ::kill(gdb, SIGKILL);
-    // PTRACE_DETACH succeeds once gdb is at its exit stop.
+    // Detaching succeeds once gdb is at its exit stop.
     for (int look = 0; watched && look < kLooks; ++look) {
-        if (::ptrace(PTRACE_DETACH, gdb, nullptr, nullptr) == 0 || hasEnded(gdb)) {
+        if (process::TracedThread(gdb).detach() || process::hasEnded(gdb)) {
             return;
         }
         ::usleep(kLookUs);

@@ -1,7 +1,9 @@
 #include "replay/agent/live/leftover_breakpoints.h"
 
 #include "gdbmi/base/process/file_descriptor.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/processor.h"
 #include "tracelib/machine/machine.h"
 
@@ -16,21 +18,13 @@ namespace {
 
 using CodePage = std::vector<std::uint8_t>;
 
-FileDescriptor openForRescue(const std::string& path, int flags) {
-    return FileDescriptor(::open(path.c_str(), flags | O_CLOEXEC));
-}
-
 /// The pages that are private copies, and so have been written to. All pages if the kernel does not tell.
-std::vector<std::uint64_t> writtenPages(int pagemap, const debuginfo::Mapping& code) {
-    constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
-    constexpr std::uint64_t kOfFile = 1ULL << 61;
-    std::vector<std::uint64_t> entries((code.end - code.begin) / machine::pageBytes());
-    const std::size_t bytes = entries.size() * sizeof(std::uint64_t);
-    const auto first = static_cast<off_t>(code.begin / machine::pageBytes() * sizeof(std::uint64_t));
-    const bool known = ::pread(pagemap, entries.data(), bytes, first) == static_cast<ssize_t>(bytes);
+std::vector<std::uint64_t> writtenPages(const process::PageMap& pageMap, const process::Mapping& code) {
+    std::vector<process::PageState> states((code.end - code.begin) / machine::pageBytes());
+    const bool known = pageMap.read(code.begin, states);
     std::vector<std::uint64_t> pages;
-    for (std::size_t i = 0; i < entries.size(); ++i) {
-        if (!known || ((entries[i] & kPresentOrSwapped) != 0 && (entries[i] & kOfFile) == 0)) {
+    for (std::size_t i = 0; i < states.size(); ++i) {
+        if (!known || (states[i].isPresentOrSwapped() && !states[i].isOfFile())) {
             pages.push_back(code.begin + i * machine::pageBytes());
         }
     }
@@ -58,21 +52,21 @@ void findBreakpoints(const CodePage& memory, const CodePage& file, std::uint64_t
 } // namespace
 
 RemovedBreakpoints removeLeftoverBreakpoints(pid_t pid) {
-    const std::string process = "/proc/" + std::to_string(pid);
-    const FileDescriptor memory = openForRescue(process + "/mem", O_RDWR);
-    const FileDescriptor pagemap = openForRescue(process + "/pagemap", O_RDONLY);
+    const process::ProcessMemory memory(pid);
+    const process::PageMap pageMap(pid);
     RemovedBreakpoints found;
-    for (const debuginfo::Mapping& code : debuginfo::mapsOf(pid)) {
+    for (const process::Mapping& code : process::mapsOf(pid)) {
         if (!code.isCode() || code.shared || code.writable) {
             continue;
         }
-        const FileDescriptor file = openForRescue(
-            code.deleted ? debuginfo::pathOfDeleted(pid, code) : process + "/root" + code.path, O_RDONLY);
-        for (const std::uint64_t page : writtenPages(pagemap.get(), code)) {
+        const std::string path =
+            code.deleted ? process::pathOfDeleted(pid, code) : process::pathSeenBy(pid, code.path);
+        const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        for (const std::uint64_t page : writtenPages(pageMap, code)) {
             CodePage now(machine::pageBytes());
             CodePage original(machine::pageBytes());
             const auto offset = static_cast<off_t>(code.offset + page - code.begin);
-            if (::pread(memory.get(), now.data(), now.size(), static_cast<off_t>(page)) > 0 &&
+            if (memory.readInto(page, {reinterpret_cast<char*>(now.data()), now.size()}) > 0 &&
                 ::pread(file.get(), original.data(), original.size(), offset) > 0) {
                 findBreakpoints(now, original, page, found);
             } else {
@@ -81,8 +75,8 @@ RemovedBreakpoints removeLeftoverBreakpoints(pid_t pid) {
         }
     }
     for (const auto& [address, byte] : found.originals) {
-        if (::pwrite(memory.get(), &byte, 1, static_cast<off_t>(address)) != 1) {
-            found.uncheckedFile = process + "/mem";
+        if (!memory.write(address, std::string(1, char(byte)))) {
+            found.uncheckedFile = process::folderOf(pid) + "/mem";
         }
     }
     return found;

@@ -1,6 +1,7 @@
 #include "replay/agent/live/pmix_connection.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/process_end.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -40,13 +41,11 @@ FileDescriptor copyPmixConnection(pid_t rank) {
     if (port == 0) {
         return {};
     }
-    const FileDescriptor process(openPidfd(rank));
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry("/proc/" + std::to_string(rank) + "/fd", error), last;
-         entry != last; entry.increment(error)) {
-        if (entry->is_socket(error)) {
-            FileDescriptor copy(
-                int(::syscall(kPidfdGetfd, process.get(), std::stoi(entry->path().filename()), 0)));
+    const FileDescriptor process(process::openPidfd(rank));
+    for (const int descriptor : process::descriptorsOf(rank)) {
+        if (std::error_code ignored;
+            std::filesystem::is_socket(process::descriptorLink(rank, descriptor), ignored)) {
+            FileDescriptor copy(int(::syscall(kPidfdGetfd, process.get(), descriptor, 0)));
             if (peerPortOf(copy.get()) == port) {
                 return copy;
             }

@@ -10,7 +10,7 @@ namespace stopline::agent {
 void RankHolds::lift(trace::DataControl& control, bool lifted) {
     if (const std::uint32_t holds = control.holdsFailure.load(); lifted && holds != 0) {
         m_lifted = holds;
-        storeAndWake(control.holdsFailure, 0);
+        process::storeAndWake(control.holdsFailure, 0);
     } else if (!lifted && m_lifted != 0) {
         control.holdsFailure = std::exchange(m_lifted, 0);
     }
@@ -19,7 +19,7 @@ void RankHolds::lift(trace::DataControl& control, bool lifted) {
 void RankHolds::endHistory(trace::DataControl& control) {
     control.diskError = ENOTCONN;
     control.limit = trace::DataLimit::Disk;
-    storeAndWake(control.holdsFailure, 0);
+    process::storeAndWake(control.holdsFailure, 0);
 }
 
 } // namespace stopline::agent

@@ -1,9 +1,11 @@
 #include "replay/agent/live/rank_rescue.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/registers.h"
 #include "replay/agent/live/leftover_breakpoints.h"
-#include "replay/agent/live/traced_thread.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "tracelib/format/control/timeout_report.h"
 #include "tracelib/format/process_stat.h"
@@ -12,17 +14,11 @@
 #include <array>
 #include <csignal>
 #include <elf.h>
-#include <filesystem>
-#include <fstream>
-#include <sys/ptrace.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 #include <vector>
 
 namespace stopline::agent {
 namespace {
-
-constexpr int kSyscallStop = SIGTRAP | 0x80;
 
 bool becomesTrue(const auto& condition) {
     constexpr std::int64_t kPatienceNs = 10'000'000'000;
@@ -41,60 +37,49 @@ bool becomesTrue(const auto& condition) {
 /// The state letter of each thread that has not ended.
 std::map<pid_t, char> threadStates(pid_t pid) {
     std::map<pid_t, char> states;
-    std::error_code error;
-    std::filesystem::directory_iterator it("/proc/" + std::to_string(pid) + "/task", error);
-    for (; it != std::filesystem::directory_iterator(); it.increment(error)) {
-        if (const trace::ProcessStat stat = trace::statInFolder(it->path()); !stat.hasEnded()) {
-            states[std::stoi(it->path().filename())] = stat.state();
+    for (const pid_t thread : process::threadsOf(pid)) {
+        if (const trace::ProcessStat stat = trace::statOfThread(thread); !stat.hasEnded()) {
+            states[thread] = stat.state();
         }
     }
     return states;
 }
 
-std::uint64_t entryPointOf(pid_t pid) {
-    std::ifstream file("/proc/" + std::to_string(pid) + "/auxv");
-    for (Elf64_auxv_t entry{}; file.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
-        if (entry.a_type == AT_ENTRY) {
-            return entry.a_un.a_val;
-        }
-    }
-    return 0;
-}
-
-/// A thread of a process that SIGSTOP has stopped. It stops again when it is let go.
-class SeizedThread : public TracedThread {
+/// Traces one thread of a process that SIGSTOP has stopped, to undo what gdb has left in it. The thread stops
+/// again when it is let go.
+class ThreadRepair {
   public:
-    explicit SeizedThread(pid_t thread)
-        : TracedThread(thread), m_thread(thread),
-          m_held(::ptrace(PTRACE_SEIZE, thread, nullptr, long{PTRACE_O_TRACESYSGOOD}) == 0 &&
-                 awaitStop() != 0) {}
-    ~SeizedThread() { ::ptrace(PTRACE_DETACH, m_thread, nullptr, nullptr); }
-    SeizedThread(const SeizedThread&) = delete;
-    SeizedThread& operator=(const SeizedThread&) = delete;
+    explicit ThreadRepair(pid_t thread)
+        : m_thread(thread), m_held(m_thread.seize({.marksSystemCalls = true}) && m_thread.awaitStop()) {}
+    ~ThreadRepair() { m_thread.detach(); }
+    ThreadRepair(const ThreadRepair&) = delete;
+    ThreadRepair& operator=(const ThreadRepair&) = delete;
+
+    [[nodiscard]] processor::Word pc() const { return m_thread.registers().pc(); }
 
     [[nodiscard]] bool repair(const RemovedBreakpoints& breakpoints) {
         bool atBreakpoint = false;
         if (!m_held || !leaveTrapHandler(atBreakpoint) || !dropPendingTrap(atBreakpoint)) {
             return false;
         }
-        processor::Registers now = registers();
-        processor::endDebugging(m_thread, now);
+        processor::Registers now = m_thread.registers();
+        processor::endDebugging(m_thread.id(), now);
         // gdb may also have died between seeing a trap and setting the thread back.
         const auto before = breakpoints.originals.find(now.pc() - processor::kTrapDistance);
         if (before != breakpoints.originals.end() &&
             (atBreakpoint || (now.systemCall() < 0 && !processor::isShortInstruction(before->second)))) {
             now.setPc(before->first);
         }
-        return setRegisters(now);
+        return bool(m_thread.setRegisters(now));
     }
 
   private:
-    /// Runs up to a stop of this kind. Pending SIGSTOPs come first and are dropped.
+    /// Runs up to a stop with this signal. Pending SIGSTOPs come first and are dropped.
     [[nodiscard]] bool runUntil(int wanted) const {
-        while (::ptrace(PTRACE_SYSCALL, m_thread, nullptr, nullptr) == 0) {
-            const int stop = awaitStop();
-            if (stop == wanted || (stop & 0xff) != SIGSTOP) {
-                return stop == wanted;
+        while (m_thread.resume(process::TracedThread::Until::SystemCall)) {
+            const std::optional<process::WaitStatus> stop = m_thread.awaitStop();
+            if (!stop || stop->signal() != SIGSTOP) {
+                return stop == process::WaitStatus::ofStop(wanted);
             }
         }
         return false;
@@ -103,22 +88,22 @@ class SeizedThread : public TracedThread {
     /// A trap that gdb had not collected has become a SIGTRAP, and the thread stands at the first instruction
     /// of its handler. This returns from the handler without running it.
     [[nodiscard]] bool leaveTrapHandler(bool& atBreakpoint) const {
-        processor::Registers now = registers();
-        const std::optional<bool> byBreakpoint = processor::returnFromTrapHandler(m_thread, now);
+        processor::Registers now = m_thread.registers();
+        const std::optional<bool> byBreakpoint = processor::returnFromTrapHandler(m_thread.id(), now);
         if (!byBreakpoint) {
             return true;
         }
         atBreakpoint = *byBreakpoint;
         const std::uint64_t all = ~std::uint64_t{0}; // rt_sigreturn restores the mask
-        return setRegisters(now) && ::ptrace(PTRACE_SETSIGMASK, m_thread, sizeof all, &all) == 0 &&
-               runUntil(kSyscallStop) && runUntil(kSyscallStop);
+        return m_thread.setRegisters(now) && m_thread.setBlockedSignals(all) &&
+               runUntil(process::WaitStatus::kSystemCallSignal) &&
+               runUntil(process::WaitStatus::kSystemCallSignal);
     }
 
     /// The stop has come between a trap and the delivery of its SIGTRAP.
     [[nodiscard]] bool dropPendingTrap(bool& atBreakpoint) const {
         std::array<siginfo_t, 8> pending{};
-        const __ptrace_peeksiginfo_args range{0, 0, static_cast<std::int32_t>(pending.size())};
-        ::ptrace(PTRACE_PEEKSIGINFO, m_thread, &range, pending.data());
+        m_thread.readPendingSignals(pending);
         const auto trap = std::ranges::find_if(
             pending, [](const siginfo_t& one) { return one.si_signo == SIGTRAP && one.si_code > 0; });
         if (trap == pending.end()) {
@@ -128,7 +113,7 @@ class SeizedThread : public TracedThread {
         return runUntil(SIGTRAP);
     }
 
-    pid_t m_thread;
+    process::TracedThread m_thread;
     bool m_held;
 };
 
@@ -136,7 +121,7 @@ class SeizedThread : public TracedThread {
 
 void stopAllThreads(pid_t pid) {
     for (const auto& [thread, state] : threadStates(pid)) {
-        ::syscall(SYS_tgkill, pid, thread, SIGSTOP);
+        process::signalThread(pid, thread, SIGSTOP);
     }
 }
 
@@ -157,14 +142,14 @@ std::string rescueFromDeadGdb(pid_t pid, bool wasRunning) {
         return "gdb's breakpoints could not be removed, because " + breakpoints.uncheckedFile +
                " cannot be read";
     }
-    const std::uint64_t entry = entryPointOf(pid);
+    const std::uint64_t entry = process::auxiliaryValue(process::auxiliaryVectorOf(pid), AT_ENTRY);
     for (const auto& [thread, state] : threads) {
-        SeizedThread seized(thread);
+        ThreadRepair seized(thread);
         if (!seized.repair(breakpoints)) {
             return "its thread " + std::to_string(thread) + " could not be repaired";
         }
         // Newer gdbs step over a breakpoint by running a copy of the instruction at the entry point.
-        if (seized.registers().pc() - entry < kScratchBytes) {
+        if (seized.pc() - entry < kScratchBytes) {
             return "gdb was stepping over a breakpoint";
         }
     }

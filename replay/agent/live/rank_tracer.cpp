@@ -2,15 +2,14 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/agent/images/loader_names.h"
-#include "replay/agent/process_bytes.h"
 
 #include <array>
 #include <csignal>
-#include <filesystem>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 #include <utility>
 
 namespace stopline::agent {
@@ -35,15 +34,9 @@ void toggleMember(std::set<pid_t>& tasks, pid_t task) {
 
 void RankTracer::seize(pid_t process, std::uint64_t stopFunction) {
     STOPLINE_ASSERT(m_process == 0, "a rank is seized once");
-    constexpr long kOptions =
-        PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC | PTRACE_O_TRACEEXIT;
-    for (bool found = true; std::exchange(found, false);) { // a thread may start another before it is seized
-        for (const pid_t thread : threadsOf(process)) {
-            if (!m_threads.contains(thread) && TracedThread(thread).request(PTRACE_SEIZE, kOptions)) {
-                m_threads[thread] = {};
-                found = true;
-            }
-        }
+    constexpr process::TraceOptions kOptions{.clones = true, .forks = true, .execs = true, .exits = true};
+    for (const pid_t thread : process::seizeAllThreads(process, kOptions)) {
+        m_threads[thread] = {};
     }
     if (m_threads.empty()) {
         release();
@@ -56,7 +49,7 @@ void RankTracer::seize(pid_t process, std::uint64_t stopFunction) {
 
 void RankTracer::watchStopFunction(std::uint64_t address) {
     if (m_process != 0 && m_breakpoint == 0) {
-        const ProcessBytes memory(m_process);
+        const process::ProcessMemory memory(m_process);
         m_original = memory.read(address, processor::kBreakpoint.size());
         m_breakpoint = memory.write(address, processor::kBreakpoint) ? address : 0;
     }
@@ -64,13 +57,14 @@ void RankTracer::watchStopFunction(std::uint64_t address) {
 
 void RankTracer::setBreakpoint(pid_t task, bool inserted) const {
     if (m_breakpoint != 0) { // it fails only if the task has ended
-        std::ignore = ProcessBytes(task).write(m_breakpoint, inserted ? processor::kBreakpoint : m_original);
+        std::ignore =
+            process::ProcessMemory(task).write(m_breakpoint, inserted ? processor::kBreakpoint : m_original);
     }
 }
 
 bool RankTracer::isBehindBreakpoint(pid_t thread) const {
     return m_breakpoint != 0 &&
-           TracedThread(thread).registers().pc() == m_breakpoint + processor::kTrapDistance;
+           process::TracedThread(thread).registers().pc() == m_breakpoint + processor::kTrapDistance;
 }
 
 void RankTracer::pause(pid_t thread) {
@@ -85,7 +79,8 @@ void RankTracer::resume() {
     }
     m_state = State::Running;
     for (auto& [id, thread] : m_threads) {
-        TracedThread(id).request(PTRACE_CONT, std::exchange(thread, {}).signal);
+        process::TracedThread(id).resume(process::TracedThread::Until::Signal,
+                                         std::exchange(thread, {}).signal);
     }
 }
 
@@ -96,24 +91,28 @@ void RankTracer::release() {
 
 std::optional<processor::Registers> RankTracer::registers() const {
     return m_state == State::Stopped && m_threads.contains(m_reported)
-               ? std::optional(TracedThread(m_reported).registers())
+               ? std::optional(process::TracedThread(m_reported).registers())
                : std::nullopt;
 }
 
 void RankTracer::notice(pid_t task, int status) {
-    const int event = status >> 16;
-    if (!WIFSTOPPED(status)) {
+    const process::WaitStatus stop(status);
+    if (!stop.isStop()) {
         m_threads.erase(task);
         m_halfBorn.erase(task);
-    } else if (event == PTRACE_EVENT_EXIT) {
+    } else if (stop.event() == process::WaitStatus::Event::Exit) {
         if (m_threads.erase(task) != 0 && task == m_process) {
             m_report({.kind = Kind::Exiting, .libraries = changedLibraries(task)});
         }
         m_halfBorn.erase(task);
         // A wrapper script collects the status of its child, unless the agent is told first.
-        TracedThread(task).request(task == m_process ? PTRACE_CONT : PTRACE_DETACH);
-    } else if (m_threads.contains(task) || event == PTRACE_EVENT_EXEC) {
-        onStop(task, WSTOPSIG(status), event);
+        if (task == m_process) {
+            process::TracedThread(task).resume();
+        } else {
+            process::TracedThread(task).detach();
+        }
+    } else if (m_threads.contains(task) || stop.event() == process::WaitStatus::Event::Exec) {
+        onStop(task, stop);
     } else {
         onBirth(task);
     }
@@ -122,52 +121,52 @@ void RankTracer::notice(pid_t task, int status) {
 
 void RankTracer::onBirth(pid_t task) {
     toggleMember(m_halfBorn, task);
-    if (::syscall(SYS_tgkill, m_process, task, 0) == 0) {
-        onStop(task, SIGTRAP, PTRACE_EVENT_STOP);
+    if (process::isThreadOf(m_process, task)) {
+        onStop(task, process::WaitStatus::ofInterrupt());
         return;
     }
     setBreakpoint(task, false);
     setBreakpoint(m_process, true); // the two may share their memory
-    TracedThread(task).request(PTRACE_DETACH);
+    process::TracedThread(task).detach();
 }
 
-void RankTracer::onStop(pid_t thread, int signal, int event) {
-    const TracedThread traced(thread);
-    if (event == PTRACE_EVENT_STOP && isBehindBreakpoint(thread)) {
-        traced.request(PTRACE_CONT); // the interrupt has overtaken the trap, which comes next
+void RankTracer::onStop(pid_t thread, process::WaitStatus stop) {
+    const process::TracedThread traced(thread);
+    if (stop.event() == process::WaitStatus::Event::Stop && isBehindBreakpoint(thread)) {
+        traced.resume(); // the interrupt has overtaken the trap, which comes next
         return;
     }
-    if (event == PTRACE_EVENT_STOP && signal != SIGTRAP && m_state == State::Running) {
-        traced.request(PTRACE_LISTEN); // job control has stopped it until SIGCONT
+    if (stop.isGroupStop() && m_state == State::Running) {
+        traced.stayInGroupStop(); // job control has stopped it until SIGCONT
         return;
     }
     m_threads[thread] = {true};
-    if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK) {
-        unsigned long child = 0;
-        ::ptrace(PTRACE_GETEVENTMSG, thread, nullptr, &child);
+    if (stop.event() == process::WaitStatus::Event::Clone ||
+        stop.event() == process::WaitStatus::Event::Fork) {
+        const pid_t child = traced.newTask();
         // A short-lived one may have come and gone.
-        if (m_halfBorn.erase(pid_t(child)) == 0 && tracerOf(pid_t(child)) == ::getpid()) {
-            m_halfBorn.insert(pid_t(child));
+        if (m_halfBorn.erase(child) == 0 && process::tracerOf(child) == ::getpid()) {
+            m_halfBorn.insert(child);
         }
-    } else if (event == PTRACE_EVENT_EXEC) {
+    } else if (stop.event() == process::WaitStatus::Event::Exec) {
         m_threads = {{thread, {true}}};
         m_halfBorn.clear();
         m_breakpoint = 0;
         stopAll(Kind::Exec, thread);
-    } else if (event == 0) {
-        onSignal(thread, signal);
+    } else if (stop.event() == process::WaitStatus::Event::None) {
+        onSignal(thread, stop.signal());
     }
     if (m_state == State::Running) {
-        traced.request(PTRACE_CONT, std::exchange(m_threads[thread], {}).signal);
+        traced.resume(process::TracedThread::Until::Signal, std::exchange(m_threads[thread], {}).signal);
     }
 }
 
 void RankTracer::onSignal(pid_t thread, int signal) {
     if (signal == SIGTRAP && isBehindBreakpoint(thread)) {
         // If another stop wins, the thread hits the breakpoint again later.
-        processor::Registers registers = TracedThread(thread).registers();
+        processor::Registers registers = process::TracedThread(thread).registers();
         registers.setPc(m_breakpoint);
-        TracedThread(thread).setRegisters(registers);
+        process::TracedThread(thread).setRegisters(registers);
         stopAll(Kind::StopFunction, thread);
     } else if (signal == SIGSTOP) {
         stopAll(Kind::Paused, thread);
@@ -187,7 +186,7 @@ void RankTracer::stopAll(Kind reason, pid_t thread) {
     if (std::exchange(m_state, State::Stopping) == State::Running) {
         for (const auto& [id, one] : m_threads) {
             if (!one.stopped) {
-                TracedThread(id).request(PTRACE_INTERRUPT);
+                process::TracedThread(id).interrupt();
             }
         }
     }
@@ -204,7 +203,7 @@ void RankTracer::reportIfStopped() {
         detach();
         return;
     }
-    std::vector<pid_t> order = threadsOf(m_process);
+    std::vector<pid_t> order = process::threadsOf(m_process);
     if (!m_threads.contains(m_reported)) {
         const auto first = std::ranges::find_if(order, [this](pid_t one) { return m_threads.contains(one); });
         if (first == order.end()) {
@@ -213,30 +212,26 @@ void RankTracer::reportIfStopped() {
         m_reported = *first;
     } else if (m_reason == Kind::StopFunction) {
         setBreakpoint(m_reported, false);
-        TracedThread(m_reported).stepOut();
+        process::TracedThread(m_reported).stepOut();
         setBreakpoint(m_reported, true);
     }
-    const processor::Registers now = TracedThread(m_reported).registers();
-    std::error_code error;
+    const processor::Registers now = process::TracedThread(m_reported).registers();
     m_report({m_reason, int(std::ranges::find(order, m_reported) - order.begin()) + 1, now.pc(), now.sp(),
-              m_reason == Kind::Exec
-                  ? std::filesystem::read_symlink("/proc/" + std::to_string(m_process) + "/exe", error)
-                  : "",
-              changedLibraries(m_reported)});
+              m_reason == Kind::Exec ? process::programOf(m_process) : "", changedLibraries(m_reported)});
 }
 
 void RankTracer::detach() {
     TracerReport report{Kind::Released};
     if (!m_threads.empty()) {
         setBreakpoint(m_threads.begin()->first, false);
-        report.pc = TracedThread(m_threads.begin()->first).registers().pc();
+        report.pc = process::TracedThread(m_threads.begin()->first).registers().pc();
         report.libraries = changedLibraries(m_threads.begin()->first);
     }
     for (const auto& [id, thread] : m_threads) {
-        TracedThread(id).enterGroupStop(m_process, thread.signal);
+        process::TracedThread(id).enterGroupStop(m_process, thread.signal);
     }
     for (const auto& [id, thread] : std::exchange(m_threads, {})) {
-        TracedThread(id).request(PTRACE_DETACH);
+        process::TracedThread(id).detach();
     }
     m_process = 0;
     m_report(std::move(report));

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/agent/live/traced_thread.h"
+#include "gdbmi/base/process/wait_status.h"
 #include "replay/protocol/tracer_protocol.h"
 
 #include <functional>
@@ -42,7 +42,7 @@ class RankTracer {
         int signal = 0; ///< to deliver when it goes on
     };
 
-    void onStop(pid_t thread, int signal, int event);
+    void onStop(pid_t thread, process::WaitStatus stop);
     void onSignal(pid_t thread, int signal);
     void onBirth(pid_t task);
     [[nodiscard]] bool isBehindBreakpoint(pid_t thread) const;

@@ -65,7 +65,7 @@ class DataLogFiles {
     int m_files[trace::kDataStreams] = {-1, -1};
     /// The same files, opened again. A direct write sets O_DIRECT, which would fail concurrent reads.
     int m_outputs[trace::kDataStreams] = {-1, -1};
-    std::optional<SharedBlock<trace::LargeChunkData>> m_largeData;
+    std::optional<process::SharedBlock<trace::LargeChunkData>> m_largeData;
     std::uint64_t m_ringBytes = 0;
     trace::LogPosition m_first;
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.

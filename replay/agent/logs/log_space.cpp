@@ -38,7 +38,8 @@ LogSpace::LogSpace(std::string directory, std::uint64_t hostBytes, std::uint64_t
       m_chosen(hostBytes != 0) {
     STOPLINE_ASSERT(localRanks > 0, "a host has the rank of its agent");
     const files::DiskSpace room = files::DiskSpace::of(m_directory.c_str());
-    const std::uint64_t memory = std::min(HostMemory::read().total, slurmMemoryLimit().value_or(UINT64_MAX));
+    const std::uint64_t memory =
+        std::min(process::HostMemory::read().total, process::slurmMemoryLimit().value_or(UINT64_MAX));
     const std::uint64_t usual = std::min(
         {kDefaultDiskBytes, files::fairShare(room.freeBytes, 0), room.isInMemory ? memory / 8 : UINT64_MAX});
     m_share = m_largestShare = (m_chosen ? hostBytes : usual) / localRanks;

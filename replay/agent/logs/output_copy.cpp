@@ -1,11 +1,13 @@
 #include "replay/agent/logs/output_copy.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/process_memory.h"
+
 #include <array>
 #include <cstdio>
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/stat.h>
-#include <sys/uio.h>
 
 namespace stopline::agent {
 
@@ -13,22 +15,17 @@ using trace::LiveOutput;
 
 namespace {
 
-bool readFromProcess(pid_t pid, std::uint64_t address, void* to, std::size_t size) {
-    const iovec local{to, size};
-    const iovec remote{reinterpret_cast<void*>(address), size};
-    return ::process_vm_readv(pid, &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
-}
-
 /// The text in the buffer of a glibc stream of another process.
 std::optional<std::string> unflushedText(pid_t pid, std::uint64_t stream) {
     static_assert(offsetof(FILE, _IO_write_ptr) == offsetof(FILE, _IO_write_base) + sizeof(std::uint64_t));
     std::uint64_t range[2] = {};
-    if (!readFromProcess(pid, stream + offsetof(FILE, _IO_write_base), range, sizeof range) ||
+    if (!process::readDirectly(pid, stream + offsetof(FILE, _IO_write_base), range, sizeof range) ||
         range[1] - range[0] > LiveOutput::kMostBytes) {
         return std::nullopt;
     }
     std::string text(range[1] - range[0], '\0');
-    return readFromProcess(pid, range[0], text.data(), text.size()) ? std::optional(text) : std::nullopt;
+    return process::readDirectly(pid, range[0], text.data(), text.size()) ? std::optional(text)
+                                                                          : std::nullopt;
 }
 
 bool hasUnreadOutput(const OutputPipe& output) {
@@ -94,7 +91,7 @@ void OutputCopy::complete(const std::vector<OutputPipe>& outputs, pid_t live) {
 void OutputCopy::check(ReplayProcess& process) const {
     for (std::size_t i = 0; i < LiveOutput::kStreams && !process.difference(); ++i) {
         trace::OutputCursor cursor = process.replay().output[i];
-        const std::string path = "/proc/" + std::to_string(process.pid()) + "/fd/" + std::to_string(i + 1);
+        const std::string path = process::descriptorLink(process.pid(), int(i + 1));
         struct stat status {};
         if (::stat(path.c_str(), &status) != 0 || status.st_ino != cursor.inode ||
             static_cast<std::uint64_t>(status.st_size) <= cursor.compared) {

@@ -33,7 +33,7 @@ class RecentContributions {
     }
 
   private:
-    SharedBlock<trace::ContributionRings> m_rings{"stopline-contributions"};
+    process::SharedBlock<trace::ContributionRings> m_rings{"stopline-contributions"};
 };
 
 } // namespace stopline::agent

@@ -26,7 +26,7 @@ void RegeneratedContents::releaseIfAwaited(trace::ReplayControl& replay) const {
 }
 
 void RegeneratedContents::wakeReplays() const {
-    storeAndWake(m_control.restored, m_control.restored.load() + 1);
+    process::storeAndWake(m_control.restored, m_control.restored.load() + 1);
 }
 
 } // namespace stopline::agent

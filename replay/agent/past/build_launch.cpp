@@ -1,6 +1,8 @@
 #include "replay/agent/past/build_launch.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/debuginfo/link_facts.h"
 #include "tracelib/format/control/other_build.h"
 #include "tracelib/format/control/second_replay.h"
@@ -9,7 +11,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
-#include <fstream>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -20,15 +21,6 @@ namespace {
 
 using debuginfo::ElfFile;
 using debuginfo::LinkFacts;
-
-std::vector<std::string> nullSeparatedWords(const std::string& path) {
-    std::vector<std::string> words;
-    std::ifstream file(path);
-    for (std::string word; std::getline(file, word, '\0');) {
-        words.push_back(word);
-    }
-    return words;
-}
 
 std::vector<char*> listForExec(std::vector<std::string>& words) {
     std::vector<char*> list(words.size() + 1);
@@ -64,9 +56,8 @@ std::string predefinedObjects(const LinkFacts& original, const LinkFacts& other)
 } // namespace
 
 BuildLaunch::BuildLaunch(std::string path, pid_t rank)
-    : m_path(std::move(path)), m_process("/proc/" + std::to_string(rank)),
-      m_arguments(nullSeparatedWords(m_process + "/cmdline")) {
-    for (const std::string& entry : nullSeparatedWords(m_process + "/environ")) {
+    : m_path(std::move(path)), m_rank(rank), m_arguments(process::argumentsOf(rank)) {
+    for (const std::string& entry : process::environmentOf(rank)) {
         if (const std::size_t equals = entry.find('='); equals != std::string::npos) {
             m_environment.emplace(entry.substr(0, equals), entry.substr(equals + 1));
         }
@@ -77,7 +68,7 @@ std::string BuildLaunch::whyNot() const {
     if (::access(m_path.c_str(), R_OK | X_OK) != 0) {
         return std::string("it cannot be executed on the rank's host (") + std::strerror(errno) + ")";
     }
-    const ElfFile original(m_process + "/exe");
+    const ElfFile original(process::programLink(m_rank));
     const ElfFile other(m_path);
     // Without the preloaded library, nothing would keep the program from the job and its files.
     if (other.interpreter().empty() || other.architecture() != original.architecture()) {
@@ -86,7 +77,7 @@ std::string BuildLaunch::whyNot() const {
     }
     const auto preload = m_environment.find("LD_PRELOAD");
     if (std::error_code ignored;
-        !std::filesystem::equivalent(m_process + "/root", "/", ignored) || m_arguments.empty() ||
+        !std::filesystem::equivalent(process::pathSeenBy(m_rank, "/"), "/", ignored) || m_arguments.empty() ||
         preload == m_environment.end() ||
         ::access(preload->second.substr(0, preload->second.find(':')).c_str(), R_OK) != 0) {
         return "the rank runs in a container, or Stopline's library has been removed";
@@ -109,14 +100,15 @@ void BuildLaunch::prepend(const std::string& name, const std::string& value) {
 
 void BuildLaunch::prepareEnvironment() {
     const LinkFacts other{ElfFile(m_path)};
-    set(trace::kOtherBuildVariable, predefinedObjects(LinkFacts(ElfFile(m_process + "/exe")), other));
+    set(trace::kOtherBuildVariable,
+        predefinedObjects(LinkFacts(ElfFile(process::programLink(m_rank))), other));
     m_environment.erase(trace::kSecondReplayVariable);
     std::erase_if(m_environment, [](const auto& one) { return one.first.starts_with("PMIX_SERVER_URI"); });
 
     // The job's LD_LIBRARY_PATH would lead to the optimised libraries.
     std::error_code ignored;
     const auto own = std::filesystem::canonical(m_path, ignored).parent_path();
-    const auto jobs = std::filesystem::read_symlink(m_process + "/exe", ignored).parent_path();
+    const auto jobs = std::filesystem::path(process::programOf(m_rank)).parent_path();
     for (const char* place : {"../lib64", "../lib", "lib", "."}) {
         if (std::filesystem::is_directory(own / place, ignored) &&
             !std::filesystem::equivalent(own / place, jobs / place, ignored)) {
@@ -142,7 +134,7 @@ pid_t BuildLaunch::start(int errors, const sigset_t& signalMask) {
                            [](const auto& one) { return one.first + '=' + one.second; });
     const std::vector<char*> arguments = listForExec(m_arguments);
     const std::vector<char*> variables = listForExec(entries);
-    const std::string directory = m_process + "/cwd";
+    const std::string directory = process::directoryLink(m_rank);
     const pid_t pid = ::fork();
     if (pid == 0) {
         ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -156,7 +148,7 @@ pid_t BuildLaunch::start(int errors, const sigset_t& signalMask) {
         ::dup2(null, STDIN_FILENO);
         ::dup2(null, STDOUT_FILENO);
         ::dup2(errors, STDERR_FILENO);
-        closeDescriptorsFrom(3);
+        process::closeDescriptorsFrom(3);
         std::ignore = ::chdir(directory.c_str());
         ::sigprocmask(SIG_SETMASK, &signalMask, nullptr);
         ::execve(m_path.c_str(), arguments.data(), variables.data());

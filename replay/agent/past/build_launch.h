@@ -25,7 +25,7 @@ class BuildLaunch {
     void prepareEnvironment();
 
     std::string m_path;
-    std::string m_process; ///< the rank's directory in /proc
+    pid_t m_rank;
     std::vector<std::string> m_arguments;
     std::map<std::string, std::string> m_environment;
 };

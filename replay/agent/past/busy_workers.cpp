@@ -1,6 +1,6 @@
 #include "replay/agent/past/busy_workers.h"
 
-#include "replay/agent/live/traced_thread.h"
+#include "gdbmi/base/process/threads.h"
 #include "replay/agent/past/replay_process.h"
 #include "replay/protocol/host/agent_hold.h"
 
@@ -29,8 +29,9 @@ bool BusyWorkers::remain(pid_t process) {
     if (!work) {
         return false;
     }
-    if (!m_firstWorkNs ||
-        std::ranges::any_of(threadsOf(process), [](pid_t thread) { return blockingCall(thread) == -1; })) {
+    if (!m_firstWorkNs || std::ranges::any_of(process::threadsOf(process), [](pid_t thread) {
+            return process::ThreadWait::of(thread).call == process::ThreadWait::kNoCall;
+        })) {
         m_firstWorkNs = m_firstWorkNs.value_or(*work);
         m_lastBusyNs = monotonicNs();
     }

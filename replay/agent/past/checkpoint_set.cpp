@@ -2,12 +2,11 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/agent_process.h"
-#include "replay/agent/live/traced_thread.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/threads.h"
 
 #include <algorithm>
 #include <csignal>
-#include <fstream>
 #include <sched.h>
 #include <sys/wait.h>
 
@@ -19,15 +18,9 @@ using trace::CheckpointSlot;
 namespace {
 
 bool handlesCheckpointSignal(pid_t thread) {
-    std::ifstream status("/proc/" + std::to_string(thread) + "/status");
-    const auto listed = [&status](std::string_view name) {
-        for (std::string word; status >> word && word != name;) {
-        }
-        std::uint64_t mask = 0;
-        status >> std::hex >> mask;
-        return (mask >> (trace::kCheckpointSignal - 1) & 1) != 0;
-    };
-    return !listed("SigPnd:") && !listed("SigBlk:") && listed("SigCgt:");
+    const process::ThreadStatus status(thread);
+    constexpr int kSignal = trace::kCheckpointSignal;
+    return !status.isPendingForThread(kSignal) && !status.blocks(kSignal) && status.catches(kSignal);
 }
 
 } // namespace
@@ -48,7 +41,7 @@ void CheckpointSet::update(const RetentionLimits& limits) {
     for (const std::size_t i : added) {
         CheckpointSlot& slot = m_control.slots[i];
         // The program can overwrite the slot, and this number will be used to kill.
-        if (const pid_t pid = slot.pid.load(); pid > 0 && isDescendant(pid)) {
+        if (const pid_t pid = slot.pid.load(); pid > 0 && process::isDescendant(pid)) {
             STOPLINE_LOG("checkpoint ", pid, " taken at event ", slot.info.event, ", call ",
                          slot.info.position.calls, ", stop ", slot.info.stop);
             m_infos.push_back(slot.info);
@@ -136,26 +129,26 @@ void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t ca
         return;
     }
     std::vector<pid_t> threads;
-    for (const pid_t thread : threadsOf(process)) {
+    for (const pid_t thread : process::threadsOf(process)) {
         if (std::ranges::count(m_control.mpiThreads, thread) != 0) {
             continue;
         }
         // A signal would make a blocking system call fail with EINTR. Idle workers just wait again.
-        const long blocked = blockingCall(thread);
+        const long blocked = process::ThreadWait::of(thread).call;
         const bool waits = blocked == SYS_futex || blocked == SYS_sched_yield;
         // A replay waits for its log with a timeout, and the kernel restarts that wait after each stop.
         const bool idles = thread != process ? waits : inWorker && (waits || blocked == SYS_restart_syscall);
-        if (thread != process && blocked != -1 && !idles) {
+        if (thread != process && blocked != process::ThreadWait::kNoCall && !idles) {
             continue; // the library can copy a sleeping thread without waking it
         }
-        if ((blocked != -1 && !idles) || !handlesCheckpointSignal(thread)) {
+        if ((blocked != process::ThreadWait::kNoCall && !idles) || !handlesCheckpointSignal(thread)) {
             return;
         }
         threads.push_back(thread);
     }
     m_control.stop = stop;
     for (const pid_t thread : threads) {
-        ::syscall(SYS_tgkill, process, thread, trace::kCheckpointSignal);
+        process::signalThread(process, thread, trace::kCheckpointSignal);
     }
 }
 

@@ -1,6 +1,7 @@
 // A second build of the program on the rank's data log, with checkpoints and a seeker of its own.
 #pragma once
 
+#include "gdbmi/base/process/shared_block.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/agent/past/checkpoint_set.h"
 #include "replay/agent/seekers/seeker_process.h"
@@ -44,7 +45,7 @@ class DebugBuild {
     void reaped(pid_t pid, int status);
 
   private:
-    using Control = SharedBlock<trace::DataControl>;
+    using Control = process::SharedBlock<trace::DataControl>;
     DebugBuild(int number, std::unique_ptr<Control> control, const Original& original,
                const std::string& gdb);
 
@@ -58,7 +59,7 @@ class DebugBuild {
     const trace::DataControl& m_original;
     std::unique_ptr<Control> m_block;
     trace::DataControl& m_control;
-    SharedBlock<trace::SendSamples> m_samples{"stopline-samples"};
+    process::SharedBlock<trace::SendSamples> m_samples{"stopline-samples"};
     Mapping m_mapping;
     CheckpointSet m_checkpoints{m_control};
     SeekerProcess m_seeker;

@@ -18,8 +18,8 @@ bool HeldFiles::jobNeedsRoom() {
 }
 
 bool HeldFiles::areHeldBy(pid_t copy, pid_t live) const {
-    const std::vector<debuginfo::Mapping> inUse = debuginfo::mapsOf(live);
-    return std::ranges::any_of(debuginfo::mapsOf(copy), [&](const debuginfo::Mapping& mapping) {
+    const std::vector<process::Mapping> inUse = process::mapsOf(live);
+    return std::ranges::any_of(process::mapsOf(copy), [&](const process::Mapping& mapping) {
         if (!mapping.deleted || !mapping.isFile() || std::ranges::count(inUse, mapping) != 0) {
             return false;
         }

@@ -1,7 +1,7 @@
 #include "replay/agent/past/memory_guard.h"
 
-#include "gdbmi/base/process/agent_process.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/process_tree.h"
 
 #include <algorithm>
 #include <csignal>
@@ -37,7 +37,7 @@ MemoryGuard::~MemoryGuard() {
     m_thread.join();
 }
 
-std::uint64_t MemoryGuard::allowance(const HostMemory& host) {
+std::uint64_t MemoryGuard::allowance(const process::HostMemory& host) {
     const std::uint64_t beyondMargin = host.available - std::min(host.available, margin(host));
     return std::max(std::min(beyondMargin, host.available / 2), host.total / kNegligiblePartOfHost);
 }
@@ -79,12 +79,12 @@ std::chrono::nanoseconds MemoryGuard::look() {
     if (bytes <= m_hostBytes / kNegligiblePartOfHost) {
         return kLongestPause;
     }
-    const HostMemory host = HostMemory::read();
+    const process::HostMemory host = process::HostMemory::read();
     if (host.available < margin(host)) {
         killCopies();
     }
     // The agent counts the memory that a replay already has as free.
-    const HostMemory withoutReplays{host.total, host.available + m_replayBytes * m_localRanks};
+    const process::HostMemory withoutReplays{host.total, host.available + m_replayBytes * m_localRanks};
     if (bytes > allowance(withoutReplays) && !m_alarm.exchange(true)) {
         ::kill(::getpid(), SIGCHLD);
     }
@@ -114,7 +114,7 @@ void MemoryGuard::killCopies() {
     }
     for (const pid_t copy : copies) {
         // The program can overwrite a slot, and a replay may have ended since it was listed.
-        if (copy > 0 && isDescendant(copy) && isCopyOfRank(copy)) {
+        if (copy > 0 && process::isDescendant(copy) && process::isExpendableFork(copy)) {
             ::kill(copy, SIGKILL);
         }
     }

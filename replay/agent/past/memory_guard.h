@@ -24,10 +24,10 @@ class MemoryGuard {
     MemoryGuard& operator=(const MemoryGuard&) = delete;
 
     /// The part of a host's memory that copies leave free for the job's growth.
-    [[nodiscard]] static std::uint64_t margin(const HostMemory& host) { return host.total / 8; }
+    [[nodiscard]] static std::uint64_t margin(const process::HostMemory& host) { return host.total / 8; }
     /// For the copies of all ranks of the host. Each counts in full, because copy on write may still need
     /// that.
-    [[nodiscard]] static std::uint64_t allowance(const HostMemory& host);
+    [[nodiscard]] static std::uint64_t allowance(const process::HostMemory& host);
 
     /// Call it after each change of the checkpoints. `replays` are the rank's other copies.
     void watch(std::span<const pid_t> replays, std::uint64_t replayBytes);
@@ -43,7 +43,7 @@ class MemoryGuard {
 
     trace::DataControl& m_control;
     std::uint64_t m_localRanks;
-    std::uint64_t m_hostBytes = HostMemory::read().total;
+    std::uint64_t m_hostBytes = process::HostMemory::read().total;
     std::atomic<bool> m_alarm{false};
     std::thread m_thread;
 

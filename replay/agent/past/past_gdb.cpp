@@ -1,32 +1,20 @@
 #include "replay/agent/past/past_gdb.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "replay/agent/live/gdb_watch.h"
 
 #include <array>
 #include <fcntl.h>
-#include <filesystem>
 #include <sys/socket.h>
 #include <unistd.h>
 
 namespace stopline::agent {
 
-namespace {
-
-std::string programLinkOf(pid_t process) {
-    return "/proc/" + std::to_string(process) + "/exe";
-}
-
-/// Empty if the process has ended.
-std::string programPathOf(pid_t process) {
-    std::error_code error;
-    return std::filesystem::read_symlink(programLinkOf(process), error);
-}
-
-} // namespace
-
 void PastGdb::stopIfOutdated(pid_t process) {
-    if (const std::string now = programPathOf(process); !now.empty() && now != m_debuggee) {
+    if (const std::string now = process::programOf(process); !now.empty() && now != m_debuggee) {
         stop();
     }
 }
@@ -39,11 +27,11 @@ bool PastGdb::warmUp(pid_t process) {
         return false;
     }
     send("handle SIGSYS nostop noprint pass\n"); // raised by the filter of a past process
-    m_debuggee = programPathOf(process);
-    if (debuginfo::withoutDeleted(m_debuggee) != m_debuggee) {
-        m_oldBuild = FileDescriptor(::open(programLinkOf(process).c_str(), O_RDONLY | O_CLOEXEC));
-        send("-gdb-set exec-file-mismatch off\n-file-exec-and-symbols /proc/" + std::to_string(::getpid()) +
-             "/fd/" + std::to_string(m_oldBuild.get()) + "\n");
+    m_debuggee = process::programOf(process);
+    if (process::withoutDeleted(m_debuggee) != m_debuggee) {
+        m_oldBuild = FileDescriptor(::open(process::programLink(process).c_str(), O_RDONLY | O_CLOEXEC));
+        send("-gdb-set exec-file-mismatch off\n-file-exec-and-symbols " +
+             process::descriptorLink(::getpid(), m_oldBuild.get()) + "\n");
     } else if (!m_debuggee.empty() && m_debuggee.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
         // Attaching finds the program in any case, so a path that would need quoting is left to that.
         send("stopline-indexed " + m_debuggee + " file " + m_debuggee + "\n");

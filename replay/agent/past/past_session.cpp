@@ -1,6 +1,7 @@
 #include "replay/agent/past/past_session.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/shared_block.h"
+#include "gdbmi/base/process/threads.h"
 #include "replay/agent/live/gdb_watch.h"
 #include "replay/agent/live/rank_rescue.h"
 #include "replay/protocol/wire.h"
@@ -69,9 +70,9 @@ void PastSession::obey(const Command& command) {
     if (const auto threshold = command.as<commands::SetThreshold>()) {
         m_process->header().threshold = threshold->event;
     } else if (command.is<commands::Release>()) {
-        storeAndWake(m_process->header().release, 1);
+        process::storeAndWake(m_process->header().release, 1);
     } else if (command.is<commands::Stop>() && m_process->pid() > 0) {
-        ::syscall(SYS_tgkill, m_process->pid(), m_process->pid(), SIGSTOP);
+        process::signalThread(m_process->pid(), m_process->pid(), SIGSTOP);
     } else if (const auto check = command.as<commands::CheckStuckGdb>()) {
         m_stuckGdb.check(m_gdb.pid(), m_process->pid(), check->isFirst);
     } else if (const auto restart = command.as<commands::RestartGdb>(); restart && restart->resumesRank) {
@@ -97,7 +98,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
         m_isResumed = line.starts_with("*running") ||
                       (m_isResumed && classifyOutput(line).kind != MiOutputKind::Stopped);
     });
-    if (m_attachAsked && !m_gdbLoss.empty() && tracerOf(m_process->pid()) != 0) {
+    if (m_attachAsked && !m_gdbLoss.empty() && process::tracerOf(m_process->pid()) != 0) {
         m_gdbLoss.clear();
     }
     const bool checks = m_gdbLoss.empty() && monotonicNs() > m_lastCheck + kCheckIntervalNs;
@@ -125,7 +126,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
     // When gdb dies, the process can run to the end of its log before the agent hears of that.
     const bool hasHeld = header.stopCount.load() != trace::kMaxStops;
     if (ended == trace::PastEnd::Present && hasHeld && m_process->pid() > 0 && m_gdbLoss.empty() &&
-        tracerOf(m_process->pid()) == 0) {
+        process::tracerOf(m_process->pid()) == 0) {
         m_process->replay().ended = trace::PastEnd::None;
         m_process->fail(kLostGdb);
         ended = trace::PastEnd::Failed;

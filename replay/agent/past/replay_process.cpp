@@ -1,12 +1,13 @@
 #include "replay/agent/past/replay_process.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/threads.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/fork_request.h"
 
 #include <csignal>
 #include <cstdio>
-#include <fstream>
 #include <sys/wait.h>
 
 namespace stopline::agent {
@@ -28,11 +29,6 @@ std::int64_t processorTime(pid_t pid) {
         ::clock_gettime(clock, &used);
     }
     return used.tv_sec * 1'000'000'000 + used.tv_nsec;
-}
-
-long blockingCall(pid_t thread) {
-    long number = 0;
-    return std::ifstream("/proc/" + std::to_string(thread) + "/syscall") >> number ? number : -1;
 }
 
 ReplayProcess::ReplayProcess(const trace::MappingHeader& live, const trace::LogPosition& end) {
@@ -67,7 +63,7 @@ bool ReplayProcess::start(trace::CheckpointSlot& checkpoint) {
     if (!requestFork(checkpoint, request)) {
         return false;
     }
-    if (const pid_t child = header().pid.load(); child > 0 && isDescendant(child)) {
+    if (const pid_t child = header().pid.load(); child > 0 && process::isDescendant(child)) {
         m_pid = child;
     } else {
         fail("cannot be forked from its checkpoint: the host is out of memory or processes");
@@ -124,7 +120,7 @@ void ReplayProcess::checkForEndlessLoop(std::int64_t liveProcessorTime) {
         m_calls = replay().calls.load();
         m_cpuTimeAtCall = used;
     } else if (used > m_cpuTimeAtCall + kStallNs + kMostSlowdown * liveProcessorTime &&
-               tracerOf(m_pid) == 0) {
+               process::tracerOf(m_pid) == 0) {
         fail(
             "stays in a loop that it left in the live run; it may poll a shared window without MPI_Win_sync, "
             "or its threads may race");
@@ -135,13 +131,13 @@ void ReplayProcess::checkProgress() {
     if (m_pid <= 0) {
         return;
     }
-    const bool traced = tracerOf(m_pid) != 0;
-    if (traced && hasEnded(m_pid)) {
-        reaped(m_pid, zombieStatus(m_pid)); // gdb does not notice the death of a stopped process
+    const bool traced = process::tracerOf(m_pid) != 0;
+    if (traced && process::hasEnded(m_pid)) {
+        reaped(m_pid, process::zombieStatus(m_pid)); // gdb does not notice the death of a stopped process
         return;
     }
     const std::int64_t cpuTime = processorTime(m_pid);
-    if (cpuTime != m_cpuTime || traced || blockingCall(m_pid) != SYS_futex) {
+    if (cpuTime != m_cpuTime || traced || process::ThreadWait::of(m_pid).call != SYS_futex) {
         m_cpuTime = cpuTime;
         m_progressTime = monotonicNs();
     } else if (monotonicNs() > m_progressTime + kStallNs) {

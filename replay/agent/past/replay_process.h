@@ -46,7 +46,7 @@ class ReplayProcess {
     [[nodiscard]] std::optional<trace::Difference> difference() const;
 
   private:
-    SharedBlock<trace::PastControl> m_control{"stopline-past"};
+    process::SharedBlock<trace::PastControl> m_control{"stopline-past"};
     std::optional<trace::Difference> m_difference;
     pid_t m_pid = 0;
     std::int64_t m_cpuTime = 0;
@@ -59,7 +59,5 @@ class ReplayProcess {
 [[nodiscard]] std::string reasonOf(const trace::ReplayControl& replay);
 /// In nanoseconds; 0 for a process that has gone.
 [[nodiscard]] std::int64_t processorTime(pid_t pid);
-/// The system call in which a thread waits; -1 if it runs or was stopped outside one.
-[[nodiscard]] long blockingCall(pid_t thread);
 
 } // namespace stopline::agent

@@ -1,5 +1,8 @@
 #include "replay/agent/past/rewind_budget.h"
 
+#include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/protocol/host/agent_hold.h"
 
 #include <algorithm>
@@ -46,8 +49,8 @@ bool RewindBudget::measurementIsDue() const {
 void RewindBudget::measure(const Processes& processes) {
     const std::clock_t begin = std::clock();
     const std::uint64_t rankBytesBefore = m_rankBytes;
-    m_host = HostMemory::read();
-    m_rankBytes = std::max(m_rankBytes, ProcessUse::of(processes.rank).privateBytes);
+    m_host = process::HostMemory::read();
+    m_rankBytes = std::max(m_rankBytes, process::ProcessUse::of(processes.rank).privateBytes);
     m_checkpointBytes = 0;
     for (const trace::CheckpointInfo& one : processes.infos) {
         m_checkpointBytes += one.bytes;
@@ -55,36 +58,37 @@ void RewindBudget::measure(const Processes& processes) {
     }
     m_replays.clear();
     m_replayUse = {};
-    ProcessUse tools;
-    ProcessUse job = ProcessUse::of(::getpid());
-    for (const pid_t child : childrenOf(::getpid())) {
+    process::ProcessUse tools;
+    process::ProcessUse job = process::ProcessUse::of(::getpid());
+    for (const pid_t child : process::childrenOf(::getpid())) {
         if (std::ranges::count(processes.checkpoints, child) != 0) {
             continue;
         }
         if (std::ranges::count(processes.tools, child) != 0) {
-            tools += ProcessUse::ofTree(child);
-        } else if (child != processes.rank && isCopyOfRank(child)) {
+            tools += process::ProcessUse::ofTree(child);
+        } else if (child != processes.rank && process::isExpendableFork(child)) {
             m_replays.push_back(child);
-            m_replayUse += ProcessUse::of(child);
+            m_replayUse += process::ProcessUse::of(child);
         } else if (m_slurmLimit) {
-            job += ProcessUse::ofTree(child);
+            job += process::ProcessUse::ofTree(child);
         }
     }
-    m_commit = CommitRoom::read();
+    m_commit = process::CommitRoom::read();
     m_copies = processes.checkpoints.size() + m_replays.size();
-    m_forkCharge = m_commit.isLimited ? CommitRoom::chargeOf(processes.rank) : 0;
+    m_forkCharge = m_commit.isLimited ? process::CommitRoom::chargeOf(processes.rank) : 0;
     if (m_commit.isLimited && !processes.checkpoints.empty()) { // it has private copies of the windows
-        m_forkCharge = std::max(m_forkCharge, CommitRoom::chargeOf(processes.checkpoints.back()));
+        m_forkCharge = std::max(m_forkCharge, process::CommitRoom::chargeOf(processes.checkpoints.back()));
     }
     m_nextMeasurement = nextMeasurementAfter(begin, m_localRanks);
 
     if (monotonicNs() >= m_nextHostCensus) {
         const std::clock_t censusBegin = std::clock();
-        m_taskShare = freeTasks(kAmpleTasksPerRank * m_localRanks) / m_localRanks +
+        m_taskShare = process::freeTasks(kAmpleTasksPerRank * m_localRanks) / m_localRanks +
                       processes.checkpoints.size() + m_replayUse.tasks + tools.tasks;
         if (m_slurmLimit) {
-            const pid_t step = ancestorNamed("slurmstepd"); // a container can hide it
-            m_peersResident = ProcessUse::ofTree(step != 0 ? step : ::getppid(), ::getpid()).residentBytes;
+            const pid_t step = process::ancestorNamed("slurmstepd"); // a container can hide it
+            m_peersResident =
+                process::ProcessUse::ofTree(step != 0 ? step : ::getppid(), ::getpid()).residentBytes;
         }
         m_nextHostCensus = nextMeasurementAfter(censusBegin, m_localRanks);
     }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/base/process/host_limits.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_use.h"
 #include "tracelib/format/control/checkpoint_info.h"
 
 #include <span>
@@ -31,7 +31,7 @@ class RewindBudget {
     void measure(const Processes& processes);
 
     [[nodiscard]] std::uint64_t share() const { return m_share; }
-    [[nodiscard]] const HostMemory& host() const { return m_host; }
+    [[nodiscard]] const process::HostMemory& host() const { return m_host; }
     /// Of the host, within the limits of the cgroup and of Slurm.
     [[nodiscard]] std::uint64_t available() const;
     /// For checkpoints, shadows and idle snapshots. It shrinks below the share as the job grows.
@@ -69,19 +69,19 @@ class RewindBudget {
     [[nodiscard]] std::uint64_t committableCopies() const;
 
     std::uint64_t m_localRanks;
-    std::optional<std::uint64_t> m_slurmLimit = slurmMemoryLimit();
-    HostMemory m_host = HostMemory::read();
+    std::optional<std::uint64_t> m_slurmLimit = process::slurmMemoryLimit();
+    process::HostMemory m_host = process::HostMemory::read();
     std::uint64_t m_share;
     std::int64_t m_nextMeasurement = 0;
     std::int64_t m_nextHostCensus = 0;
 
     std::uint64_t m_rankBytes = 0;
     std::uint64_t m_checkpointBytes = 0;
-    CommitRoom m_commit;
+    process::CommitRoom m_commit;
     std::uint64_t m_forkCharge = 0; ///< 0 unless the commit is limited
     std::uint64_t m_copies = 0;     ///< checkpoints and replays
     std::vector<pid_t> m_replays;
-    ProcessUse m_replayUse;
+    process::ProcessUse m_replayUse;
     std::uint64_t m_peersResident = 0; ///< of the job's other processes on the host
     std::uint64_t m_slurmAvailable = UINT64_MAX;
     std::uint64_t m_taskShare = 0; ///< free tasks, and those that going back uses

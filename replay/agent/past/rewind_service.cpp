@@ -1,11 +1,14 @@
 #include "replay/agent/past/rewind_service.h"
 
-#include "gdbmi/base/process/buffer_reuse.h"
+#include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/process_use.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/images/image_restorer.h"
 #include "replay/protocol/background_protocol.h"
 #include "replay/protocol/debug_build_protocol.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/agent_program.h"
+#include "replay/protocol/host/buffer_reuse.h"
 #include "replay/protocol/search_requests.h"
 #include "replay/protocol/verify_protocol.h"
 #include "replay/protocol/wire.h"
@@ -96,7 +99,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
                              ? 0
                              : numberField(config, "interval", 0);
     m_control.jobKey = kJobKey;
-    m_control.room.commitIsLimited = CommitRoom::read().isLimited ? 1 : 0;
+    m_control.room.commitIsLimited = process::CommitRoom::read().isLimited ? 1 : 0;
     m_control.everyEvents = unsignedField(config, "every", 0);
     if (m_use == DataUse::Alone) {
         m_control.alone = 1;
@@ -186,7 +189,7 @@ std::uint64_t RewindService::usableMemory() const {
     if (!m_guard) {
         return m_budget.backgroundBytes();
     }
-    HostMemory host = m_budget.host();
+    process::HostMemory host = m_budget.host();
     host.available += m_budget.replayBytes() * m_localRanks;
     return std::min(m_budget.backgroundBytes(), MemoryGuard::allowance(host) / m_localRanks);
 }
@@ -440,7 +443,7 @@ std::string RewindService::shortageForPast(std::uint64_t event) {
         m_budget.bytesAt(event, m_checkpoints.all()) + (m_gdb.pid() > 0 ? 0 : RewindBudget::kGdbBytes);
     for (const pid_t replaced : {m_past ? m_past->process().pid() : 0,
                                  m_shadow.process() != nullptr ? m_shadow.process()->pid() : 0}) {
-        bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
+        bytes -= std::min(bytes, process::ProcessUse::of(replaced).privateBytes);
     }
     return makeRoom(bytes, std::exchange(m_movers, 1));
 }
@@ -605,15 +608,15 @@ void RewindService::answerRoomQuestion() {
         return;
     }
     const std::uint64_t charge =
-        CommitRoom::chargeOf(m_mapping.guard().header().pid.load()) + room.reservedBytes;
+        process::CommitRoom::chargeOf(m_mapping.guard().header().pid.load()) + room.reservedBytes;
     // The rank holds the copies too, until it has forked.
-    bool fits = CommitRoom::read().allows((room.forks * charge + room.reservedBytes) * m_localRanks);
+    bool fits = process::CommitRoom::read().allows((room.forks * charge + room.reservedBytes) * m_localRanks);
     if (fits && room.copiedBytes != 0) {
         measure();
         fits = m_budget.allowsCopying(room.copiedBytes);
     }
     room.refusal = fits ? trace::DataLimit::None : trace::DataLimit::Fork;
-    storeAndWake(room.answered, question);
+    process::storeAndWake(room.answered, question);
 }
 
 void RewindService::update() {
@@ -869,7 +872,7 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         shownCheckpoints().markStop(stop->number, m_past->process().pid(),
                                     replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
                                     replay.shownThread != 0);
-        storeAndWake(replay.interactive, 1);
+        process::storeAndWake(replay.interactive, 1);
     } else {
         m_past->handle(frame);
     }

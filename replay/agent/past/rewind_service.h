@@ -1,6 +1,7 @@
 // Keeps a rank's data log and checkpoints within their budgets, and starts replays for the debugger.
 #pragma once
 
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/history/history_service.h"
 #include "replay/agent/images/flight_service.h"
 #include "replay/agent/logs/data_log_files.h"
@@ -64,7 +65,7 @@ class RewindService {
     [[nodiscard]] Fields progress() const;
 
   private:
-    using Control = SharedBlock<trace::DataControl>;
+    using Control = process::SharedBlock<trace::DataControl>;
     RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
                   const Fields& config, const sigset_t& signalMask);
 

@@ -1,5 +1,6 @@
 #include "replay/agent/past/shadow_follower.h"
 
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "tracelib/format/control/timeout_report.h"
 
@@ -60,7 +61,7 @@ void ShadowFollower::update(std::uint64_t lead) {
             (end.totalBytes() > m_replayedBytes + lead / 4 || monotonicNs() > m_feedTime + kFeedIntervalNs)) {
             m_feedTime = monotonicNs();
             replay.end = m_files.flush();
-            storeAndWake(replay.awaitsLog, 0);
+            process::storeAndWake(replay.awaitsLog, 0);
         }
     }
     // A shadow that is stuck must not hold up the job.

@@ -1,6 +1,6 @@
 #include "replay/agent/plans/mpi_segments.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "tracelib/format/control/segment_list.h"
 
 #include <fcntl.h>
@@ -22,11 +22,11 @@ MpiSegments::~MpiSegments() {
 }
 
 std::string MpiSegments::environmentEntry() const {
-    return std::string(trace::kSegmentListVariable).append("=").append(descriptorPath(m_list));
+    return std::string(trace::kSegmentListVariable).append("=").append(process::descriptorPath(m_list));
 }
 
 void MpiSegments::remove() const {
-    std::ifstream list(descriptorPath(m_list));
+    std::ifstream list(process::descriptorPath(m_list));
     std::set<std::string> programs;
     char when = 0;
     for (std::string path; list.get(when) && std::getline(list, path);) {

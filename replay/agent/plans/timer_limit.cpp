@@ -1,7 +1,9 @@
 #include "replay/agent/plans/timer_limit.h"
 
+#include "gdbmi/base/process/descriptors.h"
+
 #include <algorithm>
-#include <filesystem>
+#include <climits>
 #include <span>
 
 namespace stopline::agent {
@@ -12,9 +14,8 @@ using trace::TimerKind;
 namespace {
 
 bool isTimerDescriptor(pid_t rank, std::uint64_t descriptor) {
-    std::error_code error;
-    const std::string link = "/proc/" + std::to_string(rank) + "/fd/" + std::to_string(descriptor);
-    return std::filesystem::read_symlink(link, error) == "anon_inode:[timerfd]";
+    return descriptor <= INT_MAX &&
+           process::descriptorTarget(rank, int(descriptor)) == "anon_inode:[timerfd]";
 }
 
 /// A pause takes at most half of the time that the program can spare. The other half is for ending the pause,

@@ -45,7 +45,7 @@ void DigestTaker::update(Connection& window, pid_t rank) {
         } else {
             std::ofstream(m_file, std::ios::binary) << digest;
         }
-        storeAndWake(m_control.digest.waits, 0);
+        process::storeAndWake(m_control.digest.waits, 0);
     }
 }
 

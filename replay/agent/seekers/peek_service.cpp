@@ -1,12 +1,13 @@
 #include "replay/agent/seekers/peek_service.h"
 
-#include "gdbmi/base/process/agent_process.h"
-#include "replay/agent/process_bytes.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/process_tree.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/protocol/peek_protocol.h"
 #include "replay/protocol/rewind_protocol.h"
 #include "replay/protocol/wire.h"
 
-#include <filesystem>
 #include <spawn.h>
 #include <sys/mman.h>
 
@@ -17,18 +18,18 @@ namespace {
 /// A past process without gdb waits in a loop of the library, which changes only its innermost frames.
 void sampleHeldProcess(peek::Request& request) {
     constexpr std::size_t kChangingBytes = 16 << 10;
-    const TracedThread thread(request.pid);
-    if (!thread.request(PTRACE_SEIZE)) {
+    const process::TracedThread thread(request.pid);
+    if (!thread.seize()) {
         return;
     }
-    thread.request(PTRACE_INTERRUPT);
-    const int stop = thread.awaitStop();
-    if (stop != 0) {
+    thread.interrupt();
+    const std::optional<process::WaitStatus> stop = thread.awaitStop();
+    if (stop) {
         const processor::Registers registers = thread.registers();
         request.registers = registers.inDwarfOrder();
-        request.stackTop = ProcessBytes(request.pid).read(registers.sp(), kChangingBytes);
+        request.stackTop = process::ProcessMemory(request.pid).read(registers.sp(), kChangingBytes);
     }
-    thread.request(PTRACE_DETACH, stop >> 8 == 0 ? stop : 0);
+    thread.detach(stop ? stop->undeliveredSignal() : 0);
 }
 
 } // namespace
@@ -36,7 +37,7 @@ void sampleHeldProcess(peek::Request& request) {
 void PeekService::ask(std::uint64_t number, std::string_view bytes) {
     peek::Request request = wire::decode<peek::Request>(bytes).value_or(peek::Request{.pid = -1});
     request.pid = request.pid == 0 ? m_tracer.process() : request.pid;
-    const bool ours = request.pid > 0 && isDescendant(request.pid);
+    const bool ours = request.pid > 0 && process::isDescendant(request.pid);
     if (ours && request.registers.empty()) {
         if (request.pid != m_tracer.process()) {
             sampleHeldProcess(request);
@@ -55,9 +56,7 @@ bool PeekService::start(std::uint64_t number, const std::string& request) {
     if (!output.valid() || ::pwrite(input.get(), request.data(), request.size(), 0) != std::ssize(request)) {
         return false;
     }
-    std::error_code ignored;
-    std::string program =
-        std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline-seeker");
+    std::string program = process::besideOwnProgram("stopline-seeker");
     std::string option = peek::kPeekOption;
     char* arguments[] = {program.data(), option.data(), nullptr};
     posix_spawn_file_actions_t actions;

@@ -1,13 +1,13 @@
 #include "replay/agent/seekers/seeker_process.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "replay/protocol/rewind_protocol.h"
 #include "replay/protocol/wire.h"
 
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <filesystem>
 #include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -46,9 +46,7 @@ void SeekerProcess::start() {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return;
     }
-    std::error_code ignored;
-    std::string program =
-        std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline-seeker");
+    std::string program = process::besideOwnProgram("stopline-seeker");
     std::string descriptor = std::to_string(m_controlDescriptor);
     std::string log = "log";
     char* arguments[] = {program.data(), descriptor.data(), m_gdb.data(),

@@ -1,6 +1,6 @@
 #include "replay/agent/seekers/verify_service.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "replay/protocol/rewind_protocol.h"
 #include "replay/protocol/verify_protocol.h"
 #include "replay/protocol/wire.h"
@@ -100,7 +100,7 @@ std::uint64_t VerifyService::limitCheckpoints(std::uint64_t bytes) {
         }
         slot.state = trace::CheckpointSlot::State::Free;
         if (const pid_t pid = slot.pid.exchange(0);
-            pid > 0 && isDescendant(pid)) { // the program can overwrite it
+            pid > 0 && process::isDescendant(pid)) { // the program can overwrite it
             ::kill(pid, SIGKILL);
             m_dying.push_back(pid);
         }

@@ -1,6 +1,8 @@
 #include "replay/debugger/files/own_output.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "tracelib/files/store.h"
 
 #include <QFileInfo>
@@ -20,9 +22,9 @@ struct OpenFiles {
     std::set<std::string> output; ///< standard output and error
 };
 
-OpenFiles openFilesOf(std::string_view process) {
+OpenFiles openFilesIn(const std::string& processFolder) {
     OpenFiles open;
-    const files::Name directory = files::Name("/proc").descend(process).descend("fd");
+    const files::Name directory = files::Name(processFolder.c_str()).descend("fd");
     files::sys::forEachName(directory.c_str(), [&](std::string_view number) {
         const files::Name link = files::Name(directory).descend(number);
         if (files::Path target; files::sys::readLink(link.c_str(), target)) {
@@ -55,12 +57,10 @@ void noteExportedFile(const QString& path) {
 
 std::set<std::string> debuggersFiles() {
     std::vector<OpenFiles> processes;
-    files::sys::forEachName("/proc", [&](const char* name) {
-        if (name[0] >= '1' && name[0] <= '9') {
-            processes.push_back(openFilesOf(name));
-        }
-    });
-    OpenFiles own = openFilesOf("self");
+    for (const pid_t pid : process::allProcesses()) {
+        processes.push_back(openFilesIn(process::folderOf(pid)));
+    }
+    OpenFiles own = openFilesIn(process::kOwnFolder);
     std::set<std::string> reached = own.output;
     const auto carriesOutput = [&](const std::string& target) {
         return target.starts_with("pipe:") && reached.contains(target);

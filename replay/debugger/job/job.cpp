@@ -1,5 +1,6 @@
 #include "replay/debugger/job/job.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "replay/debugger/launcher/launcher_start.h"
 #include "replay/debugger/job/agent_tracer.h"
 #include "replay/debugger/job/launch/launch_plan.h"
@@ -18,7 +19,6 @@
 
 #include <algorithm>
 
-
 namespace stopline::replay {
 
 Q_LOGGING_CATEGORY(logJob, "stopline.job", QtWarningMsg)
@@ -36,7 +36,7 @@ Installation Installation::find() {
     Installation found;
     const QString here = QCoreApplication::instance() != nullptr
                              ? QCoreApplication::applicationDirPath()
-                             : QFileInfo(QFile::symLinkTarget(QStringLiteral("/proc/self/exe"))).path();
+                             : QFileInfo(QFile::symLinkTarget(QString::fromLatin1(process::kOwnProgramLink))).path();
     auto fromEnvironment = [](const char* name, const QString& otherwise) {
         return qEnvironmentVariable(name, otherwise);
     };

@@ -4,7 +4,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/protocol/host/agent_guard.h"
-#include "gdbmi/base/process/background_processes.h"
+#include "replay/protocol/host/background_processes.h"
 #include "replay/debugger/launcher/launcher_check.h"
 #include "replay/protocol/link_timeout.h"
 #include "replay/model/describe/signals.h"

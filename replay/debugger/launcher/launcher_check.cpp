@@ -1,7 +1,7 @@
 #include "replay/debugger/launcher/launcher_check.h"
+#include "gdbmi/base/process/host_facts.h"
 #include "replay/protocol/agent_protocol.h"
 
-#include <QFile>
 #include <QFileInfo>
 #include <QRegularExpression>
 #include <QStandardPaths>
@@ -63,12 +63,7 @@ LaunchEnvironment currentEnvironment(const QString& launcher, LauncherKind kind)
     launch.launcher = launcher;
     launch.environment = QProcessEnvironment::systemEnvironment();
     launch.root = ::geteuid() == 0;
-    QFile scope(QStringLiteral("/proc/sys/kernel/yama/ptrace_scope"));
-    if (scope.open(QIODevice::ReadOnly)) {
-        bool valid = false;
-        const int value = scope.readAll().trimmed().toInt(&valid);
-        launch.yamaScope = valid ? value : -1;
-    }
+    launch.yamaScope = process::yamaScope().value_or(launch.yamaScope);
     return launch;
 }
 

@@ -1,7 +1,6 @@
 #include "replay/debugger/link/agent_link_impl.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/agent_process.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"

@@ -2,10 +2,10 @@
 #include "replay/debugger/link/agent_link_impl.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/host_facts.h"
 #include "replay/debugger/link/listen_address.h"
 #include "replay/protocol/link_timeout.h"
 
-#include <QFile>
 #include <QHostAddress>
 #include <QPointer>
 #include <QRandomGenerator>
@@ -34,11 +34,6 @@ qint64 monotonicNow() {
     return qint64{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
 }
 
-QString ownBootId() {
-    QFile file(QStringLiteral("/proc/sys/kernel/random/boot_id"));
-    return file.open(QIODevice::ReadOnly) ? QString::fromLatin1(file.readAll()).trimmed() : QString();
-}
-
 std::string agentKey(const Fields& hello) {
     return textField(hello, "rank") + ' ' + textField(hello, "pid") + ' ' + textField(hello, "host");
 }
@@ -52,7 +47,7 @@ struct AgentServer::Impl {
     QString address;
     int strangers = 0;
     bool encrypted = false;
-    const QString boot = ownBootId();
+    const QString boot = QString::fromStdString(process::bootId());
     const QString hostName = QSysInfo::machineHostName();
     std::vector<std::shared_ptr<HostLink>> hosts;
     std::map<std::string, QPointer<AgentLink>> linksByAgent; ///< those over TLS, for agents that come back

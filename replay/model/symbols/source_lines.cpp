@@ -1,5 +1,6 @@
 #include "replay/model/symbols/source_lines.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/debuginfo/debug_file.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/native/native_text.h"
@@ -47,16 +48,16 @@ SourceLine sourceLineOf(const debuginfo::CodeLine& code) {
     return line;
 }
 
-std::shared_ptr<DebugFile> fileOf(const debuginfo::Mapping& mapping, qint64 pid) {
+std::shared_ptr<DebugFile> fileOf(const process::Mapping& mapping, qint64 pid) {
     const std::string& path = mapping.path;
     if (mapping.deleted) {
-        FileDescriptor fd(::open(debuginfo::pathOfDeleted(pid, mapping).c_str(), O_RDONLY | O_CLOEXEC));
+        FileDescriptor fd(::open(process::pathOfDeleted(pid, mapping).c_str(), O_RDONLY | O_CLOEXEC));
         return fd.valid() ? DebugFile::ofDescriptor(path, std::move(fd)) : nullptr;
     }
     if (auto file = DebugFile::atPath(path)) {
         return file;
     }
-    return DebugFile::atPath("/proc/" + std::to_string(pid) + "/root" + path); // the process sees other file systems than we do
+    return DebugFile::atPath(process::pathSeenBy(pid_t(pid), path)); // the process sees other file systems than we do
 }
 
 } // namespace
@@ -79,7 +80,7 @@ SourceLines::SourceLines() : m_impl(std::make_unique<Impl>()) {}
 SourceLines::~SourceLines() = default;
 
 QString SourceLines::loadProcess(qint64 pid) {
-    if (::access(("/proc/" + std::to_string(pid)).c_str(), R_OK) != 0) {
+    if (::access(process::folderOf(pid_t(pid)).c_str(), R_OK) != 0) {
         return QStringLiteral("Cannot read the modules of process %1: %2")
             .arg(pid)
             .arg(QString::fromLocal8Bit(std::strerror(errno)));
@@ -87,7 +88,7 @@ QString SourceLines::loadProcess(qint64 pid) {
     std::vector<Module> modules;
     std::string lastPath;
     std::shared_ptr<DebugFile> lastFile;
-    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(pid)) {
+    for (const process::Mapping& mapping : process::mapsOf(pid)) {
         if (!mapping.isCode()) {
             continue;
         }

@@ -1,6 +1,6 @@
 #include "replay/protocol/host/agent_mapping.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/host/trace_buffer_size.h"
 #include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/format/control/library_notices.h"
@@ -215,7 +215,7 @@ std::optional<FaultText> Mapping::takeNotice() {
 }
 
 std::string Mapping::environmentPath() const {
-    return descriptorPath(m_fd);
+    return process::descriptorPath(m_fd);
 }
 
 std::size_t Mapping::fileBytes() const {

@@ -1,5 +1,6 @@
 #include "replay/protocol/host/agent_program.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/protocol/launcher_variables.h"
 
@@ -110,7 +111,7 @@ std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info
         return std::nullopt;
     }
     info.elf = true;
-    const debuginfo::ElfFile self("/proc/self/exe");
+    const debuginfo::ElfFile self(process::kOwnProgramLink);
     if (self.valid() && file.architecture() != self.architecture()) {
         return FaultText{"program-architecture",
                          "\"" + info.path + "\" is built for " + file.architecture().name() + ", this host is " +

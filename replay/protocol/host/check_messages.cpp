@@ -1,10 +1,11 @@
 #include "replay/protocol/host/check_messages.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/file_descriptor.h"
+#include "gdbmi/base/process/proc_files.h"
 
 #include <algorithm>
 #include <fcntl.h>
-#include <filesystem>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -90,11 +91,10 @@ std::vector<CheckMessage> parseCheckMessages(std::string_view output) {
 std::string ErrorOutput::take(int pid) {
     constexpr off_t kKeptBytes = 64 << 10; // the library reads the end too
     constexpr off_t kMostBytes = 64 << 20;
-    const std::string path = "/proc/" + std::to_string(pid) + "/fd/2";
+    const std::string path = process::descriptorLink(pid, STDERR_FILENO);
     const FileDescriptor handle(::open(path.c_str(), O_PATH | O_CLOEXEC));
-    const std::string own = "/proc/self/fd/" + std::to_string(handle.get());
-    if (std::error_code ignored;
-        !std::filesystem::read_symlink(own, ignored).native().starts_with("/memfd:stopline-errors")) {
+    const std::string own = process::ownDescriptorLink(handle.get());
+    if (!process::linkTarget(own).starts_with("/memfd:stopline-errors")) {
         return {}; // the program has put a file of its own there
     }
     const FileDescriptor file(::open(own.c_str(), O_RDWR | O_CLOEXEC));

@@ -1,5 +1,6 @@
 #include "replay/protocol/host/container.h"
 
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/protocol/host/agent_program.h"
 #include "replay/protocol/host/descriptor_service.h"
@@ -19,9 +20,7 @@ bool isApptainer(const std::vector<std::string>& command) {
 }
 
 bool sharesNamespace(const std::string& output, const char* kind) {
-    std::error_code error;
-    return output.find(std::filesystem::read_symlink(std::string("/proc/self/ns/") + kind, error)) !=
-           std::string::npos;
+    return output.find(process::ownNamespace(kind)) != std::string::npos;
 }
 
 } // namespace

@@ -1,6 +1,9 @@
 #include "replay/protocol/host/descriptor_service.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "tracelib/format/control/descriptor_service.h"
 #include "tracelib/format/control/second_replay.h"
 #include "tracelib/format/control/watch_file.h"
@@ -19,11 +22,6 @@ namespace stopline::agent {
 using trace::ProcessDescriptor;
 
 namespace {
-
-std::string linkTarget(const std::string& path) {
-    std::error_code error;
-    return std::filesystem::read_symlink(path, error);
-}
 
 /// The debugger names some of its own descriptors to a rank that runs alone.
 bool isNamedByDebugger(ProcessDescriptor file) {
@@ -46,8 +44,8 @@ bool belongsToStopline(ProcessDescriptor file, const std::string& link) {
     if (::stat(link.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
         return false;
     }
-    const std::string name = std::filesystem::path(linkTarget(link)).filename();
-    if (file.pid == ::getpid() || isDescendant(file.pid)) {
+    const std::string name = std::filesystem::path(process::linkTarget(link)).filename();
+    if (file.pid == ::getpid() || process::isDescendant(file.pid)) {
         return status.st_nlink == 0 || name.starts_with(".nfs"); // NFS renames an open file that is deleted
     }
     return status.st_nlink == 0 && name.starts_with("memfd:stopline-"); // of another rank on this host
@@ -56,14 +54,14 @@ bool belongsToStopline(ProcessDescriptor file, const std::string& link) {
 int openRequested(const trace::DescriptorRequest& request) {
     const ProcessDescriptor file = request.file;
     if (file == ProcessDescriptor{::getpid(), ProcessDescriptor::kExecutable}) {
-        return ::open("/proc/self/exe", O_PATH | O_CLOEXEC);
+        return ::open(process::kOwnProgramLink, O_PATH | O_CLOEXEC);
     }
-    const std::string path = "/proc/" + std::to_string(file.pid) + "/fd/" + std::to_string(file.descriptor);
+    const std::string path = process::descriptorLink(file.pid, file.descriptor);
     const int pinned = ::open(path.c_str(), O_PATH | O_CLOEXEC);
     if (pinned < 0) {
         return -1;
     }
-    const std::string link = descriptorPath(pinned);
+    const std::string link = process::descriptorPath(pinned);
     const int flags = request.flags & (O_ACCMODE | O_APPEND | O_NONBLOCK);
     const int opened = isNamedByDebugger(file) || belongsToStopline(file, link)
                            ? ::open(link.c_str(), flags | O_CLOEXEC)
@@ -127,18 +125,18 @@ void DescriptorService::answer(int connection) {
     ucred peer{};
     socklen_t size = sizeof peer;
     if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 || peer.uid != ::geteuid() ||
-        !isDescendant(peer.pid)) {
+        !process::isDescendant(peer.pid)) {
         return;
     }
     // A process that gdb has stopped before its request must not hold up the others. It connects again.
     constexpr timeval kPatience{0, 200'000};
     ::setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &kPatience, sizeof kPatience);
-    const std::string pids = linkTarget("/proc/" + std::to_string(peer.pid) + "/ns/pid");
+    const std::string pids = process::namespaceOf(peer.pid, "pid");
     trace::DescriptorRequest request;
     if (::recv(connection, &request, sizeof request, MSG_TRUNC) != sizeof request) {
         return;
     }
-    if (!pids.empty() && pids != linkTarget("/proc/self/ns/pid")) {
+    if (!pids.empty() && pids != process::ownNamespace("pid")) {
         // Programs without MPI only read the mapping.
         m_foreignPids = m_foreignPids || (request.flags & O_ACCMODE) == O_RDWR;
     } else if (const int descriptor = openRequested(request); descriptor >= 0) {

@@ -1,24 +1,17 @@
 #include "replay/protocol/host/foreign_ranks.h"
 
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "replay/protocol/launcher_variables.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <charconv>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
 
 namespace stopline::agent {
 
 namespace {
-
-std::string foreignFile(const std::filesystem::path& path) {
-    std::ostringstream text;
-    text << std::ifstream(path).rdbuf();
-    return text.str();
-}
 
 std::string_view foreignVariable(std::string_view environment, const char* name) {
     const std::string key = '\0' + std::string(name) + '=';
@@ -49,17 +42,15 @@ int environmentNumber(std::string_view environment, std::span<const char* const>
 }
 
 bool hasLoadedMpi(long pid) {
-    return std::ranges::any_of(debuginfo::mapsOf(pid), [](const debuginfo::Mapping& mapping) {
+    return std::ranges::any_of(process::mapsOf(pid), [](const process::Mapping& mapping) {
         return mapping.path.find("/libmpi") != std::string::npos;
     });
 }
 
 std::map<int, StepRank> ranksOfStep(const std::string& step, const std::string& host) {
     std::map<int, StepRank> ranks;
-    std::error_code error;
-    for (std::filesystem::directory_iterator it("/proc", error), end; it != end; it.increment(error)) {
-        const int pid = int(std::strtol(it->path().filename().c_str(), nullptr, 10));
-        const std::string environment = '\0' + (pid > 0 ? foreignFile(it->path() / "environ") : "");
+    for (const pid_t pid : process::allProcesses()) {
+        const std::string environment = '\0' + process::environmentBlockOf(pid);
         std::string own(foreignVariable(environment, "SLURM_JOB_ID"));
         own.append(".").append(foreignVariable(environment, "SLURM_STEP_ID"));
         const int rank = environmentNumber(environment, kRankVariables);
@@ -67,7 +58,7 @@ std::map<int, StepRank> ranksOfStep(const std::string& step, const std::string& 
         if (own == step && rank >= 0 && hasLoadedMpi(pid) &&
             (!ranks.contains(rank) || startTimeOf(pid) < startTimeOf(ranks[rank].pid))) {
             ranks[rank] = {pid, std::max(environmentNumber(environment, kSizeVariables), 0), host,
-                           std::filesystem::read_symlink(it->path() / "exe", error)};
+                           process::programOf(pid)};
         }
     }
     return ranks;

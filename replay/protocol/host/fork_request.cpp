@@ -1,10 +1,13 @@
 #include "replay/protocol/host/fork_request.h"
 
-#include "gdbmi/base/process/agent_process.h"
-#include "gdbmi/base/process/shared_block.h"
+#include "gdbmi/base/process/process_end.h"
 #include "tracelib/format/control/timeout_report.h"
 
 #include <chrono>
+#include <climits>
+#include <linux/futex.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 namespace stopline::agent {
 
@@ -12,7 +15,7 @@ bool requestFork(trace::CheckpointSlot& checkpoint, std::uint32_t request) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     const auto waitWhile = [&](std::uint32_t value) {
         while (checkpoint.request.load() == value) {
-            if (hasEnded(checkpoint.pid.load())) {
+            if (process::hasEnded(checkpoint.pid.load())) {
                 return false;
             }
             if (std::chrono::steady_clock::now() > deadline) {

@@ -1,6 +1,7 @@
 #include "replay/protocol/host/preload_plan.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "tracelib/format/control/mpi_family.h"
 
@@ -122,7 +123,7 @@ std::string mpiLibraryIn(const std::filesystem::path& folder) {
 /// The libraries that a wrapper or an interpreter will probably load: those of an MPI program among its
 /// arguments, or else the first MPI library in libraryFolders().
 std::vector<SharedLibrary> expectedLibraries(const ProgramInfo& program) {
-    const std::string loader = debuginfo::ElfFile("/proc/self/exe").interpreter();
+    const std::string loader = debuginfo::ElfFile(process::kOwnProgramLink).interpreter();
     for (const std::string& argument : program.arguments) {
         const std::string path = findExecutable(argument);
         if (debuginfo::ElfFile(path).interpreter().empty()) {
@@ -239,7 +240,7 @@ std::string preloadName(const std::string& module) {
     }
     const std::filesystem::path path(module);
     const int directory = ::open(path.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
-    return descriptorPath(directory) + "/" + path.filename().string();
+    return process::descriptorPath(directory) + "/" + path.filename().string();
 }
 
 } // namespace stopline::agent

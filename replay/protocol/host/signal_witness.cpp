@@ -1,7 +1,8 @@
 #include "replay/protocol/host/signal_witness.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/proc_files.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "tracelib/format/process_stat.h"
 
@@ -30,7 +31,7 @@ struct WitnessMessage {
 
 /// The memory that /proc/PID/cmdline shows.
 std::span<char> argumentArea() {
-    const trace::ProcessStat stat = trace::statInFolder("/proc/self");
+    const trace::ProcessStat stat = trace::statInFolder(process::kOwnFolder);
     const std::uintptr_t begin = stat.numberOrZero(trace::StatField::ArgumentsBegin);
     const std::uintptr_t end = stat.numberOrZero(trace::StatField::ArgumentsEnd);
     return begin < end ? std::span(reinterpret_cast<char*>(begin), end - begin) : std::span<char>();
@@ -61,7 +62,7 @@ bool wasSuperseded(int signal) {
         std::ranges::copy(kWitnessName, arguments.begin());
     }
     ::dup2(socket, STDIN_FILENO);
-    closeDescriptorsFrom(1);
+    process::closeDescriptorsFrom(1);
     std::array<std::int64_t, NSIG> mergesUntil{};
     WitnessMessage message{};
     while (::read(STDIN_FILENO, &message, sizeof message) == sizeof message) {
@@ -81,7 +82,7 @@ bool wasSuperseded(int signal) {
 SignalWitness::SignalWitness() {
     constexpr std::uint64_t kSpareTasks = 64; // near the limit of processes, the job comes first
     std::array<int, 2> ends{};
-    if (freeTasks(kSpareTasks) < kSpareTasks ||
+    if (process::freeTasks(kSpareTasks) < kSpareTasks ||
         ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
         return;
     }

@@ -21,7 +21,8 @@ std::uint64_t traceBufferBytesFor(std::uint64_t addressSpace, std::uint64_t memo
 std::uint64_t defaultTraceBufferBytes() {
     rlimit addressSpace{.rlim_cur = RLIM_INFINITY, .rlim_max = RLIM_INFINITY};
     ::getrlimit(RLIMIT_AS, &addressSpace);
-    const std::uint64_t memory = std::min(HostMemory::read().total, slurmMemoryLimit().value_or(UINT64_MAX));
+    const std::uint64_t memory =
+        std::min(process::HostMemory::read().total, process::slurmMemoryLimit().value_or(UINT64_MAX));
     return traceBufferBytesFor(addressSpace.rlim_cur, memory, std::uint64_t(launcherPlace().localSize));
 }
 

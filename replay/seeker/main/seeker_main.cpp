@@ -10,6 +10,7 @@
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/source/source_file.h"
@@ -40,6 +41,7 @@
 #include "replay/seeker/questions/process_state/operand_names.h"
 #include "replay/seeker/questions/process_state/verifier.h"
 
+#include <charconv>
 #include <csignal>
 #include <cstdio>
 #include <fcntl.h>
@@ -299,6 +301,13 @@ int servePeek() {
     return request && std::cout << wire::encode(peek::answerPeek(*request)) ? 0 : 2;
 }
 
+/// Returns -1 unless the word is a number.
+int descriptorNamed(std::string_view word) {
+    int number = -1;
+    const char* end = word.data() + word.size();
+    return std::from_chars(word.data(), end, number).ptr == end ? number : -1;
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -334,10 +343,10 @@ int main(int argc, char** argv) {
         std::fputs(condition::compileCondition({argv + 2, argv + argc}).c_str(), stdout);
         return 0;
     }
-    const int file =
-        argc == 3 || argc == 4
-            ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(), O_RDWR | O_CLOEXEC)
-            : -1;
+    const int file = argc == 3 || argc == 4
+                         ? ::open(process::descriptorLink(::getppid(), descriptorNamed(argv[1])).c_str(),
+                                  O_RDWR | O_CLOEXEC)
+                         : -1;
     void* control = ::mmap(nullptr, sizeof(trace::DataControl), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (control == MAP_FAILED) {
         std::fputs("stopline-seeker is started by stopline-agent.\n", stderr);

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/process/host_limits.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/analyses/explain/plans/nan_signs.h"
 #include "replay/analyses/explain/plans/written_values.h"
 #include "replay/analyses/explain/reruns/private_results.h"
@@ -111,12 +112,10 @@ QString PrivateJobs::whyUnsafe() const {
     }
     std::uint64_t resident = 0;
     for (const RankView& rank : m_inquest.session.run.liveRanks()) {
-        if (QFile status(u"/proc/%1/statm"_s.arg(rank.pid)); status.open(QIODevice::ReadOnly)) {
-            resident += status.readAll().split(' ').value(1).toULongLong() * std::uint64_t(::getpagesize());
-        }
+        resident += process::MemorySizes::of(pid_t(rank.pid)).resident;
     }
     return m_inquest.ending.kind == explain::Symptom::Killed ||
-                   2 * resident > agent::HostMemory::read().available
+                   2 * resident > process::HostMemory::read().available
                ? u"the host may lack the memory for a second job"_s
                : QString();
 }

@@ -1,6 +1,6 @@
 #include "replay/analyses/session/checks/memory_search.h"
 
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/analyses/session/checks/execution_evidence.h"
 #include "replay/analyses/session/checks/finding_monitor.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
@@ -152,7 +152,7 @@ std::size_t MemorySearch::ranksAtOnce(const std::vector<RankId>& ranks) const {
         if (live->view().host.isEmpty()) {
             processors = std::size_t(QThread::idealThreadCount());
             largest = std::max(
-                largest, live->ended() ? 0 : agent::ProcessUse::of(pid_t(live->view().pid)).privateBytes);
+                largest, live->ended() ? 0 : process::ProcessUse::of(pid_t(live->view().pid)).privateBytes);
         }
     }
     return std::max<std::size_t>(

@@ -100,7 +100,7 @@ HistoryPiece PieceFinder::piece(std::int64_t fromNs, std::int64_t toNs, QVector<
     const history::ImageSet start = index.setBefore(fromNs).value_or(index.completeSets().front());
     const std::size_t count = index.hostOfRank.size();
     piece.fitsHost = history::replayBytes(start.imageBytes / count, count, std::size_t(piece.ranks.size())) <=
-                     agent::HostMemory::read().available;
+                     process::HostMemory::read().available;
     return piece;
 }
 

@@ -17,7 +17,7 @@ Result<StepTime> timeOfStep(const QString& recording, const StoredHistory& histo
         return Error{ErrorCode::Unavailable, why + u". Give --at a time"_s};
     };
     LoadedRecording loaded;
-    const std::uint64_t mostBytes = agent::HostMemory::read().available / 2;
+    const std::uint64_t mostBytes = process::HostMemory::read().available / 2;
     if (const QString why = loadRecording(recording, loaded, nullptr, 0, Tallied::No, nullptr, mostBytes);
         !why.isEmpty()) {
         return refused(why);

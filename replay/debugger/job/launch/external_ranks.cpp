@@ -1,11 +1,13 @@
 #include "replay/debugger/job/launch/external_ranks.h"
 
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/protocol/host/foreign_ranks.h"
 #include "replay/protocol/launcher_variables.h"
 #include "tracelib/format/process_stat.h"
 
-#include <QDir>
 #include <QFile>
 #include <QFileInfo>
 
@@ -19,11 +21,6 @@ namespace {
 
 /// The initial environment is on the stack, which is near the end of a core file.
 constexpr qint64 kCoreTailBytes = 16 << 20;
-
-QByteArray processFile(qint64 pid, const char* name) {
-    QFile file(u"/proc/%1/%2"_s.arg(pid).arg(QLatin1StringView(name)));
-    return file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
-}
 
 /// False if the environment names no rank, or one that is known already.
 bool addByEnvironment(ExternalRanks& job, const QByteArray& environment, const ExternalRanks::Rank& process) {
@@ -50,15 +47,16 @@ Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots) {
         }
     }
     std::map<qint64, QList<qint64>> children;
-    for (const QString& name : QDir(u"/proc"_s).entryList({u"[0-9]*"_s}, QDir::Dirs)) {
-        children[trace::statOfProcess(name.toLongLong()).parent()] << name.toLongLong();
+    for (const pid_t pid : process::allProcesses()) {
+        children[process::parentOf(pid)] << pid;
     }
     ExternalRanks job;
     for (QList<qint64> queue = roots; !queue.isEmpty();) {
         const qint64 pid = queue.takeFirst();
         if (!agent::hasLoadedMpi(pid) ||
-            !addByEnvironment(job, '\0' + processFile(pid, "environ"),
-                              {QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)), pid, {}})) {
+            !addByEnvironment(
+                job, '\0' + QByteArray::fromStdString(process::environmentBlockOf(pid_t(pid))),
+                {QFile::symLinkTarget(QString::fromStdString(process::programLink(pid_t(pid)))), pid, {}})) {
             queue << children[pid];
         }
     }

@@ -1,5 +1,7 @@
 #include "replay/debugger/job/launch/input_tee.h"
 
+#include "gdbmi/base/process/descriptors.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -42,7 +44,7 @@ InputTee::InputTee(int fd, QProcess& launcher, QObject* parent) : QObject(parent
         launcher.setInputChannelMode(QProcess::ForwardedInputChannel);
         return;
     }
-    launcher.setStandardInputFile(QStringLiteral("/proc/self/fd/%1").arg(m_pipe[0])); // opened anew, so it blocks
+    launcher.setStandardInputFile(QString::fromStdString(process::ownDescriptorLink(m_pipe[0]))); // opened anew, so it blocks
     m_writable.setSocket(m_pipe[1]);
     m_later.setSingleShot(true);
     m_later.callOnTimeout(this, [this] { m_readable.setEnabled(true); });

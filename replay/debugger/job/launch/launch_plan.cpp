@@ -118,7 +118,7 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
     if (const auto obstacle = findOwnLauncher(spec)) {
         obstacles.prepend(*obstacle);
     }
-    if (constexpr quint64 kFewestTasks = 6; agent::freeTasks(kFewestTasks) < kFewestTasks) {
+    if (constexpr quint64 kFewestTasks = 6; process::freeTasks(kFewestTasks) < kFewestTasks) {
         obstacles << agent::Obstacle{QStringLiteral("processes"), QStringLiteral("The limit of processes leaves no room for the job."),
                                      QStringLiteral("End other programs, or raise `ulimit -u` or the cgroup's pids.max."), true};
     }

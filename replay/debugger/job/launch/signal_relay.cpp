@@ -1,7 +1,8 @@
 #include "replay/debugger/job/launch/signal_relay.h"
 
+#include "gdbmi/base/process/threads.h"
+
 #include <QCoreApplication>
-#include <QFile>
 #include <QPointer>
 #include <QProcess>
 #include <QSocketNotifier>
@@ -73,24 +74,15 @@ pid_t receivingPid() {
     return receivingLaunchers().isEmpty() ? 0 : static_cast<pid_t>(receivingLaunchers().last()->processId());
 }
 
-QByteArray statusField(pid_t pid, const QByteArray& name) {
-    QFile file(QStringLiteral("/proc/%1/status").arg(pid));
-    const QByteArray text = file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
-    const qsizetype at = text.indexOf('\n' + name + ':');
-    return at < 0 ? QByteArray() : text.mid(at + name.size() + 2).split('\n').first().trimmed();
-}
-
 bool endsJob(pid_t launcher, int signal) {
-    const auto isIn = [=](const char* mask) {
-        return (statusField(launcher, mask).toULongLong(nullptr, 16) >> (signal - 1) & 1) != 0;
-    };
     if (launcher == 0) {
         return isAmong(signal, kEndRequests) && sigismember(&kInheritedIgnored, signal) == 0;
     }
-    if (isAmong(signal, kHarmlessSignals) || isIn("SigIgn")) {
+    const process::ThreadStatus status(launcher);
+    if (isAmong(signal, kHarmlessSignals) || status.ignores(signal)) {
         return false;
     }
-    return isAmong(signal, kEndRequests) || (!isIn("SigCgt") && !isIn("SigBlk"));
+    return isAmong(signal, kEndRequests) || (!status.catches(signal) && !status.blocks(signal));
 }
 
 /// Returns after SIGCONT.
@@ -208,7 +200,7 @@ void SignalRelay::relay(int signal, bool fromKernel) {
 
 void SignalRelay::stopIfLauncherHas() {
     readSignals();
-    if (m_stopWatch.isActive() && statusField(receivingPid(), "State").startsWith('T')) {
+    if (m_stopWatch.isActive() && process::ThreadStatus(receivingPid()).isStoppedBySignal()) {
         m_stopWatch.stop();
         suspendStopline();
     } else if (m_stopWatchEnd.hasExpired()) {

@@ -1,12 +1,12 @@
 #include "replay/debugger/job/launch/slurm_step.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "replay/debugger/job/job.h"
 #include "replay/debugger/link/step_relay.h"
 #include "replay/protocol/wire.h"
 #include "tracelib/format/process_stat.h"
 
-#include <QFile>
 #include <QRegularExpression>
 #include <QSysInfo>
 
@@ -64,7 +64,7 @@ QString slurmStepOf(const QString& word) {
     if (static const QRegularExpression form(uR"(^\d+(_\d+)?\.\d+$)"_s); word.contains(form)) {
         return word;
     }
-    if (!QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(word.toInt())).endsWith(u"/srun")) {
+    if (!process::programOf(word.toInt()).ends_with("/srun")) {
         return {};
     }
     // srun has a helper process of the same name, which `pgrep -n` finds.

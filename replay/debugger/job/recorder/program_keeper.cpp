@@ -1,8 +1,7 @@
 #include "replay/debugger/job/recorder/program_keeper.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "gdbmi/base/process/agent_process.h"
-#include "gdbmi/base/process/held_file.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/debuginfo/source_files.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/check_records.h"
@@ -24,7 +23,7 @@ namespace {
 
 FileDescriptor openBuild(const std::string& path, const std::string& build) {
     FileDescriptor file(::open(escapeBytes(path).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-    const debuginfo::ElfFile elf(file.valid() ? agent::descriptorPath(file.get()) : std::string());
+    const debuginfo::ElfFile elf(file.valid() ? process::descriptorPath(file.get()) : std::string());
     return elf.valid() && elf.buildId() == build ? std::move(file) : FileDescriptor();
 }
 
@@ -51,10 +50,10 @@ void ProgramKeeper::add(const std::vector<CodeModule>& modules, const std::vecto
         FileDescriptor file = openBuild(module.path, module.build);
         for (const qint64 holder : holders) {
             file = file.valid() ? std::move(file)
-                                : openBuild(agent::heldFileOf(holder, module.path), module.build);
+                                : openBuild(process::heldFileOf(holder, module.path), module.build);
         }
         if (file.valid() && !isInstalled) {
-            opened.push_back(agent::descriptorPath(file.get()));
+            opened.push_back(process::descriptorPath(file.get()));
         }
         if (file.valid() || !module.build.empty()) { // others are generated code, which an image holds
             std::vector<Module>& kept = isInstalled ? m_libraries : m_modules;
@@ -77,7 +76,7 @@ std::string ProgramKeeper::pathOf(const std::string& path, const std::string& bu
         return one.path == path && one.build == build && one.file.valid();
     });
     return kept != m_modules.end() && !build.empty() && matchBuild(path, build, 0) != BuildMatch::Same
-               ? agent::descriptorPath(kept->file.get())
+               ? process::descriptorPath(kept->file.get())
                : path;
 }
 
@@ -145,7 +144,7 @@ QStringList ProgramKeeper::storeSources(const AddChunk& add) {
 
 QString ProgramKeeper::storeModule(const Module& module, const AddChunk& add) {
     if (!module.file.valid() ||
-        debuginfo::ElfFile(agent::descriptorPath(module.file.get())).buildId() != module.build) {
+        debuginfo::ElfFile(process::descriptorPath(module.file.get())).buildId() != module.build) {
         return u"this host does not have the job's version of it"_s;
     }
     const auto size = std::uint64_t(::lseek(module.file.get(), 0, SEEK_END));

@@ -2,7 +2,7 @@
 
 #include "replay/protocol/containment_protocol.h"
 #include "replay/protocol/optional_agent.h"
-#include "gdbmi/base/process/background_processes.h"
+#include "replay/protocol/host/background_processes.h"
 #include "replay/debugger/launcher/launcher_start.h"
 #include "replay/protocol/link_timeout.h"
 #include "gdbmi/base/native/native_text.h"
@@ -17,7 +17,7 @@
 #include "replay/debugger/job/recorder/recording_job_rank.h"
 #include "replay/debugger/job/recorder/recording_room.h"
 #include "replay/model/recording/recording_sites.h"
-#include "gdbmi/base/process/buffer_reuse.h"
+#include "replay/protocol/host/buffer_reuse.h"
 
 #include <QDateTime>
 #include <QDir>

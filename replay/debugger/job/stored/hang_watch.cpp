@@ -1,10 +1,9 @@
 #include "replay/debugger/job/stored/hang_watch.h"
 
+#include "gdbmi/base/process/threads.h"
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/debuginfo/statements.h"
-
-#include <QDir>
 
 #include <sys/syscall.h>
 
@@ -21,25 +20,18 @@ enum class ThreadActivity : std::uint8_t { Blocked, Sleeping, Working };
 /// The main one first.
 std::vector<int> threadsOfProcess(int pid) {
     std::vector<int> threads{pid};
-    for (const QString& name :
-         QDir(u"/proc/%1/task"_s.arg(pid)).entryList(QDir::Dirs | QDir::NoDotAndDotDot)) {
-        if (name.toInt() != pid) {
-            threads.push_back(name.toInt());
-        }
-    }
+    std::ranges::remove_copy(process::threadsOf(pid), std::back_inserter(threads), pid);
     return threads;
 }
 
 /// A wait for input, output or another process counts as work.
 ThreadActivity activityOfThread(int thread) {
-    QFile file(u"/proc/%1/syscall"_s.arg(thread));
-    const QByteArrayList words = (file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray()).split(' ');
-    const auto word = [&words](int number) { return words.value(number).toULongLong(nullptr, 0); };
-    if (word(0) == SYS_futex) {
-        return word(4) == 0 ? ThreadActivity::Blocked : ThreadActivity::Sleeping;
+    const process::ThreadWait wait = process::ThreadWait::of(thread);
+    if (wait.call == SYS_futex) {
+        return wait.isTimedFutexWait() ? ThreadActivity::Sleeping : ThreadActivity::Blocked;
     }
-    return word(0) == SYS_clock_nanosleep || word(0) == SYS_nanosleep ? ThreadActivity::Sleeping
-                                                                      : ThreadActivity::Working;
+    return wait.call == SYS_clock_nanosleep || wait.call == SYS_nanosleep ? ThreadActivity::Sleeping
+                                                                          : ThreadActivity::Working;
 }
 
 /// The innermost line of the program, or else the innermost file outside the runtimes.

@@ -1,7 +1,7 @@
 #include "replay/debugger/job/stored/restore_budget.h"
 
 #include "gdbmi/base/process/host_limits.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/model/describe/words.h"
 
 #include <algorithm>
@@ -12,11 +12,12 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 RestoreBudget::RestoreBudget() {
-    const agent::HostMemory host = agent::HostMemory::read();
+    const process::HostMemory host = process::HostMemory::read();
     m_limit = host.total;
     m_room = host.available;
-    if (const std::optional<std::uint64_t> slurm = agent::slurmMemoryLimit()) {
-        const std::uint64_t free = *slurm - std::min(*slurm, agent::ProcessUse::of(::getpid()).residentBytes);
+    if (const std::optional<std::uint64_t> slurm = process::slurmMemoryLimit()) {
+        const std::uint64_t free =
+            *slurm - std::min(*slurm, process::ProcessUse::of(::getpid()).residentBytes);
         if (free < m_room) {
             m_limit = *slurm;
             m_room = free;

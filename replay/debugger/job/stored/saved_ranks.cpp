@@ -1,7 +1,7 @@
 #include "replay/debugger/job/stored/saved_ranks.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/source/kept_sources.h"
 #include "replay/debugger/job/history/stored_history.h"
 #include "replay/debugger/job/launch/replay_launch.h"
@@ -288,7 +288,7 @@ QString RestoredRanks::add(const SavedRank& rank, const std::string& program) {
     Start& start = m_starts[rank.events.rank];
     start.program = fromNative(program.empty() ? rank.images.front().process.program : program);
     const std::string plan = wire::encode(agent::RestorePlan{
-        agent::descriptorPath(m_recording.handle()), rank.stored, toNative(start.folder.path()), program});
+        process::descriptorPath(m_recording.handle()), rank.stored, toNative(start.folder.path()), program});
     if (!start.folder.isValid() || !start.plan.open() ||
         start.plan.write(plan.data(), std::ssize(plan)) != std::ssize(plan) || !start.plan.flush()) {
         const QString why = start.folder.isValid() ? start.plan.errorString() : start.folder.errorString();

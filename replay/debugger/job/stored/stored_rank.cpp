@@ -1,6 +1,7 @@
 #include "replay/debugger/job/stored/stored_rank.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/debugger/job/launch/replay_launch.h"
 #include "replay/debugger/job/stored/recorded_build.h"
 #include "replay/debugger/job/stored/second_replay.h"
@@ -62,7 +63,8 @@ QVector<std::pair<QString, QString>> launcherVariables(const RecordingFile& file
 } // namespace
 
 QString descriptorPath(const QTemporaryFile& file) {
-    return u"/proc/%1/fd/%2"_s.arg(QCoreApplication::applicationPid()).arg(file.handle());
+    return QString::fromStdString(
+        process::descriptorLink(pid_t(QCoreApplication::applicationPid()), file.handle()));
 }
 
 std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const RecordingFile& file,

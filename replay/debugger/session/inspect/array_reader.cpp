@@ -1,12 +1,13 @@
 #include "replay/debugger/session/inspect/array_reader.h"
 
+#include "gdbmi/base/process/host_facts.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 
-#include <QFile>
 #include <QTimer>
 
 #include <sys/stat.h>
-#include <sys/uio.h>
 
 namespace stopline::replay {
 
@@ -18,20 +19,19 @@ constexpr quint64 kWindowBytes = 1U << 19U;
 
 /// Names this machine and pid namespace in the same way as the helper does.
 QString pidNamespace() {
-    QFile boot(u"/proc/sys/kernel/random/boot_id"_s);
-    struct stat status = {};
-    if (!boot.open(QIODevice::ReadOnly) || ::stat("/proc/self/ns/pid", &status) != 0) {
+    const std::string boot = process::bootId();
+    const std::uint64_t number = process::ownPidNamespaceNumber();
+    if (boot.empty() || number == 0) {
         return {};
     }
-    return u"%1 %2"_s.arg(QString::fromLatin1(boot.readAll().trimmed())).arg(status.st_ino);
+    return u"%1 %2"_s.arg(QString::fromStdString(boot)).arg(number);
 }
 
 std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype size) {
     QByteArray bytes(size, Qt::Uninitialized);
-    const iovec local{bytes.data(), std::size_t(size)};
-    const iovec remote{reinterpret_cast<void*>(address), std::size_t(size)};
-    return pid > 0 && ::process_vm_readv(pid_t(pid), &local, 1, &remote, 1, 0) == size ? std::optional(bytes)
-                                                                                       : std::nullopt;
+    return pid > 0 && process::readDirectly(pid_t(pid), address, bytes.data(), std::size_t(size))
+               ? std::optional(bytes)
+               : std::nullopt;
 }
 
 Task<QJsonValue> describeInFunction(InspectorApi& inspector, RankId rank, QString function, QString slice) {

@@ -45,7 +45,7 @@ CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
 
 void CheckpointKeeper::beginJob() {
     constexpr quint64 kAmpleTasks = 100;
-    if (const quint64 free = agent::freeTasks(kAmpleTasks);
+    if (const quint64 free = process::freeTasks(kAmpleTasks);
         free < kAmpleTasks && m_notices.firstTime(QStringLiteral("process limit"))) {
         m_notices.say(Severity::Warning,
                       tr("Only %1 more processes and threads may be started on this host.").arg(free),

@@ -1,6 +1,5 @@
 #include "replay/debugger/session/jobs/job_control.h"
 
-#include "gdbmi/base/process/background_processes.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/job/launch/launch_plan.h"
 #include "replay/debugger/job/rank_table.h"
@@ -19,6 +18,7 @@
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/record/replay_order.h"
 #include "replay/debugger/session/record/trace_follower.h"
+#include "replay/protocol/host/background_processes.h"
 
 #include <QByteArray>
 #include <QPointer>

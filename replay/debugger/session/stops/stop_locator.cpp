@@ -63,8 +63,8 @@ void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
     if (!view.past || !view.host.isEmpty()) {
         return;
     }
-    for (const debuginfo::Mapping& code : debuginfo::mapsOf(view.pid)) {
-        if (!code.deleted || !code.isCode() || !debuginfo::pathOfDeleted(view.pid, code).empty()) {
+    for (const process::Mapping& code : process::mapsOf(view.pid)) {
+        if (!code.deleted || !code.isCode() || !process::pathOfDeleted(view.pid, code).empty()) {
             continue;
         }
         if (const QString path = fromNative(code.path);

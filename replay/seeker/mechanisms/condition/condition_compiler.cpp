@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/condition/condition_compiler.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/code_in_file.h"
 #include "replay/seeker/mechanisms/condition/stub.h"
 #include "replay/seeker/mechanisms/expression/argument_filter.h"
@@ -8,7 +9,6 @@
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
 
 #include <elfutils/libdwfl.h>
 #include <mutex>
@@ -85,7 +85,7 @@ void printStub(std::ostream& out, const Stub& stub) {
 
 std::string compileCondition(std::span<char*> words) {
     const auto numberAt = [words](std::size_t index) { return std::strtoull(words[index], nullptr, 10); };
-    const seek::ProcessMemory memory(static_cast<int>(numberAt(0)));
+    const process::ProcessMemory memory(static_cast<int>(numberAt(0)));
     const auto read = [&memory](Address at, std::uint64_t size) { return memory.read(at, size); };
     debuginfo::ProcessImage image;
     image.map(static_cast<int>(numberAt(0)));

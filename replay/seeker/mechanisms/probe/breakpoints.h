@@ -1,7 +1,8 @@
 // The three ways in which a probe notices a trigger: patched code, debug registers and kernel counters.
 #pragma once
 
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 
 #include <span>
 
@@ -10,7 +11,7 @@ namespace stopline::seek {
 /// Breakpoint instructions at any number of addresses. All threads hit them.
 class CodePatches {
   public:
-    explicit CodePatches(const ProcessMemory& memory) : m_memory(memory) {}
+    explicit CodePatches(const process::ProcessMemory& memory) : m_memory(memory) {}
 
     /// Once. The addresses ascend; those that are not mapped are left out.
     void insert(std::span<const Address> addresses);
@@ -32,7 +33,7 @@ class CodePatches {
     };
     [[nodiscard]] std::size_t indexOf(Address address) const;
 
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     std::vector<Patch> m_patches;
     std::vector<std::pair<Address, std::string>> m_originals; ///< of the chunks with patches
 };

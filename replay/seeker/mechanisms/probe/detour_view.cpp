@@ -1,7 +1,8 @@
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/seeker/mechanisms/probe/hardware.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 
 #include <algorithm>
 
@@ -86,7 +87,7 @@ void DetourExits::leave(int thread, Registers& registers, bool faulted) {
         return;
     }
     registers = view.inProgram(registers);
-    std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, registers);
+    std::ignore = requireIfAlive(process::TracedThread(thread).setRegisters(registers));
     if (place->stage.hasLock()) {
         m_holder = thread;
         m_lock = place->lock;

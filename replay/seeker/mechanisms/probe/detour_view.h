@@ -1,8 +1,9 @@
 // Shows a process as if the library had not given detours to its atomic instructions.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/registers.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "tracelib/machine/atomic_detour.h"
 
 #include <functional>
@@ -31,7 +32,7 @@ class DetourView {
     };
 
     explicit DetourView(Reader read) : m_read(std::move(read)) {}
-    explicit DetourView(const ProcessMemory& memory)
+    explicit DetourView(const process::ProcessMemory& memory)
         : m_read([&memory](Address address, std::uint64_t size) { return memory.read(address, size); }) {}
 
     /// Those that begin in this range.
@@ -54,14 +55,14 @@ class DetourView {
 /// instructions until it goes on, so the next one cannot overwrite the value that it has stored.
 class DetourExits {
   public:
-    explicit DetourExits(const ProcessMemory& memory) : m_memory(memory) {}
+    explicit DetourExits(const process::ProcessMemory& memory) : m_memory(memory) {}
 
     /// Acts if the thread has just executed the copy, or with `faulted` has failed to.
     void leave(int thread, processor::Registers& registers, bool faulted);
     void beforeRestart(int thread);
 
   private:
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     int m_holder = 0;
     Address m_lock = 0;
 };

@@ -2,9 +2,10 @@
 // this.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/registers.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
 
 #include <map>
 #include <span>
@@ -26,7 +27,7 @@ void setStackPointer(Registers& registers, Address value);
 /// The registers and memory of a traced thread, for as long as it stays stopped.
 class ThreadMachine final : public flow::Machine {
   public:
-    ThreadMachine(int thread, const Registers& registers, const ProcessMemory& memory)
+    ThreadMachine(int thread, const Registers& registers, const process::ProcessMemory& memory)
         : m_thread(thread), m_registers(registers), m_memory(memory) {}
 
     [[nodiscard]] std::string read(flow::Location at, std::uint64_t size) const override;
@@ -36,7 +37,7 @@ class ThreadMachine final : public flow::Machine {
 
     int m_thread;
     Registers m_registers;
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     mutable std::string m_vectors; ///< read at the first use
 };
 

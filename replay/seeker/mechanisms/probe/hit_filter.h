@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/breakpoints.h"
 #include "replay/seeker/mechanisms/probe/filter_stub.h"
 #include "replay/seeker/mechanisms/probe/hardware.h"
@@ -23,7 +24,7 @@ class HitFilter {
   public:
     enum class Cause : std::uint8_t { Program, Hit, BadTerm };
 
-    HitFilter(const ProcessMemory& memory, const CodePatches& patches, FilterWriter writer)
+    HitFilter(const process::ProcessMemory& memory, const CodePatches& patches, FilterWriter writer)
         : m_memory(memory), m_patches(patches), m_writer(std::move(writer)) {}
 
     /// False if these hits cannot be filtered, or if the jump would displace a breakpoint.
@@ -73,7 +74,7 @@ class HitFilter {
     void giveSlot(Registers& registers, const FilterSlot& start);
     void store(Address address, std::string_view bytes) const;
 
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     const CodePatches& m_patches;
     FilterWriter m_writer;
     FilteredHits m_hits;

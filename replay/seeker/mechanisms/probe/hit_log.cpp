@@ -6,7 +6,6 @@
 #include "replay/seeker/mechanisms/probe/probe_area.h"
 
 #include <algorithm>
-#include <sys/uio.h>
 
 namespace stopline::seek {
 
@@ -18,9 +17,9 @@ constexpr std::int64_t kCostOfCopy = 1000;
 constexpr std::int64_t kMostLoss = 5000;
 
 /// Stopline's library traps, and looks at the code of its callers. Code without a file may change.
-std::vector<debuginfo::Mapping> copiableCode(int pid) {
-    std::vector<debuginfo::Mapping> mappings = debuginfo::mapsOf(pid);
-    std::erase_if(mappings, [](const debuginfo::Mapping& one) {
+std::vector<process::Mapping> copiableCode(int pid) {
+    std::vector<process::Mapping> mappings = process::mapsOf(pid);
+    std::erase_if(mappings, [](const process::Mapping& one) {
         const std::string_view name = std::string_view(one.path).substr(one.path.rfind('/') + 1);
         return !one.isCode() || one.writable || name.starts_with("libstopline") || name.starts_with("ld-");
     });
@@ -37,7 +36,7 @@ bool HitLog::load(const LoggedTriggers& logged, const std::function<bool(Address
     Tracee& tracee = m_probe.tracee();
     const Address pc = tracee.registers().pc();
     const ProbeArea area(pc);
-    const std::vector<debuginfo::Mapping> code = copiableCode(tracee.pid());
+    const std::vector<process::Mapping> code = copiableCode(tracee.pid());
     const auto mayCopy = [&](Address at) {
         return !observed(at) &&
                std::ranges::any_of(code, [at](const auto& one) { return at >= one.begin && at < one.end; });
@@ -93,14 +92,8 @@ std::optional<HitLog::Run> HitLog::run(const LoggedTriggers& logged, std::uint64
     STOPLINE_ASSERT(count <= kRoom, "the copy stops when its log is full");
     m_hits.resize(count);
     const std::size_t bytes = count * sizeof(LoggedHit);
-    const iovec here{m_hits.data(), bytes};
-    const iovec there{reinterpret_cast<void*>(m_log + sizeof header), bytes};
-    // It saves three copies, but some containers forbid it.
-    if (::process_vm_readv(thread, &here, 1, &there, 1, 0) != ssize_t(bytes)) {
-        tracee.memory()
-            .read(m_log + sizeof header, bytes)
-            .copy(reinterpret_cast<char*>(m_hits.data()), bytes);
-    }
+    std::ignore =
+        tracee.memory().readQuickly(m_log + sizeof header, {reinterpret_cast<char*>(m_hits.data()), bytes});
     m_probe.inquiry().passes += count;
     m_gain += std::int64_t(count) - kCostOfRun;
     // An instruction with a trigger logs it or has no copy, so no loop comes back to one unseen.

@@ -8,7 +8,7 @@ namespace {
 
 class FrameSearch {
   public:
-    FrameSearch(ProgramImage& image, const ProcessMemory& memory,
+    FrameSearch(ProgramImage& image, const process::ProcessMemory& memory,
                 const std::function<const Function*(Address)>& functionAt)
         : m_image(image), m_memory(memory), m_functionAt(functionAt) {}
 
@@ -51,14 +51,14 @@ class FrameSearch {
 
   private:
     ProgramImage& m_image;
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     const std::function<const Function*(Address)>& m_functionAt;
 };
 
 } // namespace
 
-void addLostFrames(Stack& stack, ProgramImage& image, const ProcessMemory& memory, const Registers& registers,
-                   const std::function<const Function*(Address)>& functionAt) {
+void addLostFrames(Stack& stack, ProgramImage& image, const process::ProcessMemory& memory,
+                   const Registers& registers, const std::function<const Function*(Address)>& functionAt) {
     constexpr Address kSearchedBytes = 1 << 18;
     constexpr int kMostCandidates = 200;
     constexpr std::size_t kSavedWords = 8; // the called function saves the frame pointer among these

@@ -1,10 +1,11 @@
 #include "replay/seeker/mechanisms/probe/polling_watch.h"
 
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/threads.h"
 #include "replay/seeker/mechanisms/probe/window_regions.h"
 
 #include <algorithm>
 #include <ctime>
-#include <fstream>
 #include <utility>
 
 namespace stopline::seek {
@@ -45,13 +46,11 @@ void PollingWatch::look(int pid, std::uint64_t calls) {
         m_since.reset();
         return;
     }
-    std::int64_t runNs = 0;
-    std::int64_t queuedNs = 0;
-    std::ifstream("/proc/" + std::to_string(pid) + "/schedstat") >> runNs >> queuedNs;
+    const std::int64_t queuedNs = process::SchedulerTimes::of(pid).queuedNs;
     const std::chrono::nanoseconds own = now.time_since_epoch() - std::chrono::nanoseconds(queuedNs);
     m_since = m_since.value_or(own);
     if (own - *m_since > kPatience + slowdown * longestLiveTime() &&
-        std::ranges::any_of(windowRegionsOf(ProcessMemory(pid)), [](const trace::WindowRegion& one) {
+        std::ranges::any_of(windowRegionsOf(process::ProcessMemory(pid)), [](const trace::WindowRegion& one) {
             return one.window != 0 && one.flavor == trace::WindowFlavor::Shared;
         })) {
         throw SearchError("stays in a loop after event " + std::to_string(m_inquiry.event) +

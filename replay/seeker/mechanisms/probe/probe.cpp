@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/probe/probe.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/protocol/end_reason.h"
 #include "replay/protocol/host/fork_request.h"
 #include "tracelib/format/control/fidelity.h"
@@ -30,7 +31,7 @@ using trace::CheckpointSlot;
 
 Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint, bool holdsThreads)
     : m_inquiry(inquiry),
-      m_block(std::make_shared<agent::SharedBlock<trace::PastControl>>("stopline-probe")) {
+      m_block(std::make_shared<process::SharedBlock<trace::PastControl>>("stopline-probe")) {
     if (!m_block->valid()) {
         throw SearchError("has no memory for a replay");
     }
@@ -54,7 +55,7 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint, bool holdsThreads)
     // It permits tracing only once it runs.
     awaitWhile([&] {
         return replay().probe.waiting.load() == 0 && replay().ended.load() == trace::PastEnd::None &&
-               !agent::hasEnded(pid);
+               !process::hasEnded(pid);
     });
     if (replay().probe.waiting.load() == 0) {
         ::kill(pid, SIGKILL);
@@ -72,7 +73,7 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint, bool holdsThreads)
                      });
     m_tracee->setRestServer([this](int thread) { return serveRest(thread); });
     m_tracee->adoptThreads();
-    agent::storeAndWake(replay().probe.attached, 1);
+    process::storeAndWake(replay().probe.attached, 1);
     if (run({}).kind != Trap::Kind::Library || replay().probe.trap != trace::ProbeTrap::Ready) {
         fail();
     }
@@ -242,7 +243,7 @@ void Probe::returnToWorker(const Registers& interrupted) {
     if (run(how).kind != Trap::Kind::Followed) {
         fail();
     }
-    agent::storeAndWake((*m_block)->threadGate.isOpen, 1);
+    process::storeAndWake((*m_block)->threadGate.isOpen, 1);
     returnTo(interrupted);
 }
 
@@ -284,8 +285,8 @@ std::shared_ptr<CheckpointSlot> Probe::snapshot() {
         return nullptr;
     }
     const pid_t pid = slot.pid.load();
-    return {&slot, [block = m_block, pid, process = agent::openPidfd(pid)](CheckpointSlot*) {
-                agent::killProcess(process, pid);
+    return {&slot, [block = m_block, pid, process = process::openPidfd(pid)](CheckpointSlot*) {
+                process::killProcess(process, pid);
                 ::close(process);
             }};
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/process/shared_block.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
 #include "replay/seeker/mechanisms/probe/polling_watch.h"
@@ -21,7 +22,7 @@ class Probe {
 
     [[nodiscard]] Inquiry& inquiry() const { return m_inquiry; }
     [[nodiscard]] Tracee& tracee() { return *m_tracee; }
-    [[nodiscard]] const ProcessMemory& memory() const { return m_tracee->memory(); }
+    [[nodiscard]] const process::ProcessMemory& memory() const { return m_tracee->memory(); }
     [[nodiscard]] const Registers& registers() const { return m_tracee->registers(); }
     [[nodiscard]] trace::ReplayControl& replay() const { return (*m_block)->replay; }
     [[nodiscard]] const trace::TrustControl& trust() const { return (*m_block)->trust; }
@@ -68,7 +69,7 @@ class Probe {
     void awaitWhile(const std::function<bool()>& condition) const;
 
     Inquiry& m_inquiry;
-    std::shared_ptr<agent::SharedBlock<trace::PastControl>> m_block;
+    std::shared_ptr<process::SharedBlock<trace::PastControl>> m_block;
     PollingWatch m_polling{m_inquiry};
     std::optional<Tracee> m_tracee;
     std::optional<RestWatch> m_restWatch; ///< for the call that waits

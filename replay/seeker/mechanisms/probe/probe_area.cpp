@@ -1,8 +1,9 @@
 #include "replay/seeker/mechanisms/probe/probe_area.h"
 
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/seeker/mechanisms/probe/hardware.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 
 #include <csignal>
 #include <sys/mman.h>
@@ -24,7 +25,7 @@ Address areaFor(Address site) {
                                                  : ((site - kDistance) / kSharedWithin - 1) * kSharedWithin;
 }
 
-bool mapArea(const ProcessMemory& memory, int thread, Registers registers, Address area,
+bool mapArea(const process::ProcessMemory& memory, int thread, Registers registers, Address area,
              std::uint64_t bytes) {
     constexpr int kFixedNoReplace = 0x100000;
     const std::string code = memory.read(registers.pc(), processor::kSystemCall.size());
@@ -35,12 +36,12 @@ bool mapArea(const ProcessMemory& memory, int thread, Registers registers, Addre
     processor::prepareSystemCall(call, registers.pc(), SYS_mmap,
                                  {area, bytes, PROT_READ | PROT_WRITE | PROT_EXEC,
                                   MAP_PRIVATE | MAP_ANONYMOUS | kFixedNoReplace, UINT64_MAX, 0});
-    transfer(checkedPtrace, PTRACE_SETREGSET, thread, call);
+    require(process::TracedThread(thread).setRegisters(call));
     do { // a late signal of the kernel's counter can come first
-        checkedPtrace({PTRACE_SINGLESTEP, thread});
-    } while (awaitThread(thread) != W_STOPCODE(SIGTRAP));
-    transfer(checkedPtrace, PTRACE_GETREGSET, thread, call);
-    transfer(checkedPtrace, PTRACE_SETREGSET, thread, registers);
+        require(process::TracedThread(thread).resume(process::TracedThread::Until::NextInstruction));
+    } while (process::TracedThread(thread).awaitStatus() != process::WaitStatus::ofStop(SIGTRAP));
+    require(process::TracedThread(thread).readRegisters(call));
+    require(process::TracedThread(thread).setRegisters(registers));
     return memory.write(registers.pc(), code) && Address(processor::systemCallResult(call)) == area;
 }
 
@@ -48,7 +49,7 @@ bool mapArea(const ProcessMemory& memory, int thread, Registers registers, Addre
 
 ProbeArea::ProbeArea(Address site) : m_begin(areaFor(site)) {}
 
-bool ProbeArea::provide(const ProcessMemory& memory, int thread, const Registers& registers) const {
+bool ProbeArea::provide(const process::ProcessMemory& memory, int thread, const Registers& registers) const {
     return memory.read(m_begin, kAreaTitle.size()) == kAreaTitle ||
            (mapArea(memory, thread, registers, m_begin, log() + kLogBytes - m_begin) &&
             memory.write(m_begin, kAreaTitle));

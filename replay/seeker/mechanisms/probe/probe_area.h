@@ -1,8 +1,9 @@
 // The memory that a probe gets for generated code. The forks of the probe keep it.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/registers.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "replay/protocol/mark.h"
 
 namespace stopline::seek {
 
@@ -17,7 +18,7 @@ class ProbeArea {
     explicit ProbeArea(Address site);
 
     /// Maps it unless the process has it. The stopped thread makes the system call. False if that fails.
-    [[nodiscard]] bool provide(const ProcessMemory& memory, int thread,
+    [[nodiscard]] bool provide(const process::ProcessMemory& memory, int thread,
                                const processor::Registers& registers) const;
 
     [[nodiscard]] Address filter(std::size_t index) const { return m_begin + 16 + index * kFilterBytes; }

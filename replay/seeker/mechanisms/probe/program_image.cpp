@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "gdbmi/debuginfo/statements.h"
@@ -31,7 +32,7 @@ std::string readableName(const std::string& symbol) {
 /// Unwinding reads many words that lie close together.
 class StackPage {
   public:
-    explicit StackPage(const ProcessMemory& memory) : m_memory(memory) {}
+    explicit StackPage(const process::ProcessMemory& memory) : m_memory(memory) {}
 
     std::uint64_t word(Address address) {
         constexpr std::uint64_t kBytes = 4096;
@@ -49,7 +50,7 @@ class StackPage {
     }
 
   private:
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     Address m_begin = 0;
     std::string m_bytes;
 };
@@ -92,14 +93,13 @@ ProgramImage::~ProgramImage() = default;
 void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
                              const std::function<void()>& tick) {
     m_tick = tick;
-    std::error_code error;
-    std::set<std::string> own{debuginfo::withoutDeleted(
-        std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).native())};
+    std::set<std::string> own{process::withoutDeleted(process::programOf(pid))};
     if (std::filesystem::path(*own.begin()).filename().native().starts_with("python3")) {
         own.clear(); // the interpreter's lines are not the program's
     }
     for (const std::string& path : libraries) {
-        own.insert(std::filesystem::canonical(path, error));
+        std::error_code ignored;
+        own.insert(std::filesystem::canonical(path, ignored));
     }
     for (const std::string& path : m_process.files()) {
         if (own.contains(path) && !m_read.contains(path)) {
@@ -144,10 +144,10 @@ std::string ProgramImage::nameAt(Address address) const {
     return !file.empty() && m_process.isInSegment(address) ? file.filename().string() : "unknown code";
 }
 
-bool ProgramImage::isFixed(const ProcessMemory& memory, Address address) const {
-    for (const ProcessMemory::Region& region : memory.regions()) {
+bool ProgramImage::isFixed(const process::ProcessMemory& memory, Address address) const {
+    for (const process::ProcessMemory::Region& region : memory.regions()) {
         if (region.begin <= address && address < region.end &&
-            region.kind != ProcessMemory::Region::Kind::Heap) {
+            region.kind != process::ProcessMemory::Region::Kind::Heap) {
             return true;
         }
     }

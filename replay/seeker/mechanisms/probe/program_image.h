@@ -1,6 +1,7 @@
 // The program's functions and lines as gdb steps through them, and the stacks of probes.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/protocol/seek_protocol.h"
 #include "replay/seeker/mechanisms/probe/tracee.h"
@@ -75,7 +76,7 @@ class ProgramImage {
     /// The function or else the library at any code address.
     [[nodiscard]] std::string nameAt(Address address) const;
     /// It lies in the data of a loaded file, or on the main stack, and so is the same in all replays.
-    [[nodiscard]] bool isFixed(const ProcessMemory& memory, Address address) const;
+    [[nodiscard]] bool isFixed(const process::ProcessMemory& memory, Address address) const;
     [[nodiscard]] Module moduleAt(Address address) const;
     [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
     /// Of any thread of the tracee.

@@ -6,11 +6,11 @@ namespace stopline::seek {
 
 using trace::PythonControl;
 
-bool runsPython(const ProcessMemory& memory) {
+bool runsPython(const process::ProcessMemory& memory) {
     return readControl<std::uint64_t>(memory, offsetof(PythonControl, magic)) == trace::kPythonControlMagic;
 }
 
-std::vector<PythonFrame> pythonFramesOf(const ProcessMemory& memory) {
+std::vector<PythonFrame> pythonFramesOf(const process::ProcessMemory& memory) {
     constexpr std::size_t kMostFrames = 1'000'000; // the thread's state is freed when the interpreter ends
     constexpr std::uint64_t kObjectSize = 16;
     const auto layout = readControl<trace::PythonLayout>(memory, offsetof(PythonControl, layout));
@@ -31,7 +31,7 @@ std::vector<PythonFrame> pythonFramesOf(const ProcessMemory& memory) {
     return frames;
 }
 
-std::optional<SmallBlock> smallBlockAt(const ProcessMemory& memory, Address pointer) {
+std::optional<SmallBlock> smallBlockAt(const process::ProcessMemory& memory, Address pointer) {
     struct PoolHeader {
         std::uint64_t links[4];
         std::uint32_t arena;

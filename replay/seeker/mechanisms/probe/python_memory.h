@@ -1,7 +1,8 @@
 // The Python interpreter of another process, as far as the seeker has to know it.
 #pragma once
 
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "tracelib/format/control/python_control.h"
 
 #include <cstring>
@@ -11,14 +12,14 @@ namespace stopline::seek {
 
 /// A member of trace::PythonControl; zero if the process has none.
 template <typename T>
-[[nodiscard]] T readControl(const ProcessMemory& memory, std::size_t offset) {
+[[nodiscard]] T readControl(const process::ProcessMemory& memory, std::size_t offset) {
     T value{};
     const std::string bytes = memory.read(trace::kPythonControlAddress + offset, sizeof value);
     std::memcpy(&value, bytes.data(), bytes.size());
     return value;
 }
 
-[[nodiscard]] bool runsPython(const ProcessMemory& memory);
+[[nodiscard]] bool runsPython(const process::ProcessMemory& memory);
 
 struct PythonFrame {
     Address address = 0;
@@ -26,7 +27,7 @@ struct PythonFrame {
     std::uint32_t firstLine = 0;
 };
 /// Of the main thread, outermost first.
-[[nodiscard]] std::vector<PythonFrame> pythonFramesOf(const ProcessMemory& memory);
+[[nodiscard]] std::vector<PythonFrame> pythonFramesOf(const process::ProcessMemory& memory);
 
 /// A pointer into a block of Python's allocator for small objects.
 struct SmallBlock {
@@ -34,6 +35,6 @@ struct SmallBlock {
     std::uint64_t after = 0;
     friend bool operator==(const SmallBlock&, const SmallBlock&) = default;
 };
-[[nodiscard]] std::optional<SmallBlock> smallBlockAt(const ProcessMemory& memory, Address pointer);
+[[nodiscard]] std::optional<SmallBlock> smallBlockAt(const process::ProcessMemory& memory, Address pointer);
 
 } // namespace stopline::seek

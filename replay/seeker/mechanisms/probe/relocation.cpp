@@ -13,11 +13,11 @@ namespace stopline::seek {
 
 namespace {
 
-using Region = ProcessMemory::Region;
+using Region = process::ProcessMemory::Region;
 
 class HeapView {
   public:
-    explicit HeapView(const ProcessMemory& process) : memory(process), regions(process.regions()) {}
+    explicit HeapView(const process::ProcessMemory& process) : memory(process), regions(process.regions()) {}
 
     /// 0 outside the heap.
     [[nodiscard]] Address regionEnd(Address pointer) const {
@@ -43,13 +43,14 @@ class HeapView {
         return (memory.word(pointer + size - 8) & kPreviousInUse) != 0 ? size - 8 : 0;
     }
 
-    const ProcessMemory& memory;
+    const process::ProcessMemory& memory;
     std::vector<Region> regions;
 };
 
 class PointerWalk {
   public:
-    PointerWalk(const ProcessMemory& from, const ProcessMemory& to, Address address, std::uint64_t equalBytes)
+    PointerWalk(const process::ProcessMemory& from, const process::ProcessMemory& to, Address address,
+                std::uint64_t equalBytes)
         : m_from(from), m_to(to), m_address(address), m_equalBytes(equalBytes) {}
 
     std::optional<Address> run(Address sp) {
@@ -192,7 +193,7 @@ class PointerWalk {
     std::optional<Address> m_otherContents;
 };
 
-std::vector<trace::RunningTask> runningTasksOf(const ProcessMemory& memory) {
+std::vector<trace::RunningTask> runningTasksOf(const process::ProcessMemory& memory) {
     constexpr std::size_t kMostTasks = 10'000; // the program can overwrite the links
     trace::RunningTasks table{};
     memory.read(trace::RunningTasks::kAddress, sizeof table)
@@ -209,7 +210,8 @@ std::vector<trace::RunningTask> runningTasksOf(const ProcessMemory& memory) {
 
 } // namespace
 
-std::optional<Address> relocateInTask(const ProcessMemory& from, const ProcessMemory& to, Address address) {
+std::optional<Address> relocateInTask(const process::ProcessMemory& from, const process::ProcessMemory& to,
+                                      Address address) {
     for (const trace::RunningTask& here : runningTasksOf(from)) {
         if (here.name == 0 || address - here.data >= here.bytes) {
             continue;
@@ -223,8 +225,8 @@ std::optional<Address> relocateInTask(const ProcessMemory& from, const ProcessMe
     return std::nullopt;
 }
 
-std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to, Address address,
-                                std::uint64_t equalBytes, Address sp) {
+std::optional<Address> relocate(const process::ProcessMemory& from, const process::ProcessMemory& to,
+                                Address address, std::uint64_t equalBytes, Address sp) {
     if (const auto inWindow = relocateInWindow(from, to, address)) {
         return inWindow;
     }
@@ -234,7 +236,7 @@ std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& 
     return PointerWalk(from, to, address, equalBytes).run(sp);
 }
 
-std::uint64_t usableSizeOf(const ProcessMemory& memory, Address pointer) {
+std::uint64_t usableSizeOf(const process::ProcessMemory& memory, Address pointer) {
     const HeapView heap(memory);
     return heap.regionEnd(pointer) != 0 ? heap.blockSize(pointer) : 0;
 }

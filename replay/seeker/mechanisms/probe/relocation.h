@@ -3,7 +3,8 @@
 // the same pointers from them in both processes.
 #pragma once
 
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 
 #include <optional>
 
@@ -12,12 +13,13 @@ namespace stopline::seek {
 /// The address in `to` that corresponds to the heap address `address` in `from`. `equalBytes` at that address
 /// must have the same contents; pass 0 if the processes are at different moments. The stack below `sp` is
 /// dead.
-[[nodiscard]] std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to,
-                                              Address address, std::uint64_t equalBytes, Address sp);
+[[nodiscard]] std::optional<Address> relocate(const process::ProcessMemory& from,
+                                              const process::ProcessMemory& to, Address address,
+                                              std::uint64_t equalBytes, Address sp);
 /// The same for the private data of an OpenMP task that runs in both processes. It may lie on a stack.
-[[nodiscard]] std::optional<Address> relocateInTask(const ProcessMemory& from, const ProcessMemory& to,
-                                                    Address address);
+[[nodiscard]] std::optional<Address> relocateInTask(const process::ProcessMemory& from,
+                                                    const process::ProcessMemory& to, Address address);
 /// The usable size of an allocated block of glibc's malloc; 0 if `pointer` is not the start of one.
-[[nodiscard]] std::uint64_t usableSizeOf(const ProcessMemory& memory, Address pointer);
+[[nodiscard]] std::uint64_t usableSizeOf(const process::ProcessMemory& memory, Address pointer);
 
 } // namespace stopline::seek

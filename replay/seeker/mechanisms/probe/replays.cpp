@@ -2,8 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/agent_process.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/seeker/mechanisms/probe/history_advice.h"
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
 
@@ -132,7 +132,7 @@ void Replays::refresh() {
     if (m_roots.empty()) {
         throw SearchError("has no checkpoints (raise --log-size or --checkpoint-memory)");
     }
-    m_snapshots.remove_if([](const Snapshot& one) { return agent::hasEnded(one.slot->pid.load()); });
+    m_snapshots.remove_if([](const Snapshot& one) { return process::hasEnded(one.slot->pid.load()); });
     std::erase_if(m_assignments, [](const auto& one) { return !holdsStop(*one.second.slot, one.first); });
 }
 
@@ -279,7 +279,7 @@ std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& momen
             const trace::CheckpointSlot& slot = *shortcut->slot;
             return slot.state.load() == trace::CheckpointSlot::State::Ready &&
                    slot.lineage == shortcut->lineage && slot.info.time == shortcut->info.time &&
-                   !agent::hasEnded(slot.pid.load());
+                   !process::hasEnded(slot.pid.load());
         };
         try {
             // In a shadow, threads that work beside the calls can have got further than in a probe.
@@ -327,7 +327,7 @@ bool Replays::trimSnapshots(std::uint64_t bytes) {
 /// budget. Those of the verifier would outlive it when it is killed.
 bool Replays::canAfford(Probe& probe) const {
     return m_inquiry.order.verifier == 0 &&
-           agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
+           process::ProcessUse::of(probe.tracee().pid()).privateBytes <=
                std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
@@ -390,7 +390,7 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
         m_forkTime = Clock::now() - begin;
     }
     constexpr std::uint64_t kLargeRank = 32 << 20;
-    const auto bytes = [&probe] { return agent::ProcessUse::of(probe->tracee().pid()).privateBytes; };
+    const auto bytes = [&probe] { return process::ProcessUse::of(probe->tracee().pid()).privateBytes; };
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     const bool isLarge =
         at.calls < moment.calls && std::max(bytes(), m_roots.back().info.bytes) >= kLargeRank;

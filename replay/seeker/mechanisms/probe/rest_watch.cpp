@@ -1,14 +1,12 @@
 #include "replay/seeker/mechanisms/probe/rest_watch.h"
 
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/threads.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <fnmatch.h>
-#include <fstream>
-#include <iterator>
-#include <sstream>
 #include <sys/syscall.h>
 #include <thread>
 #include <unistd.h>
@@ -18,22 +16,11 @@ namespace stopline::seek {
 
 namespace {
 
-std::string textOfThread(int thread, const char* file) {
-    const std::string id = std::to_string(thread);
-    std::ifstream stream("/proc/" + id + "/task/" + id + "/" + file);
-    return {std::istreambuf_iterator<char>(stream), {}};
-}
-
-std::vector<std::string> wordsIn(const std::string& text) {
-    std::istringstream stream(text);
-    return {std::istream_iterator<std::string>(stream), {}};
-}
-
-struct ThreadStatus {
+struct ThreadWork {
     char state = 'Z';
     std::int64_t workNs = 0;
 
-    explicit ThreadStatus(int thread) {
+    explicit ThreadWork(int thread) {
         constexpr std::int64_t kShareOfKernel = 8; // most of that time goes to the seeker's breakpoints
         if (const trace::ProcessStat stat = trace::statOfThread(thread); stat.exists()) {
             const auto userTicks = std::int64_t(stat.numberOrZero(trace::StatField::UserTime));
@@ -47,8 +34,8 @@ struct ThreadStatus {
 
 /// For a running thread, it can lag by a tick of the kernel.
 std::int64_t runNsOf(int thread) {
-    const std::vector<std::string> times = wordsIn(textOfThread(thread, "schedstat"));
-    return times.empty() || times[0] == "0" ? ThreadStatus(thread).workNs : std::stoll(times[0]);
+    const std::int64_t runNs = process::SchedulerTimes::of(thread).runNs;
+    return runNs != 0 ? runNs : ThreadWork(thread).workNs;
 }
 
 } // namespace
@@ -58,15 +45,11 @@ bool isOpenMpRuntime(const std::string& path) {
                      FNM_EXTMATCH) == 0;
 }
 
-std::vector<std::string> systemCallOf(int thread) {
-    return wordsIn(textOfThread(thread, "syscall"));
-}
-
 RestWatch::WaitingCode RestWatch::openMpWaits(Tracee& tracee) {
     return [&tracee,
-            code = std::optional<std::vector<debuginfo::Mapping>>()](const Registers& registers) mutable {
+            code = std::optional<std::vector<process::Mapping>>()](const Registers& registers) mutable {
         if (!code) {
-            code = debuginfo::mapsOf(tracee.pid());
+            code = process::mapsOf(tracee.pid());
             std::erase_if(*code, [](const auto& one) { return !one.isCode() || !isOpenMpRuntime(one.path); });
         }
         // libc's sched_yield() has no frame.
@@ -106,16 +89,16 @@ bool RestWatch::spins(int id, Thread& thread) {
 
 RestWatch::State RestWatch::look(int except) {
     constexpr std::int64_t kMostWorkNs = 5'000'000'000;
-    std::map<int, std::string> waits;
+    std::map<int, process::ThreadWait> waits;
     bool works = false;
     for (const int id : m_tracee.allThreads()) {
         if (id == except || m_tracee.isStuck(id)) {
             continue;
         }
-        const ThreadStatus status(id);
+        const ThreadWork status(id);
         if (status.state == 'S') {
-            waits[id] = textOfThread(id, "syscall");
-            works = works || waits[id].starts_with("running");
+            waits[id] = process::ThreadWait::of(id);
+            works = works || waits[id].state == process::ThreadWait::State::Running;
         } else if (!status.hasEnded()) {
             Thread& thread = m_threads.try_emplace(id, Thread{status.workNs}).first->second;
             if (status.workNs - thread.firstWorkNs > kMostWorkNs) {
@@ -126,8 +109,8 @@ RestWatch::State RestWatch::look(int except) {
     }
     // A thread may have woken one that had been seen before, and have gone to sleep itself.
     works = works || std::ranges::any_of(waits, [](const auto& one) {
-                const ThreadStatus status(one.first);
-                return status.state != 'S' || textOfThread(one.first, "syscall") != one.second;
+                const ThreadWork status(one.first);
+                return status.state != 'S' || process::ThreadWait::of(one.first) != one.second;
             });
     return works ? State::Working : State::Resting;
 }

@@ -7,8 +7,6 @@
 namespace stopline::seek {
 
 [[nodiscard]] bool isOpenMpRuntime(const std::string& path);
-/// The thread's system call or -1, any arguments, and then sp and pc. "running" if it is runnable.
-[[nodiscard]] std::vector<std::string> systemCallOf(int thread);
 
 /// Tells when some threads of a probe all sleep or spin, and so need another thread to go on.
 class RestWatch {

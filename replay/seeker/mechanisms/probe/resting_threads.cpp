@@ -1,9 +1,9 @@
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
 
+#include "gdbmi/base/process/threads.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>
-#include <sys/syscall.h>
 #include <thread>
 
 namespace stopline::seek {
@@ -16,9 +16,7 @@ bool isAsleep(int thread) {
 
 /// The library waits in this way for a segment or a turn. The pools of OpenMP and BLAS wait endlessly.
 bool waitsWithTimeout(int thread) {
-    constexpr std::size_t kTimeout = 4; // after the call's number, its word, operation and value
-    const std::vector<std::string> call = systemCallOf(thread);
-    return call.size() > kTimeout && call.front() == std::to_string(SYS_futex) && call[kTimeout] != "0x0";
+    return process::ThreadWait::of(thread).isTimedFutexWait();
 }
 
 bool allOthers(const Tracee& tracee, const std::function<bool(int)>& holds) {

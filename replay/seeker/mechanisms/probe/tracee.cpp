@@ -1,14 +1,15 @@
 #include "replay/seeker/mechanisms/probe/tracee.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/process/threads.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>
+#include <array>
 #include <csignal>
-#include <filesystem>
-#include <fstream>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <thread>
@@ -19,48 +20,43 @@ namespace stopline::seek {
 
 namespace {
 
-constexpr std::uintptr_t kTraceOptions =
-    PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXIT | PTRACE_O_TRACESYSGOOD;
-/// The wait status of a thread that has merely been interrupted.
-constexpr int kInterrupted = PTRACE_EVENT_STOP << 16 | W_STOPCODE(SIGTRAP);
+using process::TracedThread;
+using process::WaitStatus;
+using Until = TracedThread::Until;
 
-void restartThread(int request, int thread, int signal = 0) {
-    std::ignore = ptraceIfAlive({request, thread, static_cast<std::uintptr_t>(signal)});
+constexpr process::TraceOptions kTraceOptions{
+    .clones = true, .exits = true, .marksSystemCalls = true, .diesWithTracer = true};
+constexpr WaitStatus kInterrupted = WaitStatus::ofInterrupt();
+constexpr WaitStatus kTrapped = WaitStatus::ofStop(SIGTRAP);
+
+void restartThread(Until until, int thread, int signal = 0) {
+    std::ignore = requireIfAlive(TracedThread(thread).resume(until, signal));
+}
+
+void askToStop(int thread) {
+    std::ignore = requireIfAlive(TracedThread(thread).interrupt());
 }
 
 /// The kernel refuses to attach to a thread that is ours already, and to one that has exited.
 bool isOursOrDead(int thread) {
-    std::ifstream status("/proc/" + std::to_string(thread) + "/status");
-    for (std::string word, value; status >> word;) {
-        if (word == "State:" && status >> value && (value == "Z" || value == "X")) {
-            return true;
-        }
-        if (word == "TracerPid:" && status >> value) {
-            return value == std::to_string(::syscall(SYS_gettid));
-        }
-    }
-    return true;
-}
-
-bool blocksCheckpointSignal(int thread) {
-    std::ifstream status("/proc/" + std::to_string(thread) + "/status");
-    for (std::string word; status >> word;) {
-        if (std::uint64_t blocked = 0; word == "SigBlk:" && status >> std::hex >> blocked) {
-            return (blocked >> (trace::kCheckpointSignal - 1) & 1) != 0;
-        }
-    }
-    return false;
+    const process::ThreadStatus status(thread);
+    return status.hasEnded() || status.tracer() == ::syscall(SYS_gettid);
 }
 
 bool stoppedByPatch(int thread) {
     siginfo_t info{};
-    checkedPtrace({PTRACE_GETSIGINFO, thread, &info});
+    require(TracedThread(thread).readSignalInfo(info));
     return info.si_code == SI_KERNEL;
 }
 
-/// 0 for an event of ptrace.
-int signalOf(int status) {
-    return status >> 16 == 0 ? WSTOPSIG(status) : 0;
+/// The stopped thread has trapped or faulted, but an interrupt was reported first.
+bool hasPendingTrap(int thread) {
+    std::array<siginfo_t, 16> pending{};
+    return requireIfAlive(TracedThread(thread).readPendingSignals(pending)) &&
+           std::ranges::any_of(pending, [](const siginfo_t& one) {
+               return one.si_code > 0 && (one.si_signo == SIGTRAP || one.si_signo == SIGSEGV ||
+                                          one.si_signo == SIGBUS || one.si_signo == SIGFPE);
+           });
 }
 
 bool isWrite(const Trigger& trigger) {
@@ -89,11 +85,10 @@ std::vector<Trigger> takeWrites(int thread, const std::vector<Trigger>& triggers
 
 Tracee::Tracee(int pid, FilterWriter writeFilter, std::function<void()> tick)
     : m_pid(pid), m_tick(std::move(tick)), m_memory(pid),
-      m_filter(m_memory, m_patches, std::move(writeFilter)), m_request(PTRACE_CONT) {
-    const PtraceCall seize{PTRACE_SEIZE, pid, kTraceOptions};
-    if (const int error = ptraceError(seize); error != 0) {
+      m_filter(m_memory, m_patches, std::move(writeFilter)) {
+    if (const process::RequestResult seized = TracedThread(pid).seize(kTraceOptions); !succeeds(seized)) {
         ::kill(pid, SIGKILL);
-        throwPtraceError(seize, error);
+        throwTraceError(seized);
     }
 }
 
@@ -102,11 +97,11 @@ Tracee::~Tracee() {
         return;
     }
     ::kill(m_pid, SIGKILL);
-    std::ignore = ptraceError({PTRACE_CONT, m_pid}); // a stop at its exit outlasts the signal
+    std::ignore = succeeds(TracedThread(m_pid).resume()); // a stop at its exit outlasts the signal
     int status = 0;
     for (int thread = 0; (thread = ::waitpid(-m_pid, &status, __WALL)) > 0 || errno == EINTR;) {
         if (thread > 0 && WIFSTOPPED(status)) {
-            std::ignore = ptraceError({PTRACE_CONT, thread});
+            std::ignore = succeeds(TracedThread(thread).resume());
         }
     }
 }
@@ -116,20 +111,17 @@ std::set<int> Tracee::allThreads() const {
     const std::vector<int> others = otherThreads();
     std::set<int> threads(others.begin(), others.end());
     threads.insert(m_followed);
-    std::error_code error;
-    for (const auto& entry :
-         std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
-        threads.insert(std::stoi(entry.path().filename()));
-    }
+    const std::vector<pid_t> listed = process::threadsOf(m_pid);
+    threads.insert(listed.begin(), listed.end());
     return threads;
 }
 
 void Tracee::adoptThreads() {
     for (const int thread : allThreads()) {
         if (thread != m_followed) {
-            const PtraceCall seize{PTRACE_SEIZE, thread, kTraceOptions};
-            if (const int failure = ptraceError(seize); failure != 0 && !isOursOrDead(thread)) {
-                throwPtraceError(seize, failure);
+            const process::RequestResult seized = TracedThread(thread).seize(kTraceOptions);
+            if (!succeeds(seized) && !isOursOrDead(thread)) {
+                throwTraceError(seized);
             }
             m_threads[thread];
         }
@@ -145,7 +137,7 @@ std::vector<int> Tracee::otherThreads() const {
 void Tracee::serveOtherThreads() {
     int status = 0;
     for (int thread = 0; (thread = ::waitpid(-m_pid, &status, __WALL | WNOHANG)) > 0;) {
-        m_threadStops.emplace_back(thread, status);
+        m_threadStops.emplace_back(thread, WaitStatus(status));
     }
     for (const auto& [thread, stop] : std::exchange(m_threadStops, {})) {
         if (thread != m_followed && onThreadStop(thread, stop)) {
@@ -157,7 +149,7 @@ void Tracee::serveOtherThreads() {
 std::optional<Registers> Tracee::stopOther(int thread) {
     interrupt(thread);
     Registers own{};
-    return transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own) ? std::optional(own) : std::nullopt;
+    return requireIfAlive(TracedThread(thread).readRegisters(own)) ? std::optional(own) : std::nullopt;
 }
 
 std::optional<Registers> Tracee::sample(int thread) {
@@ -179,7 +171,7 @@ bool Tracee::hasCrashed(Address pointer) const {
     return std::ranges::any_of(m_ended, [pointer](const auto& one) {
         Registers own{};
         return one.second == Trap::Kind::Failure &&
-               transfer(ptraceIfAlive, PTRACE_GETREGSET, one.first, own) && own.threadPointer() == pointer;
+               requireIfAlive(TracedThread(one.first).readRegisters(own)) && own.threadPointer() == pointer;
     });
 }
 
@@ -187,11 +179,11 @@ bool Tracee::awaitSuccessor() {
     if (!followsWorker() || !m_exiting || m_registers.systemCall() != SYS_exit) {
         return false;
     }
-    restartThread(PTRACE_CONT, std::exchange(m_followed, m_pid));
+    restartThread(Until::Signal, std::exchange(m_followed, m_pid));
     m_hardware = m_threads[m_pid];
     m_threads.erase(m_pid);
     m_wanted = m_registers.threadPointer();
-    m_request = PTRACE_CONT;
+    m_until = Until::Signal;
     m_exiting = false;
     m_running = true;
     return true;
@@ -206,7 +198,7 @@ bool Tracee::passToMainThread() {
     follow(m_pid);
     m_threads.erase(worker);
     m_exiting = false;
-    restartThread(PTRACE_CONT, worker);
+    restartThread(Until::Signal, worker);
     return true;
 }
 
@@ -216,7 +208,7 @@ void Tracee::signalAllThreads(int signal) {
         m_threadStops.emplace_back(ended.first, kInterrupted);
     }
     for (const int thread : allThreads()) {
-        ::syscall(SYS_tgkill, m_pid, thread, signal);
+        process::signalThread(m_pid, thread, signal);
     }
 }
 
@@ -235,19 +227,19 @@ void Tracee::release() {
             }
             m_floatTraps.set(thread, 0);
             std::ignore = setDebugRegisters(thread, {});
-            ::syscall(SYS_tgkill, m_pid, thread, SIGSTOP);
+            process::signalThread(m_pid, thread, SIGSTOP);
             m_detours.beforeRestart(thread);
-            restartThread(PTRACE_DETACH, thread);
+            std::ignore = requireIfAlive(TracedThread(thread).detach());
         }
     }
-    ::syscall(SYS_tgkill, m_pid, m_followed, SIGSTOP);
+    process::signalThread(m_pid, m_followed, SIGSTOP);
     m_detours.beforeRestart(m_followed);
-    checkedPtrace({PTRACE_DETACH, m_followed});
+    require(TracedThread(m_followed).detach());
 }
 
 Registers Tracee::otherRegisters() const {
     Registers own{};
-    transfer(checkedPtrace, PTRACE_GETREGSET, m_threadStops.back().first, own);
+    require(TracedThread(m_threadStops.back().first).readRegisters(own));
     own.setPc(m_filter.original(own.pc()).value_or(own.pc()));
     return own;
 }
@@ -255,7 +247,8 @@ Registers Tracee::otherRegisters() const {
 void Tracee::awaitRestoredThreads() const {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
     for (const auto& thread : m_threads) {
-        while (blocksCheckpointSignal(thread.first) && std::chrono::steady_clock::now() < deadline) {
+        while (process::ThreadStatus(thread.first).blocks(trace::kCheckpointSignal) &&
+               std::chrono::steady_clock::now() < deadline) {
             std::this_thread::sleep_for(std::chrono::microseconds(200));
         }
     }
@@ -273,18 +266,18 @@ std::uint32_t Tracee::raisedExceptions() {
 
 /// onThreadStop() will update its registers and restart it.
 void Tracee::interrupt(int thread) {
-    if (std::ranges::count(m_threadStops, thread, &std::pair<int, int>::first) == 0) {
-        restartThread(PTRACE_INTERRUPT, thread);
-        m_threadStops.emplace_back(thread, awaitThread(thread));
+    if (std::ranges::count(m_threadStops, thread, &Stop::first) == 0) {
+        askToStop(thread);
+        m_threadStops.emplace_back(thread, TracedThread(thread).awaitStatus());
     }
 }
 
-int& Tracee::halt(int thread) {
+WaitStatus& Tracee::halt(int thread) {
     interrupt(thread);
-    int& status = std::ranges::find(m_threadStops, thread, &std::pair<int, int>::first)->second;
+    WaitStatus& status = std::ranges::find(m_threadStops, thread, &Stop::first)->second;
     while (status == kInterrupted && hasPendingTrap(thread)) {
-        restartThread(PTRACE_CONT, thread);
-        status = awaitThread(thread);
+        restartThread(Until::Signal, thread);
+        status = TracedThread(thread).awaitStatus();
     }
     return status;
 }
@@ -312,7 +305,7 @@ bool Tracee::beginFilter(const FilteredHits& hits, const Resumption& how) {
     if (hits.allThreads) {
         std::erase(m_threadWatches, Trigger::code(hits.site));
     }
-    transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+    require(TracedThread(m_followed).setRegisters(m_registers));
     return true;
 }
 
@@ -332,9 +325,9 @@ void Tracee::endFilter() {
 }
 
 void Tracee::leaveFilter(int thread) {
-    for (Registers own{}; transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own); halt(thread)) {
-        int& status = halt(thread);
-        const HitFilter::Cause cause = m_filter.explain(signalOf(status), own);
+    for (Registers own{}; requireIfAlive(TracedThread(thread).readRegisters(own)); halt(thread)) {
+        WaitStatus& status = halt(thread);
+        const HitFilter::Cause cause = m_filter.explain(status.undeliveredSignal(), own);
         status = cause == HitFilter::Cause::Program ? status : kInterrupted;
         const std::optional<Address> pc = m_filter.original(own.pc());
         if (pc == own.pc()) {
@@ -352,7 +345,7 @@ void Tracee::leaveFilter(int thread) {
         if (pc) {
             return;
         }
-        restartThread(PTRACE_CONT, thread, signalOf(status));
+        restartThread(Until::Signal, thread, status.undeliveredSignal());
         std::erase_if(m_threadStops, [thread](const auto& stop) { return stop.first == thread; });
         std::this_thread::sleep_for(std::chrono::microseconds(20));
     }
@@ -362,7 +355,8 @@ void Tracee::setHardware(const std::vector<Trigger>& triggers) {
     if (triggers != m_hardware) {
         m_hardware = triggers;
         if (!setDebugRegisters(m_followed, triggers)) {
-            throwPtraceError({PTRACE_POKEUSER, m_followed}, ESRCH);
+            throwTraceError(
+                {.request = process::RequestResult::kSetUserWord, .thread = m_followed, .error = ESRCH});
         }
         std::ignore = takeDebugStatus(m_followed);
     }
@@ -388,7 +382,7 @@ void Tracee::resume(const Resumption& how) {
     // The followed thread must not run before it has the breakpoints of the others.
     m_handsOver = m_wanted != 0 && std::ranges::any_of(m_threadStops, [this](const auto& stop) {
                       Registers own{};
-                      return transfer(ptraceIfAlive, PTRACE_GETREGSET, stop.first, own) &&
+                      return requireIfAlive(TracedThread(stop.first).readRegisters(own)) &&
                              own.threadPointer() == m_wanted;
                   });
     if (m_handsOver) {
@@ -402,9 +396,9 @@ void Tracee::resume(const Resumption& how) {
     if (patched) {
         m_patches.setActive(m_lifted = here.address, false);
     }
-    m_request = how.systemCalls ? PTRACE_SYSCALL : PTRACE_CONT;
+    m_until = how.systemCalls ? Until::SystemCall : Until::Signal;
     if (how.filtered && !steps && beginFilter(*how.filtered, how)) {
-        restartThread(m_request, m_followed);
+        restartThread(m_until, m_followed);
         return;
     }
     if (how.counted && !steps && m_canCount && (!patched || how.counted->trigger == here)) {
@@ -426,23 +420,20 @@ void Tracee::resume(const Resumption& how) {
     setHardware(hardware);
     if (!m_registers.passesHardwareBreakpoint() && (m_counter || std::ranges::count(hardware, here) != 0)) {
         m_registers.passHardwareBreakpoint();
-        transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+        require(TracedThread(m_followed).setRegisters(m_registers));
     }
     if (runsToStepEnd) {
-        m_request = PTRACE_CONT;
+        m_until = Until::Signal;
     } else if (steps || (patched && !m_counter)) {
-        m_request = PTRACE_SINGLESTEP;
+        m_until = Until::NextInstruction;
     }
-    restartThread(m_request, m_followed);
+    restartThread(m_until, m_followed);
 }
 
 namespace {
 
 bool sleepsInFutex(int thread) {
-    const std::string folder = "/proc/" + std::to_string(thread) + "/task/" + std::to_string(thread);
-    long call = -1;
-    return std::ifstream(folder + "/syscall") >> call && call == SYS_futex &&
-           trace::statOfThread(thread).state() == 'S';
+    return process::ThreadWait::of(thread).call == SYS_futex && trace::statOfThread(thread).state() == 'S';
 }
 
 } // namespace
@@ -465,28 +456,29 @@ bool Tracee::takesOverEnded(const Resumption& how, int silentTicks) const {
                      sleepsInFutex(m_followed));
 }
 
-bool Tracee::hasHitPatch(int thread, int status) const {
+bool Tracee::hasHitPatch(int thread, WaitStatus status) const {
     Registers own{};
-    return thread != m_followed && status == W_STOPCODE(SIGTRAP) &&
-           transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own) &&
+    return thread != m_followed && status == kTrapped &&
+           requireIfAlive(TracedThread(thread).readRegisters(own)) &&
            m_patches.has(own.pc() - processor::kTrapDistance) && stoppedByPatch(thread);
 }
 
-std::pair<int, int> Tracee::nextStop() {
-    const auto isDue = [this](const std::pair<int, int>& stop) {
-        return !m_parks || !hasHitPatch(stop.first, stop.second);
-    };
+Tracee::Stop Tracee::nextStop() {
+    const auto isDue = [this](const Stop& stop) { return !m_parks || !hasHitPatch(stop.first, stop.second); };
     if (const auto due = std::find_if(m_threadStops.rbegin(), m_threadStops.rend(), isDue);
         due != m_threadStops.rend()) {
-        const std::pair<int, int> stop = *due;
+        const Stop stop = *due;
         m_threadStops.erase(std::prev(due.base()));
         return stop;
     }
-    for (std::pair<int, int> stop;; m_threadStops.push_back(stop)) {
-        stop.first = ::waitpid(-m_pid, &stop.second, __WALL); // a probe leads its own process group
-        if (stop.first < 0 || isDue(stop)) {
+    while (true) {
+        int status = 0;
+        const int thread = ::waitpid(-m_pid, &status, __WALL); // a probe leads its own process group
+        const Stop stop(thread, WaitStatus(status));
+        if (thread < 0 || isDue(stop)) {
             return stop;
         }
+        m_threadStops.push_back(stop);
     }
 }
 
@@ -507,20 +499,21 @@ Trap Tracee::run(const Resumption& how) {
             m_parks = m_parks && (m_threadStops.empty() || ++parkedTicks < kMostParkedTicks);
             continue;
         }
-        if (thread < 0 || (thread == m_followed && !WIFSTOPPED(status))) {
+        if (thread < 0 || (thread == m_followed && !status.isStop())) {
             m_gone = true;
             throw SearchError("lost a replay process; the host may be out of memory");
         }
-        if (how.anyThread && thread == m_followed && followsWorker() && status >> 16 == PTRACE_EVENT_EXIT) {
+        if (how.anyThread && thread == m_followed && followsWorker() &&
+            status.event() == WaitStatus::Event::Exit) {
             m_threads.erase(m_followed = m_pid);
         }
-        if (how.yieldsAt && thread != m_followed && status == W_STOPCODE(SIGTRAP)) {
+        if (how.yieldsAt && thread != m_followed && status == kTrapped) {
             m_threadStops.emplace_back(thread, status);
             Trap trap = yield(how.yieldsAt);
             endResumption(trap);
             return trap;
         }
-        if (status == W_STOPCODE(SIGSTOP) && m_serveRest) {
+        if (status == WaitStatus::ofStop(SIGSTOP) && m_serveRest) {
             m_othersRest = m_serveRest(thread);
         }
         if (auto trap = thread == m_followed ? onFollowedStop(status) : onThreadStop(thread, status)) {
@@ -533,10 +526,10 @@ Trap Tracee::run(const Resumption& how) {
 }
 
 Trap Tracee::yield(const std::function<bool(Address)>& fits) {
-    m_request = PTRACE_SINGLESTEP;
-    for (restartThread(PTRACE_INTERRUPT, m_followed);;) {
-        const int status = awaitThread(m_followed);
-        if (!WIFSTOPPED(status)) {
+    m_until = Until::NextInstruction;
+    for (askToStop(m_followed);;) {
+        const WaitStatus status = TracedThread(m_followed).awaitStatus();
+        if (!status.isStop()) {
             m_gone = true;
             throw SearchError("lost a replay process; the host may be out of memory");
         }
@@ -545,7 +538,7 @@ Trap Tracee::yield(const std::function<bool(Address)>& fits) {
             return *trap;
         }
         if (trap) {
-            restartThread(m_request, m_followed);
+            restartThread(m_until, m_followed);
         }
     }
 }
@@ -560,7 +553,7 @@ void Tracee::follow(int thread) {
     m_followed = thread;
     m_running = false;
     m_counter.reset();
-    transfer(checkedPtrace, PTRACE_GETREGSET, thread, m_registers);
+    require(TracedThread(thread).readRegisters(m_registers));
     if (m_filter.isInserted()) {
         endFilter();
     }
@@ -589,11 +582,11 @@ void Tracee::jumpTo(Address pc) {
 void Tracee::setRegisters(const Registers& registers) {
     STOPLINE_ASSERT(!m_running, "only the registers of a stopped thread can change");
     m_registers = registers;
-    transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+    require(TracedThread(m_followed).setRegisters(m_registers));
 }
 
 void Tracee::setOtherRegisters(int thread, Registers registers) {
-    std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, registers);
+    std::ignore = requireIfAlive(TracedThread(thread).setRegisters(registers));
 }
 
 void Tracee::endResumption(Trap& trap) {
@@ -615,16 +608,16 @@ void Tracee::endResumption(Trap& trap) {
     }
 }
 
-std::optional<Trap> Tracee::onFollowedStop(int status) {
-    transfer(checkedPtrace, PTRACE_GETREGSET, m_followed, m_registers);
-    m_exiting = status >> 16 == PTRACE_EVENT_EXIT;
-    int signal = signalOf(status);
+std::optional<Trap> Tracee::onFollowedStop(WaitStatus status) {
+    require(TracedThread(m_followed).readRegisters(m_registers));
+    m_exiting = status.event() == WaitStatus::Event::Exit;
+    int signal = status.undeliveredSignal();
     const HitFilter::Cause cause = m_filter.explain(signal, m_registers);
     if (cause == HitFilter::Cause::Hit) {
         return Trap{Trap::Kind::Arrival};
     }
     if (cause == HitFilter::Cause::BadTerm) {
-        transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+        require(TracedThread(m_followed).setRegisters(m_registers));
         signal = 0;
     }
     if (signal == SIGFPE && m_floatTraps.hasCaused(m_followed)) {
@@ -646,14 +639,14 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
         }
         signal = 0;
     }
-    if (signal == (SIGTRAP | 0x80)) {
+    if (signal == WaitStatus::kSystemCallSignal) {
         return Trap{m_registers.entersSystemCall() ? Trap::Kind::CallEntry : Trap::Kind::CallExit};
     }
     if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
         m_detours.leave(m_followed, m_registers, false);
         return Trap{Trap::Kind::Arrival};
     }
-    restartThread(m_request, m_followed, signal == SIGSTOP ? 0 : signal);
+    restartThread(m_until, m_followed, signal == SIGSTOP ? 0 : signal);
     return std::nullopt;
 }
 
@@ -665,19 +658,19 @@ Trap Tracee::classifyTrap() {
         return {Trap::Kind::Library};
     }
     m_registers.setPc(m_registers.pc() - processor::kTrapDistance);
-    transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+    require(TracedThread(m_followed).setRegisters(m_registers));
     return {Trap::Kind::Arrival};
 }
 
-std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
-    if (!WIFSTOPPED(status)) {
+std::optional<Trap> Tracee::onThreadStop(int thread, WaitStatus status) {
+    if (!status.isStop()) {
         m_threads.erase(thread);
         return std::nullopt;
     }
-    int signal = signalOf(status);
+    int signal = status.undeliveredSignal();
     std::vector<Trigger>& watches = m_threads[thread];
     Registers own{};
-    if (!transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own)) {
+    if (!requireIfAlive(TracedThread(thread).readRegisters(own))) {
         return std::nullopt;
     }
     if (isFatal(signal, own) || (signal == SIGTRAP && !own.passesHardwareBreakpoint())) {
@@ -707,9 +700,9 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     }
     if (m_raising.erase(thread) != 0) {
         m_floatTraps.set(thread, 0);
-        restartThread(PTRACE_SINGLESTEP, thread);
-        const int stepped = awaitThread(thread);
-        return onThreadStop(thread, stepped == W_STOPCODE(SIGTRAP) ? kInterrupted : stepped);
+        restartThread(Until::NextInstruction, thread);
+        const WaitStatus stepped = TracedThread(thread).awaitStatus();
+        return onThreadStop(thread, stepped == kTrapped ? kInterrupted : stepped);
     }
     if (signal == SIGTRAP && !stoppedByPatch(thread)) {
         std::vector<Trigger> hit = takeWrites(thread, watches);
@@ -725,7 +718,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         m_patches.setActive(m_sharedCode.emplace_back(patch), false);
         m_lifted = m_lifted == patch ? 0 : m_lifted; // nobody observes it now, so it must not come back
         own.setPc(patch);
-        std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, own);
+        std::ignore = requireIfAlive(TracedThread(thread).setRegisters(own));
     } else if (signal == SIGTRAP || isFatal(signal, own)) {
         own.setPc(pc);
         setOtherRegisters(thread, own);
@@ -745,9 +738,9 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     m_floatTraps.set(thread, m_othersExceptions);
     m_detours.beforeRestart(thread);
     if (wanted) {
-        restartThread(PTRACE_INTERRUPT, thread);
+        askToStop(thread);
     }
-    restartThread(PTRACE_CONT, thread, (signal & 0x7f) == SIGTRAP || signal == SIGSTOP ? 0 : signal);
+    restartThread(Until::Signal, thread, (signal & 0x7f) == SIGTRAP || signal == SIGSTOP ? 0 : signal);
     return std::nullopt;
 }
 

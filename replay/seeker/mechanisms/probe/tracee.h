@@ -1,5 +1,7 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/probe/hit_filter.h"
 
@@ -84,7 +86,7 @@ class Tracee {
     void release();
 
     [[nodiscard]] int pid() const { return m_pid; }
-    [[nodiscard]] const ProcessMemory& memory() const { return m_memory; }
+    [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }
     [[nodiscard]] CodePatches& patches() { return m_patches; }
     [[nodiscard]] const Registers& registers() const { return m_registers; }
     [[nodiscard]] ThreadMachine machine() const { return {m_followed, m_registers, m_memory}; }
@@ -126,24 +128,27 @@ class Tracee {
     static void setOtherRegisters(int thread, Registers registers);
 
   private:
+    /// A thread and its status from waitpid().
+    using Stop = std::pair<int, process::WaitStatus>;
+
     void resume(const Resumption& how);
     void setHardware(const std::vector<Trigger>& triggers);
-    std::optional<Trap> onFollowedStop(int status);
+    std::optional<Trap> onFollowedStop(process::WaitStatus status);
     /// Stops the followed thread at an address that `fits`, or at an earlier trap.
     Trap yield(const std::function<bool(Address)>& fits);
     /// `thread` is stopped.
     void follow(int thread);
     Trap followEnded();
     /// The next stop to handle. Its thread is -1 after an error, such as the timer's signal.
-    std::pair<int, int> nextStop();
-    [[nodiscard]] bool hasHitPatch(int thread, int status) const;
+    Stop nextStop();
+    [[nodiscard]] bool hasHitPatch(int thread, process::WaitStatus status) const;
     [[nodiscard]] bool takesOverEnded(const Resumption& how, int silentTicks) const;
-    std::optional<Trap> onThreadStop(int thread, int status);
+    std::optional<Trap> onThreadStop(int thread, process::WaitStatus status);
     void interrupt(int thread);
     [[nodiscard]] Trap classifyTrap();
     void endResumption(Trap& trap);
     /// interrupt(), but no trap of the thread is still to come. Returns its entry in m_threadStops.
-    int& halt(int thread);
+    process::WaitStatus& halt(int thread);
     bool beginFilter(const FilteredHits& hits, const Resumption& how);
     void endFilter();
     /// Takes another thread out of the stub, and leaves it stopped.
@@ -153,15 +158,15 @@ class Tracee {
     int m_followed = m_pid;
     std::function<void()> m_tick;
     std::function<bool(int)> m_serveRest;
-    ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     CodePatches m_patches{m_memory};
     DetourExits m_detours{m_memory};
     HitFilter m_filter;
     Registers m_registers{};
     std::vector<Trigger> m_hardware;
     std::vector<Trigger> m_threadWatches;
-    std::map<int, std::vector<Trigger>> m_threads;  ///< the others, with their debug registers
-    std::vector<std::pair<int, int>> m_threadStops; ///< thread and wait status, not handled yet
+    std::map<int, std::vector<Trigger>> m_threads; ///< the others, with their debug registers
+    std::vector<Stop> m_threadStops;               ///< They have not been handled yet.
     std::vector<Address> m_sharedCode;
     bool m_parks = false;                            ///< stops at patches stay in m_threadStops
     std::vector<std::pair<int, Trap::Kind>> m_ended; ///< other threads that cannot go on
@@ -175,7 +180,7 @@ class Tracee {
     bool m_hasFiltered = false;
     bool m_canCount = true;
     // Of the resumption in progress.
-    int m_request;
+    process::TracedThread::Until m_until = process::TracedThread::Until::Signal;
     bool m_handsOver = false; ///< the followed thread stays stopped until the wanted one takes over
     bool m_othersRest = false;
     Address m_wanted = 0;  ///< Resumption::follow

@@ -4,7 +4,7 @@
 
 namespace stopline::seek {
 
-std::vector<trace::WindowRegion> windowRegionsOf(const ProcessMemory& memory) {
+std::vector<trace::WindowRegion> windowRegionsOf(const process::ProcessMemory& memory) {
     using Table = trace::WindowRegions;
     const std::uint64_t used = memory.word(Table::kAddress + offsetof(Table, used));
     if (memory.word(Table::kAddress) != Table::kMagic || used > Table::kSlots) {
@@ -14,7 +14,8 @@ std::vector<trace::WindowRegion> windowRegionsOf(const ProcessMemory& memory) {
         memory.read(Table::kAddress + offsetof(Table, slots), used * sizeof(trace::WindowRegion)));
 }
 
-std::optional<Address> relocateInWindow(const ProcessMemory& from, const ProcessMemory& to, Address address) {
+std::optional<Address> relocateInWindow(const process::ProcessMemory& from, const process::ProcessMemory& to,
+                                        Address address) {
     for (const trace::WindowRegion& here : windowRegionsOf(from)) {
         if (address - here.address >= here.bytes) {
             continue;

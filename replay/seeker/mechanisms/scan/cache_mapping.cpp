@@ -1,10 +1,10 @@
 #include "replay/seeker/mechanisms/scan/cache_mapping.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/seeker/mechanisms/translation/code_cache.h"
 
 #include <cstring>
-#include <fstream>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
@@ -75,10 +75,9 @@ void mapCodeCache(seek::Probe& probe, const trace::MemoryControl& library) {
 // The fork of a snapshot also has the blocks of earlier probes.
 seek::Address pastControlOf(seek::Probe& probe) {
     const int pid = probe.tracee().pid();
-    std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
-    for (std::string line; std::getline(maps, line);) {
-        const seek::Address begin = std::strtoull(line.c_str(), nullptr, 16);
-        if (line.find("/memfd:stopline-probe") != std::string::npos &&
+    for (const process::Mapping& mapping : process::mapsOf(pid)) {
+        const seek::Address begin = mapping.begin;
+        if (mapping.path.starts_with("/memfd:stopline-probe") &&
             probe.memory().word(begin + offsetof(trace::PastControl, header.pid), sizeof pid) ==
                 std::uint64_t(pid)) {
             return begin;

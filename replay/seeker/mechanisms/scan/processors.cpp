@@ -1,8 +1,8 @@
 #include "replay/seeker/mechanisms/scan/processors.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/host_facts.h"
+#include "gdbmi/base/process/process_tree.h"
 
-#include <fstream>
 #include <sched.h>
 #include <unistd.h>
 
@@ -17,7 +17,7 @@ const cpu_set_t& launchersProcessors() {
         cpu_set_t launchers{};
         const pid_t agent = ::getppid();
         ::sched_getaffinity(agent, sizeof own, &own);
-        ::sched_getaffinity(agent::parentOf(agent), sizeof launchers, &launchers);
+        ::sched_getaffinity(process::parentOf(agent), sizeof launchers, &launchers);
         CPU_OR(&own, &own, &launchers);
         return own;
     }();
@@ -34,10 +34,7 @@ int useLaunchersProcessors() {
 }
 
 bool hasFreeProcessor() {
-    double average = 0;
-    long runnable = 0;
-    std::ifstream("/proc/loadavg") >> average >> average >> average >> runnable;
-    return runnable - 1 < ::sysconf(_SC_NPROCESSORS_ONLN);
+    return process::HostTasks::count().runnable - 1 < ::sysconf(_SC_NPROCESSORS_ONLN);
 }
 
 std::unique_ptr<seek::Probe> reachOnAnyProcessor(seek::Replays& replays, const seek::Mark& moment) {

@@ -1,13 +1,13 @@
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/process/threads.h"
 
 #include <algorithm>
 #include <bit>
 #include <cstring>
 #include <stdexcept>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 namespace stopline::scan {
@@ -69,7 +69,7 @@ void SampleStreams::serve(const translation::Served& served, translation::Regist
 void SampleStreams::fetch(Stream& stream) const {
     constexpr std::uint64_t kLargestSample = 1024;
     stream.hasEnded =
-        stream.thread != 0 && stream.thread != m_pid && ::syscall(SYS_tgkill, m_pid, stream.thread, 0) != 0;
+        stream.thread != 0 && stream.thread != m_pid && !process::isThreadOf(m_pid, stream.thread);
     const std::uint64_t end = m_memory.word(stream.address + offsetof(SampleStream, position));
     if (end < stream.read.position || end > SampleStream::kFull + kLargestSample) {
         throw std::runtime_error("its replay has ended before the logs of its threads were read");
@@ -82,11 +82,7 @@ void SampleStreams::fetch(Stream& stream) const {
     }
     stream.read.threadPointer = m_memory.word(stream.address + offsetof(SampleStream, threadPointer));
     const Address begin = stream.address + stream.read.position;
-    const iovec local{stream.buffer.data(), bytes};
-    const iovec remote{std::bit_cast<void*>(begin), bytes};
-    // The system call is faster, but some containers forbid it.
-    if (::process_vm_readv(m_pid, &local, 1, &remote, 1, 0) != ssize_t(bytes) &&
-        m_memory.read(begin, bytes).copy(stream.buffer.data(), bytes) != bytes) {
+    if (m_memory.readQuickly(begin, {stream.buffer.data(), bytes}) != bytes) {
         throw std::runtime_error("the log of a thread cannot be read");
     }
 }

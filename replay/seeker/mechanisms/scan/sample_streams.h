@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/probe.h"
 #include "replay/seeker/mechanisms/translation/code_cache.h"
 
@@ -14,7 +15,7 @@ class SampleReader {
   public:
     virtual ~SampleReader() = default;
     [[nodiscard]] virtual std::optional<translation::Sampling>
-    samplingOf(const seek::ProcessMemory& /*memory*/, Address /*code*/) {
+    samplingOf(const process::ProcessMemory& /*memory*/, Address /*code*/) {
         return std::nullopt;
     }
     [[nodiscard]] virtual std::span<const translation::Tap> tapsAt(Address /*code*/) const { return {}; }
@@ -57,7 +58,7 @@ class SampleStreams {
     void fetch(Stream& stream) const;
 
     int m_pid;
-    seek::ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     SampleReader& m_reader;
     std::list<Stream> m_streams;
     std::vector<Address> m_unused; ///< of threads that have ended

@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/scan/scheduler.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
 
 #include <csignal>
@@ -27,9 +28,9 @@ void Scheduler::endAfter(std::size_t interval) {
 std::size_t Scheduler::mostWorkers() const {
     constexpr std::uint64_t kBudgeted = 3;
     constexpr std::uint64_t kMost = 16;
-    const seek::ProcessMemory newest(m_replays.roots().back().slot->pid.load());
+    const process::ProcessMemory newest(m_replays.roots().back().slot->pid.load());
     std::uint64_t bytes = 1;
-    for (const seek::ProcessMemory::Region& region : newest.regions()) {
+    for (const process::ProcessMemory::Region& region : newest.regions()) {
         bytes += region.end - region.begin;
     }
     const auto cores = std::uint64_t(useLaunchersProcessors() / m_ranksOnHost);

@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/search/call_log.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "tracelib/format/logs/input_record.h"
 #include "tracelib/format/logs/log_file.h"
 
@@ -25,8 +26,8 @@ bool hasEffect(const CallRecord& record, Test test) {
 
 CallLog::CallLog(const Inquiry& inquiry, const Replays& replays) : m_inquiry(inquiry), m_replays(replays) {
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
-        const std::string path = "/proc/" + std::to_string(inquiry.control.agent) + "/fd/" +
-                                 std::to_string(inquiry.control.streams[i].descriptor);
+        const std::string path =
+            process::descriptorLink(inquiry.control.agent, inquiry.control.streams[i].descriptor);
         const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
         if (file < 0) {
             continue; // no probe can start either, and that is reported

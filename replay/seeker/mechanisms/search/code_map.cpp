@@ -24,7 +24,7 @@ bool isPlainStore(const flow::Instruction& one) {
 
 } // namespace
 
-const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
+const flow::Instruction* CodeMap::at(const process::ProcessMemory& memory, Address address) {
     auto known = m_instructions.find(address);
     if (known == m_instructions.end()) {
         known = m_instructions
@@ -36,7 +36,7 @@ const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address addres
     return known->second ? &*known->second : nullptr;
 }
 
-std::vector<const flow::Instruction*> CodeMap::instructionsOf(const ProcessMemory& memory,
+std::vector<const flow::Instruction*> CodeMap::instructionsOf(const process::ProcessMemory& memory,
                                                               const Function& function) {
     std::vector<const flow::Instruction*> all;
     for (Address address = function.begin; address < function.end;) {
@@ -49,7 +49,7 @@ std::vector<const flow::Instruction*> CodeMap::instructionsOf(const ProcessMemor
     return all;
 }
 
-Address CodeMap::after(const ProcessMemory& memory, const Function& function, Address address) {
+Address CodeMap::after(const process::ProcessMemory& memory, const Function& function, Address address) {
     if (const flow::Instruction* instruction = at(memory, address)) {
         return instruction->next;
     }
@@ -57,7 +57,7 @@ Address CodeMap::after(const ProcessMemory& memory, const Function& function, Ad
     return row != function.rows.end() ? row->address : function.end;
 }
 
-std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Function& function) {
+std::vector<Address> CodeMap::regionStarts(const process::ProcessMemory& memory, const Function& function) {
     std::set<Address> starts{function.begin};
     for (const flow::Instruction* one : instructionsOf(memory, function)) {
         // An unconditional jump mostly returns from a rare case that the compiler has moved out of the way.
@@ -70,7 +70,7 @@ std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Fu
     return {starts.begin(), starts.end()};
 }
 
-std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Function& function,
+std::vector<Address> CodeMap::writersOf(const process::ProcessMemory& memory, const Function& function,
                                         const std::vector<flow::Part>& registers) {
     const auto isWanted = [&registers](const flow::Part& written) {
         return std::ranges::any_of(registers,
@@ -87,13 +87,13 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
     return writers;
 }
 
-Address CodeMap::storeBefore(const ProcessMemory& memory, const Function& function, Address end) {
+Address CodeMap::storeBefore(const process::ProcessMemory& memory, const Function& function, Address end) {
     const std::vector<const flow::Instruction*> all = instructionsOf(memory, function);
     const auto found = std::ranges::find(all, end, &flow::Instruction::next);
     return found != all.end() && isPlainStore(**found) ? (*found)->address : 0;
 }
 
-Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {
+Address CodeMap::callBefore(const process::ProcessMemory& memory, Address returnAddress) {
     const Address size = processor::kLongestInstruction;
     return m_decoder.callBefore(memory.read(returnAddress - size, size), returnAddress);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
@@ -9,19 +10,23 @@ namespace stopline::seek {
 class CodeMap {
   public:
     /// Null if it cannot be decoded.
-    [[nodiscard]] const flow::Instruction* at(const ProcessMemory& memory, Address address);
+    [[nodiscard]] const flow::Instruction* at(const process::ProcessMemory& memory, Address address);
     /// The entry, and the heads and exits of loops. Between two of them its instructions seldom repeat.
-    [[nodiscard]] std::vector<Address> regionStarts(const ProcessMemory& memory, const Function& function);
+    [[nodiscard]] std::vector<Address> regionStarts(const process::ProcessMemory& memory,
+                                                    const Function& function);
     /// The address of the next instruction, also after one that cannot be decoded.
-    [[nodiscard]] Address after(const ProcessMemory& memory, const Function& function, Address address);
+    [[nodiscard]] Address after(const process::ProcessMemory& memory, const Function& function,
+                                Address address);
     /// The instructions that write to one of these registers, or cannot be decoded and may do so.
-    [[nodiscard]] std::vector<Address> writersOf(const ProcessMemory& memory, const Function& function,
+    [[nodiscard]] std::vector<Address> writersOf(const process::ProcessMemory& memory,
+                                                 const Function& function,
                                                  const std::vector<flow::Part>& registers);
     /// The instruction that ends at `end`; 0 unless it changes only memory and flags.
-    [[nodiscard]] Address storeBefore(const ProcessMemory& memory, const Function& function, Address end);
+    [[nodiscard]] Address storeBefore(const process::ProcessMemory& memory, const Function& function,
+                                      Address end);
     /// The call that returns to this address; 0 if there is none.
-    [[nodiscard]] Address callBefore(const ProcessMemory& memory, Address returnAddress);
-    [[nodiscard]] std::vector<const flow::Instruction*> instructionsOf(const ProcessMemory& memory,
+    [[nodiscard]] Address callBefore(const process::ProcessMemory& memory, Address returnAddress);
+    [[nodiscard]] std::vector<const flow::Instruction*> instructionsOf(const process::ProcessMemory& memory,
                                                                        const Function& function);
 
   private:

@@ -23,12 +23,12 @@ FatalCalls::FatalCalls(int pid, Address code) : m_memory(pid) {
                                    "_gfortran_error_stop",
                                    "_gfortran_runtime_error",
                                    "_gfortran_os_error"};
-    const std::vector<debuginfo::Mapping> mappings = debuginfo::mapsOf(pid);
-    const auto own = std::ranges::upper_bound(mappings, code, {}, &debuginfo::Mapping::end);
+    const std::vector<process::Mapping> mappings = process::mapsOf(pid);
+    const auto own = std::ranges::upper_bound(mappings, code, {}, &process::Mapping::end);
     if (own == mappings.end()) {
         return;
     }
-    const Address base = std::ranges::find(mappings, own->path, &debuginfo::Mapping::path)->begin;
+    const Address base = std::ranges::find(mappings, own->path, &process::Mapping::path)->begin;
     for (const auto& entry : debuginfo::ElfFile(own->path).imports()) {
         if (std::ranges::any_of(kPrefixes,
                                 [&entry](const char* one) { return entry.second.starts_with(one); })) {

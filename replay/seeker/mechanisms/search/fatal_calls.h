@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 
@@ -14,7 +15,7 @@ class FatalCalls {
     [[nodiscard]] bool includes(Address instruction);
 
   private:
-    ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     CodeMap m_code;
     std::set<Address> m_slots;
 };

@@ -1,11 +1,12 @@
 #include "replay/seeker/mechanisms/search/gdb_helper.h"
 
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/gdb/environment/gdb_environment.h"
 
 #include <algorithm>
 #include <csignal>
 #include <fcntl.h>
-#include <filesystem>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
@@ -83,11 +84,9 @@ std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name
     probe.replay().probe.afterCalls = UINT64_MAX;
     probe.holdCallsForThreads(false);
     probe.tracee().release();
-    const std::string script =
-        std::filesystem::read_symlink("/proc/self/exe").replace_filename("stopline_init.py");
+    const std::string script = process::besideOwnProgram("stopline_init.py");
     const std::string pid = std::to_string(probe.tracee().pid());
-    const std::string program =
-        "/proc/" + pid + "/exe"; // it leads to the running build, also after a rebuild
+    const std::string program = process::programLink(probe.tracee().pid());
     const ChildProgram child({inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
                               "set auto-solib-add off", "-iex", "set debug-file-directory /nonexistent",
                               "-iex", "set exec-file-mismatch off", "-ix", script, "-iex",

@@ -2,7 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/seeker/mechanisms/probe/history_advice.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
@@ -320,17 +321,18 @@ Mark HistorySearch::throughNeighbour(const Found& write) const {
     if (m_lastDetour.first != moment) {
         const StackFrame& frame = write.stack.front();
         const auto largeRegions = [](Probe& probe) {
-            std::vector<ProcessMemory::Region> regions;
-            if (agent::ProcessUse::of(probe.tracee().pid()).privateBytes >= kLargeArray) {
+            std::vector<process::ProcessMemory::Region> regions;
+            if (process::ProcessUse::of(probe.tracee().pid()).privateBytes >= kLargeArray) {
                 regions = probe.memory().regions();
             }
-            std::erase_if(regions, [](const ProcessMemory::Region& one) {
-                return one.kind == ProcessMemory::Region::Kind::Stack || one.end - one.begin < kLargeArray;
+            std::erase_if(regions, [](const process::ProcessMemory::Region& one) {
+                return one.kind == process::ProcessMemory::Region::Kind::Stack ||
+                       one.end - one.begin < kLargeArray;
             });
             return regions;
         };
         const auto regions = frame.function != nullptr ? m_replays.look(moment.back(1), largeRegions)
-                                                       : std::vector<ProcessMemory::Region>();
+                                                       : std::vector<process::ProcessMemory::Region>();
         const Hop& last = moment.hops.back();
         const bool isLarge = std::ranges::any_of(
             regions, [at = last.trigger.address](const auto& one) { return one.begin < at && at < one.end; });

@@ -9,8 +9,9 @@
 // the program's own code. The seeker keeps the master copy, and reuses it for later probes.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/registers.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/translation/array_check.h"
 #include "replay/seeker/mechanisms/translation/sampling.h"
 #include "replay/seeker/mechanisms/translation/tap.h"
@@ -65,7 +66,7 @@ struct Plan {
 
 /// One probe, as the cache needs it.
 struct Host {
-    const seek::ProcessMemory* memory = nullptr;
+    const process::ProcessMemory* memory = nullptr;
     std::function<CodeFacts(Address)> factsAt;
     std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
     std::function<Logging(const InstructionFacts&)> loggingOf = {};  ///< for Checks::Threads

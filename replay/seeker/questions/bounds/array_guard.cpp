@@ -16,7 +16,7 @@ Range ArrayGuard::windowWithoutArray(const Attempt& attempt) {
 Verdict ArrayGuard::serve(translation::Alarm& alarm, const seek::Registers& thread,
                           translation::CodeCache& cache) {
     constexpr int kMostAlarms = 200;
-    const seek::ProcessMemory& memory = m_catalog.memory();
+    const process::ProcessMemory& memory = m_catalog.memory();
     const Site& site = m_catalog.site(alarm.array);
     alarm.bytes *= site.access.unit;
     alarm.writes = site.access.writes;

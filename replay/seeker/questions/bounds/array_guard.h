@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/translation/code_cache.h"
 #include "replay/seeker/questions/bounds/array_judge.h"
 
@@ -9,7 +10,7 @@ namespace stopline::bounds {
 class ArrayGuard {
   public:
     /// `slotOffset` is that of MemoryControl.
-    ArrayGuard(seek::ProgramImage& image, const seek::ProcessMemory& memory, std::int64_t slotOffset)
+    ArrayGuard(seek::ProgramImage& image, const process::ProcessMemory& memory, std::int64_t slotOffset)
         : m_catalog(image, memory), m_slotOffset(slotOffset) {}
 
     [[nodiscard]] const translation::ArrayChecks* checksAt(Address instruction) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/questions/bounds/pointer_types.h"
 
@@ -37,7 +38,7 @@ struct Site {
 /// Decides which accesses of the program are checked. It analyses a function when it is first asked about it.
 class SiteCatalog {
   public:
-    SiteCatalog(seek::ProgramImage& image, const seek::ProcessMemory& memory)
+    SiteCatalog(seek::ProgramImage& image, const process::ProcessMemory& memory)
         : m_image(image), m_memory(memory) {}
 
     /// Null if there are none.
@@ -46,13 +47,13 @@ class SiteCatalog {
     /// By an address of code or data. Null unless the file has source lines.
     [[nodiscard]] ProgramFile* fileAt(Address address);
     [[nodiscard]] seek::ProgramImage& image() const { return m_image; }
-    [[nodiscard]] const seek::ProcessMemory& memory() const { return m_memory; }
+    [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }
 
   private:
     class Analysis;
 
     seek::ProgramImage& m_image;
-    const seek::ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     std::deque<ProgramFile> m_files;
     ArrayHolders m_holders;
     std::set<const void*> m_analysed; ///< the functions of the image, and their entries

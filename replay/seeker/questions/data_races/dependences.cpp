@@ -47,7 +47,7 @@ Dependence::Kind kindOfLlvmFlags(std::uint64_t flags) {
 
 /// The short list has the number of all items and that of the writers. The long one has 0, all, the writers,
 /// the mutually exclusive ones and the readers; its remaining items point to an address and a kind.
-std::vector<Dependence> gnuDependences(const seek::ProcessMemory& memory, Address list) {
+std::vector<Dependence> gnuDependences(const process::ProcessMemory& memory, Address list) {
     using enum Dependence::Kind;
     const auto word = [&](std::uint64_t index) { return memory.word(list + index * sizeof(Address)); };
     const bool isLong = word(0) == 0;
@@ -72,7 +72,7 @@ std::vector<Dependence> gnuDependences(const seek::ProcessMemory& memory, Addres
 }
 
 /// An item has an address, a size and flags.
-std::vector<Dependence> llvmDependences(const seek::ProcessMemory& memory, const std::uint64_t* words) {
+std::vector<Dependence> llvmDependences(const process::ProcessMemory& memory, const std::uint64_t* words) {
     constexpr std::uint64_t kAllMemoryFlag = 0x80;
     std::vector<Dependence> items;
     for (const std::uint64_t* list : {words, words + 2}) {

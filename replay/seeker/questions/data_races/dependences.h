@@ -1,6 +1,7 @@
 #pragma once
 
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/questions/data_races/vector_clock.h"
 
 #include <map>
@@ -15,9 +16,9 @@ struct Dependence {
     Kind kind = Kind::Out;
 };
 
-[[nodiscard]] std::vector<Dependence> gnuDependences(const seek::ProcessMemory& memory, Address list);
+[[nodiscard]] std::vector<Dependence> gnuDependences(const process::ProcessMemory& memory, Address list);
 /// `words` are the four arguments that describe the two lists.
-[[nodiscard]] std::vector<Dependence> llvmDependences(const seek::ProcessMemory& memory,
+[[nodiscard]] std::vector<Dependence> llvmDependences(const process::ProcessMemory& memory,
                                                       const std::uint64_t* words);
 
 /// Orders the children of one task.

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/data_races/loaded_code.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/elf_file.h"
 
 #include <stdexcept>
@@ -48,7 +49,7 @@ const LoadedCode::Part& LoadedCode::partAt(Address address) {
     };
     if (find() == nullptr) {
         m_parts.clear();
-        for (debuginfo::Mapping& mapping : debuginfo::mapsOf(m_pid)) {
+        for (process::Mapping& mapping : process::mapsOf(m_pid)) {
             Part& part = m_parts.emplace_back(Part{std::move(mapping)});
             part.role = roleOfFile(part.fileName());
         }
@@ -58,8 +59,8 @@ const LoadedCode::Part& LoadedCode::partAt(Address address) {
 }
 
 void LoadedCode::readFunctions(const Part& part) {
-    const debuginfo::Mapping& mapping = part.mapping;
-    const debuginfo::ElfFile file(mapping.deleted ? debuginfo::pathOfDeleted(m_pid, mapping) : mapping.path);
+    const process::Mapping& mapping = part.mapping;
+    const debuginfo::ElfFile file(mapping.deleted ? process::pathOfDeleted(m_pid, mapping) : mapping.path);
     // The mapping starts at a page, which can lie before its segment.
     const std::uint64_t middle = (mapping.end - mapping.begin) / 2;
     const std::optional<Address> linked = file.addressOf(mapping.offset + middle);

@@ -24,7 +24,7 @@ class LoadedCode {
         std::string name;
     };
     struct Part {
-        debuginfo::Mapping mapping;
+        process::Mapping mapping;
         Role role = Role::Other;
 
         [[nodiscard]] std::string fileName() const {

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/data_races/observed_threads.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/process/process_maps.h"
 
 #include <cerrno>
 
@@ -13,7 +14,7 @@ namespace {
 /// The main stack grows into the gap below it, which the heap may share.
 Address lowestStackAddress(int pid, Address pointer) {
     Address below = 0;
-    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(pid)) {
+    for (const process::Mapping& mapping : process::mapsOf(pid)) {
         if (pointer <= mapping.end) {
             return mapping.path == "[stack]" ? mapping.begin - (mapping.begin - below) / 2 : mapping.begin;
         }

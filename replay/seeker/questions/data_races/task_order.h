@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/questions/data_races/thread_state.h"
 
 #include <unordered_map>
@@ -45,7 +46,7 @@ class TaskOrder {
 
     Strands& m_strands;
     AccessHistory& m_history;
-    seek::ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     std::unordered_map<std::uint64_t, Work> m_work;                  ///< by handle
     std::unordered_map<Address, Work> m_nextParts;                   ///< of untied tasks, by their data
     std::unordered_map<Address, CallRecord> m_allocatedTasks;        ///< by their data

@@ -1,11 +1,12 @@
 #include "replay/seeker/questions/data_races/thread_streams.h"
 
+#include "gdbmi/base/process/threads.h"
+
 #include <bit>
 #include <cstring>
 #include <queue>
 #include <stdexcept>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 namespace stopline::races {
@@ -31,9 +32,8 @@ void ThreadStreams::rewind(Stream& stream) const {
 
 Address ThreadStreams::open(std::uint32_t thread) {
     constexpr std::uint64_t kAboveAllStacks = std::uint64_t{1} << 56;
-    auto stream = std::ranges::find_if(m_streams, [this](const Stream& one) {
-        return one.id != 0 && ::syscall(SYS_tgkill, m_pid, one.id, 0) != 0;
-    });
+    auto stream = std::ranges::find_if(
+        m_streams, [this](const Stream& one) { return one.id != 0 && !process::isThreadOf(m_pid, one.id); });
     if (stream != m_streams.end()) {
         read(&*stream);
     } else if (m_streams.size() < translation::kMostStreams) {
@@ -73,11 +73,8 @@ void ThreadStreams::fetch(Stream& stream, bool isStopped) const {
     stream.buffer.resize(std::max(stream.buffer.size(), bytes / sizeof(RunRecord)));
     stream.rest = std::span(stream.buffer).first(bytes / sizeof(RunRecord));
     const Address begin = stream.address + std::uint32_t(stream.position);
-    const iovec local{stream.buffer.data(), stream.rest.size_bytes()};
-    const iovec remote{std::bit_cast<void*>(begin), local.iov_len};
-    // The system call is faster, but some containers forbid it.
-    if (bytes != 0 && ::process_vm_readv(m_pid, &local, 1, &remote, 1, 0) != ssize_t(local.iov_len) &&
-        m_memory.read(begin, bytes).copy(static_cast<char*>(local.iov_base), local.iov_len) != bytes) {
+    const std::span room(reinterpret_cast<char*>(stream.buffer.data()), stream.rest.size_bytes());
+    if (bytes != 0 && m_memory.readQuickly(begin, room) != room.size()) {
         throw std::runtime_error("the log of a thread cannot be read");
     }
 }

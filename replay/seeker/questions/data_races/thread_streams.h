@@ -1,6 +1,7 @@
 #pragma once
 
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/translation/thread_stream.h"
 #include "replay/seeker/questions/data_races/vector_clock.h"
 
@@ -53,7 +54,7 @@ class ThreadStreams {
     void read(const Stream* stopped);
 
     int m_pid;
-    seek::ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     StreamReader* m_reader;
     std::vector<Stream> m_streams;
 };

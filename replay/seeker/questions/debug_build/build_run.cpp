@@ -1,8 +1,10 @@
 #include "replay/seeker/questions/debug_build/build_run.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/protocol/wire.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 #include "replay/seeker/questions/debug_build/deviation_meter.h"
 
 #include <algorithm>
@@ -23,7 +25,7 @@ namespace {
 /// 0 if the thread is about to exit.
 int fatalSignalOf(Probe& probe) {
     siginfo_t info{};
-    seek::checkedPtrace({PTRACE_GETSIGINFO, probe.tracee().followed(), &info});
+    seek::require(process::TracedThread(probe.tracee().followed()).readSignalInfo(info));
     if (info.si_signo == SIGTRAP) {
         return 0;
     }
@@ -31,7 +33,7 @@ int fatalSignalOf(Probe& probe) {
 }
 
 std::shared_ptr<trace::SendSamples> mapSamples(int descriptor) {
-    const std::string path = "/proc/" + std::to_string(::getppid()) + "/fd/" + std::to_string(descriptor);
+    const std::string path = process::descriptorLink(::getppid(), descriptor);
     const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     void* memory = ::mmap(nullptr, sizeof(trace::SendSamples), PROT_READ, MAP_SHARED, file.get(), 0);
     if (memory == MAP_FAILED) {
@@ -69,7 +71,7 @@ seek::Answer BuildRun::answer(const seek::Query& query) {
 }
 
 void BuildRun::describeCode(int pid) {
-    for (const debuginfo::Mapping& code : debuginfo::mapsOf(pid)) {
+    for (const process::Mapping& code : process::mapsOf(pid)) {
         if (!code.isCode() || std::ranges::count(m_run.modules, code.begin, &Module::begin) != 0) {
             continue;
         }

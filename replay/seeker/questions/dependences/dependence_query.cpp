@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/dependences/dependence_query.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
@@ -125,7 +126,8 @@ class DependenceQuery {
     }
 
     void endStretch() {
-        const std::vector<seek::ProcessMemory::Region> writable = seek::ProcessMemory(m_checkpoint).regions();
+        const std::vector<process::ProcessMemory::Region> writable =
+            process::ProcessMemory(m_checkpoint).regions();
         std::pair<Address, bool> page; // the latest one, and whether it has constants
         m_memory.takeAll([&](Address at, std::uint64_t size, Want) {
             if (page.first != at >> 12) {

@@ -5,7 +5,7 @@
 
 namespace stopline::dependences {
 
-std::optional<translation::Sampling> Record::samplingOf(const seek::ProcessMemory& memory, Address code) {
+std::optional<translation::Sampling> Record::samplingOf(const process::ProcessMemory& memory, Address code) {
     const std::uint32_t number = m_sites.numberOf(memory, code);
     if (number == SiteTable::kNone) {
         return std::nullopt;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
 #include "replay/seeker/questions/dependences/site_table.h"
 
@@ -40,7 +41,7 @@ class Record : public scan::SampleReader {
     Record(SiteTable& sites, std::vector<Start> starts, bool endsAtStarts)
         : m_sites(sites), m_starts(std::move(starts)), m_endsAtStarts(endsAtStarts) {}
 
-    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const seek::ProcessMemory& memory,
+    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const process::ProcessMemory& memory,
                                                                   Address code) override;
     void beginSegment(std::uint64_t segment, std::uint64_t event) override;
     void setThread(Address pointer) override;

@@ -31,7 +31,7 @@ Owner SiteTable::ownerAt(Address code) {
     return known->second;
 }
 
-std::uint32_t SiteTable::numberOf(const seek::ProcessMemory& memory, Address code) {
+std::uint32_t SiteTable::numberOf(const process::ProcessMemory& memory, Address code) {
     const auto [known, isNew] = m_numbers.try_emplace(code, kNone);
     if (!isNew && (known->second == kNone || m_entries[known->second]->site.owner != Owner::Generated)) {
         return known->second;

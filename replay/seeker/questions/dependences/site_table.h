@@ -1,7 +1,7 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/questions/dependences/site.h"
 
@@ -28,7 +28,7 @@ class SiteTable {
     SiteTable(seek::ProgramImage& image, int unpatched) : m_image(image), m_code(unpatched) {}
 
     /// kNone if the instruction is not recorded.
-    [[nodiscard]] std::uint32_t numberOf(const seek::ProcessMemory& memory, Address code);
+    [[nodiscard]] std::uint32_t numberOf(const process::ProcessMemory& memory, Address code);
     [[nodiscard]] Entry& operator[](std::uint32_t number) { return *m_entries[number]; }
     [[nodiscard]] std::size_t size() const { return m_entries.size(); }
 
@@ -41,7 +41,7 @@ class SiteTable {
     [[nodiscard]] Owner ownerAt(Address code);
 
     seek::ProgramImage& m_image;
-    seek::ProcessMemory m_code;
+    process::ProcessMemory m_code;
     flow::Decoder m_decoder;
     std::vector<std::unique_ptr<Entry>> m_entries;
     std::unordered_map<Address, std::uint32_t> m_numbers;

@@ -1,6 +1,8 @@
 #include "replay/seeker/questions/dispatch/seeker.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/threads.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/search/gdb_helper.h"
 #include "replay/seeker/mechanisms/search/stops/breakpoint_search.h"
@@ -118,10 +120,11 @@ void Seeker::judge(const Query& query, std::chrono::nanoseconds searchTime) {
 }
 
 Address Seeker::translate(Address address, int from, int to) {
-    const ProcessMemory source(from);
-    return m_image.isFixed(source, address)
-               ? address
-               : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
+    const process::ProcessMemory source(from);
+    return m_image.isFixed(source, address) ? address
+                                            : relocate(source, process::ProcessMemory(to), address, 0,
+                                                       process::ThreadWait::of(source.pid()).sp)
+                                                  .value_or(0);
 }
 
 void Seeker::takeCheckpoint(const Query& query, const CheckpointRequest& request) {

@@ -1,4 +1,5 @@
 // Compares a rank's state between the iterations of a loop.
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/probe/saved_registers.h"
@@ -118,7 +119,7 @@ class LoopExamination {
 
     void findExits() {
         const int pid = m_setup.search.replays().roots().back().slot->pid.load();
-        const seek::ProcessMemory memory(pid);
+        const process::ProcessMemory memory(pid);
         std::vector<expression::FlowGraph::Loop> loops; // the outermost first
         std::vector<std::vector<seek::Address>> guards; // of each loop
         std::set<seek::Address> code;

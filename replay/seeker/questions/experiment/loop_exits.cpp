@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/experiment/loop_exits.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/fatal_calls.h"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace stopline::experiment {
 std::vector<std::uint64_t> guardsOfExits(const expression::FlowGraph& graph,
                                          const expression::FlowGraph::Loop& loop, int pid) {
     seek::FatalCalls fatal(pid, loop.header);
-    const seek::ProcessMemory memory(pid);
+    const process::ProcessMemory memory(pid);
     seek::CodeMap code;
     const auto is = [&](seek::Address address, flow::Instruction::Branch branch) {
         const flow::Instruction* one = code.at(memory, address);

@@ -70,7 +70,7 @@ std::vector<seek::Operand> PassedValues::numbers(const flow::Machine& machine) c
 
 std::map<seek::Address, PassedValues> callsOfOutputStatements(seek::ProgramImage& image,
                                                               const seek::StackFrame& frame,
-                                                              const seek::ProcessMemory& memory) {
+                                                              const process::ProcessMemory& memory) {
     const seek::Row& own = frame.function->rowAt(frame.code);
     if (!source::isFortranFile(*own.file)) {
         return {};

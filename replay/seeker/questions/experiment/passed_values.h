@@ -1,6 +1,7 @@
 // The numbers that an output statement hands to a Fortran runtime whose functions are not known.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
@@ -22,6 +23,6 @@ struct PassedValues {
 /// The library calls of the PRINT and WRITE statements near the frame's line. Empty for other languages.
 [[nodiscard]] std::map<seek::Address, PassedValues>
 callsOfOutputStatements(seek::ProgramImage& image, const seek::StackFrame& frame,
-                        const seek::ProcessMemory& memory);
+                        const process::ProcessMemory& memory);
 
 } // namespace stopline::experiment

@@ -1,4 +1,5 @@
 // Finds a printed number among the arguments of the calls that have formatted it.
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/search/call_log.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
@@ -50,10 +51,10 @@ std::map<seek::Address, std::string> numpyFormatters(const seek::HistorySearch& 
     constexpr std::size_t kRepr = 8;
     constexpr std::size_t kStr = 14;
     constexpr std::uint64_t kScalarBytes = 24;
-    const seek::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
     std::map<seek::Address, std::string> entries;
-    for (const seek::ProcessMemory::Region& region : memory.regions()) {
-        if (region.kind != seek::ProcessMemory::Region::Kind::Static ||
+    for (const process::ProcessMemory::Region& region : memory.regions()) {
+        if (region.kind != process::ProcessMemory::Region::Kind::Static ||
             std::string(search.image().files().fileAt(region.begin)).find("_multiarray_umath") ==
                 std::string::npos) {
             continue;
@@ -127,7 +128,7 @@ std::vector<seek::Operand> numberArguments(const std::string& name, const flow::
 
 /// By their addresses, the names of the library functions that a frame calls near its line.
 std::map<seek::Address, std::string> callsNear(seek::ProgramImage& image, const seek::StackFrame& frame,
-                                               const seek::ProcessMemory& memory) {
+                                               const process::ProcessMemory& memory) {
     constexpr int kNearLines = 40;
     const seek::Row& own = frame.function->rowAt(frame.code);
     seek::CodeMap code;
@@ -141,7 +142,7 @@ std::map<seek::Address, std::string> callsNear(seek::ProgramImage& image, const 
         }
         const seek::Address slot = processor::importSlot(
             memory.read(one->next - processor::kLongestInstruction, processor::kLongestInstruction),
-            one->next, std::bind_front(&seek::ProcessMemory::read, &memory));
+            one->next, std::bind_front(&process::ProcessMemory::read, &memory));
         const std::string name = slot != 0 ? image.files().symbolAt(memory.word(slot)) : "";
         if (name.find("printf") != std::string::npos || name.starts_with("_gfortran_transfer") ||
             name.starts_with("_ZNSo")) {

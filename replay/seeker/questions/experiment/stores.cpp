@@ -1,4 +1,5 @@
 // Looks forwards for the stores to a cell: those that were made, and those that a branch has skipped.
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/questions/experiment/free_replay.h"
@@ -50,7 +51,7 @@ std::set<seek::Address> jumpsIn(const Setup& setup, const seek::Window& window) 
         functions.insert(frame.function);
     }
     functions.erase(nullptr);
-    const seek::ProcessMemory memory(setup.search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(setup.search.replays().roots().back().slot->pid.load());
     seek::CodeMap code;
     std::set<seek::Address> jumps;
     for (const seek::Function* function : functions) {

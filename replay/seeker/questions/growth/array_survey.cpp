@@ -7,7 +7,6 @@
 #include <bit>
 #include <memory>
 #include <set>
-#include <sys/uio.h>
 
 namespace stopline::growth {
 
@@ -99,13 +98,7 @@ class ArraySurvey {
         for (seek::Address at = place.begin; at < place.end; at += kPartBytes) {
             m_probe.inquiry().tick();
             m_buffer.resize(std::min(kPartBytes, place.end - at));
-            const iovec local{m_buffer.data(), m_buffer.size()};
-            const iovec remote{std::bit_cast<void*>(at), m_buffer.size()};
-            // The system call is faster, but some containers forbid it.
-            if (::process_vm_readv(m_probe.tracee().pid(), &local, 1, &remote, 1, 0) !=
-                std::ssize(m_buffer)) {
-                m_buffer = m_probe.memory().read(at, m_buffer.size());
-            }
+            m_buffer.resize(m_probe.memory().readQuickly(at, m_buffer));
             meter.add(at, at - place.begin, m_buffer);
         }
     }

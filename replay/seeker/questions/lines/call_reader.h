@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/tap_reader.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/questions/lines/statement_code.h"
@@ -75,7 +76,7 @@ class CallReader : public scan::TapReader {
     [[nodiscard]] bool followFrames(const scan::Pass& pass, Role role);
 
     ProgramImage& m_image;
-    ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     const std::function<void()>& m_tick;
     StatementValues m_statements;
     ShownLines m_shown{m_statements};

@@ -1,3 +1,4 @@
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/mechanisms/search/call_log.h"
@@ -293,7 +294,7 @@ class WriteSearch {
     CallLog m_log;
     Mark m_end;
     std::size_t m_mostWrites;
-    ProcessMemory m_unpatched;
+    process::ProcessMemory m_unpatched;
     CodeMap m_code;
     StatementValues m_statements{m_image};
     std::map<Address, SharedStore> m_stores; ///< by their ends

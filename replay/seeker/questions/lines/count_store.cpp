@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/lines/count_store.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/mechanisms/scan/scheduler.h"
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
@@ -64,7 +65,7 @@ RangeCounts CountStore::count(Inquiry& inquiry, const HistorySearch& search, con
 
     const std::vector<Window> windows = scan::intervalsOf(inquiry, search.replays(), rest);
     std::vector<std::shared_ptr<IntervalCounts>> fresh(windows.size());
-    const ProcessMemory checkpoint(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory checkpoint(search.replays().roots().back().slot->pid.load());
     const auto work = [&](std::size_t index, Inquiry& own, Replays& replays) {
         const auto counts = std::make_shared<IntervalCounts>(IntervalCounts{windows[index]});
         {

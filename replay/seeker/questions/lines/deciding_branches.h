@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/function_edges.h"
 #include "replay/seeker/questions/lines/line_questions.h"
@@ -73,7 +74,7 @@ class DecidingBranches {
 
     const LineInquiry& m_asked;
     ProgramImage& m_image;
-    ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     MisplacedRows m_misplaced;
     const RangeCounts& m_range;
     const scan::CodeCounts& m_counts;

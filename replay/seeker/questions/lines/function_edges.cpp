@@ -48,7 +48,7 @@ std::optional<TablePlace> tablePlaceOf(std::span<const flow::Instruction* const>
 
 } // namespace
 
-FunctionEdges::FunctionEdges(const ProgramImage& image, const ProcessMemory& memory, CodeMap& code,
+FunctionEdges::FunctionEdges(const ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code,
                              const Function& part) {
     const Function* hot = part.hotPart != 0 ? image.functionAt(part.hotPart) : nullptr;
     const Function& function = hot != nullptr ? *hot : part;
@@ -69,7 +69,7 @@ FunctionEdges::FunctionEdges(const ProgramImage& image, const ProcessMemory& mem
 }
 
 // A table ends at the next one, or at an entry that leads to no instruction of the function.
-void FunctionEdges::readTables(const ProgramImage& image, const ProcessMemory& memory) {
+void FunctionEdges::readTables(const ProgramImage& image, const process::ProcessMemory& memory) {
     constexpr Address kMostBytes = 1 << 16;
     std::set<Address> starts;
     std::set<Address> borders;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
 #include "replay/seeker/mechanisms/scan/code_counts.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
@@ -21,7 +22,7 @@ class FunctionEdges {
     };
 
     /// `part` is a function, or the rarely run part of one. `code` must outlive the object.
-    FunctionEdges(const ProgramImage& image, const ProcessMemory& memory, CodeMap& code,
+    FunctionEdges(const ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code,
                   const Function& part);
 
     [[nodiscard]] const expression::FlowGraph& graph() const { return *m_graph; }
@@ -32,7 +33,7 @@ class FunctionEdges {
     [[nodiscard]] std::vector<Edge> edgesInto(Address target) const;
 
   private:
-    void readTables(const ProgramImage& image, const ProcessMemory& memory);
+    void readTables(const ProgramImage& image, const process::ProcessMemory& memory);
 
     std::vector<const flow::Instruction*> m_instructions;
     expression::FlowGraph::JumpTables m_tables;

@@ -1,9 +1,10 @@
 #include "replay/seeker/questions/lines/library_loads.h"
 
+#include "gdbmi/base/process/process_maps.h"
+
 #include <algorithm>
 #include <elfutils/libdwfl.h>
 #include <filesystem>
-#include <fstream>
 
 namespace stopline::seek {
 
@@ -24,13 +25,9 @@ std::optional<Address> symbolOfModule(Dwfl_Module* module, std::string_view want
 }
 
 bool processMaps(int pid, const std::string& file) {
-    std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
-    for (std::string line; std::getline(maps, line);) {
-        if (line.find(file) != std::string::npos) {
-            return true;
-        }
-    }
-    return false;
+    return std::ranges::any_of(process::mapsOf(pid), [&file](const process::Mapping& mapping) {
+        return mapping.path.find(file) != std::string::npos;
+    });
 }
 
 } // namespace

@@ -1,3 +1,4 @@
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
@@ -33,7 +34,7 @@ struct OutcomeWays {
 /// Finds the last execution of some outcomes in one replay.
 class LastOutcomes final : public scan::TapReader {
   public:
-    LastOutcomes(const ProcessMemory& memory, StatementValues& statements)
+    LastOutcomes(const process::ProcessMemory& memory, StatementValues& statements)
         : m_memory(memory), m_statements(statements) {}
 
     void add(OutcomeWays& wanted) {
@@ -96,7 +97,7 @@ class LastOutcomes final : public scan::TapReader {
         }
     }
 
-    const ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     StatementValues& m_statements;
     std::vector<TappedWay> m_ways; ///< by site
     std::map<BranchOutcome*, Last> m_last;
@@ -121,7 +122,7 @@ std::vector<OutcomeWays> outcomesOf(DecidingBranches& branches, const scan::Code
 /// The counts tell which intervals need a replay.
 void findLastExecutions(const LineInquiry& asked, const RangeCounts& counts, StatementValues& statements,
                         std::vector<OutcomeWays>& outcomes) {
-    const ProcessMemory memory(asked.checkpoint());
+    const process::ProcessMemory memory(asked.checkpoint());
     for (auto interval = counts.intervals.rbegin(); interval != counts.intervals.rend(); ++interval) {
         LastOutcomes reader(memory, statements);
         const auto occurs = [&](const DecidingBranches::Way& way) {

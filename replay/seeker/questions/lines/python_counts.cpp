@@ -31,7 +31,8 @@ void PythonCounts::add(const PythonCounts& other) {
     }
 }
 
-PythonLineTap::PythonLineTap(const ProcessMemory& checkpoint, PythonCounts& counts) : m_counts(counts) {
+PythonLineTap::PythonLineTap(const process::ProcessMemory& checkpoint, PythonCounts& counts)
+    : m_counts(counts) {
     using trace::PythonControl;
     if (!runsPython(checkpoint)) {
         return;

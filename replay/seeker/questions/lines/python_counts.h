@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/tap_reader.h"
 
 namespace stopline::seek {
@@ -21,7 +22,7 @@ struct PythonCounts {
 /// Taps the function that a probe calls at each Python line. It has no tap in other programs.
 class PythonLineTap final : public scan::TapReader {
   public:
-    PythonLineTap(const ProcessMemory& checkpoint, PythonCounts& counts);
+    PythonLineTap(const process::ProcessMemory& checkpoint, PythonCounts& counts);
 
   private:
     void onPass(const scan::Pass& pass) override;

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/lines/python_visits.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
 #include "replay/seeker/questions/python/observed_replay.h"
@@ -33,7 +34,7 @@ PythonVisits::PythonVisits(const PythonSearch& search, const VisitRequest& reque
 void PythonVisits::run(Replays& replays, const Window& window, const VisitReplay::Visitor& visitor) {
     using trace::PythonControl;
     const auto probe = scan::reachOnAnyProcessor(replays, window.from.at);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     PythonSearch::setRules(*probe, {m_rule});
     const auto line = readControl<Address>(memory, offsetof(PythonControl, stopFunction));
     const auto hit = readControl<Address>(memory, offsetof(PythonControl, arrivalFunction));

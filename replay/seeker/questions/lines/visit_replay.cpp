@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/lines/visit_replay.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
 #include "replay/seeker/mechanisms/search/gdb_helper.h"
@@ -33,9 +34,7 @@ class ExchangeFile {
     ExchangeFile(const ExchangeFile&) = delete;
     ExchangeFile& operator=(const ExchangeFile&) = delete;
 
-    [[nodiscard]] std::string path() const {
-        return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(m_file);
-    }
+    [[nodiscard]] std::string path() const { return process::descriptorLink(::getpid(), m_file); }
     [[nodiscard]] std::string contents() const {
         std::ifstream in(path(), std::ios::binary);
         return {std::istreambuf_iterator<char>(in), {}};

@@ -2,7 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/questions/memory/discarded_loads.h"
 
@@ -37,7 +38,7 @@ std::string_view rawBytes(const auto* values, std::size_t count = 1) {
 }
 
 /// The memory operand of the instruction at which the thread stands; 0 if it has none.
-Address accessedAddress(const seek::ProcessMemory& memory, const seek::Registers& registers) {
+Address accessedAddress(const process::ProcessMemory& memory, const seek::Registers& registers) {
     const auto instruction =
         flow::Decoder().decode(memory.read(registers.pc(), processor::kLongestInstruction), registers.pc());
     const flow::Argument* access = instruction ? instruction->access() : nullptr;
@@ -203,7 +204,7 @@ void CheckedReplay::sendOrder(bool hasOldBlocks) {
     const std::uint64_t to = std::ranges::none_of(selection.sources, &Source::isFrame)
                                  ? from
                                  : std::min(selection.to, MemoryArea::kFrameBytes);
-    const seek::ProcessMemory& memory = m_probe.memory();
+    const process::ProcessMemory& memory = m_probe.memory();
     if (!memory.write(m_probe.replay().probe.memoryCheck + offsetof(trace::MemoryControl, order),
                       rawBytes(&order)) ||
         !memory.write(areaField(offsetof(MemoryArea, selection)), rawBytes(keys.data(), keys.size())) ||
@@ -242,8 +243,8 @@ void CheckedReplay::checkUse() {
     m_lastLook = now;
     const int pid = m_probe.tracee().pid();
     const auto before = std::exchange(m_use.time, processorTimeOf(pid));
-    m_use.bytes =
-        std::max(m_use.bytes, agent::ProcessUse::of(pid).privateBytes + (m_threads ? m_threads->bytes() : 0));
+    m_use.bytes = std::max(m_use.bytes,
+                           process::ProcessUse::of(pid).privateBytes + (m_threads ? m_threads->bytes() : 0));
     m_idleLooks = m_use.time == before ? m_idleLooks + 1 : 0;
     const Use limit = m_setup.limit.value_or(m_stretch.limit);
     if (m_use.bytes > limit.bytes) {
@@ -411,7 +412,7 @@ std::optional<Pause> CheckedReplay::onLibraryTrap() {
 Pause CheckedReplay::end(Ending::Kind kind, std::string reason) {
     m_ended = true;
     m_use = {processorTimeOf(m_probe.tracee().pid()),
-             std::max(m_use.bytes, agent::ProcessUse::of(m_probe.tracee().pid()).privateBytes)};
+             std::max(m_use.bytes, process::ProcessUse::of(m_probe.tracee().pid()).privateBytes)};
     m_stretch.hasThreads = m_stretch.hasThreads || m_probe.tracee().hasThreads();
     m_ending = {kind, calls(), m_probe.event(),  control().observations, control().lastCall,
                 0,    0,       std::move(reason)};

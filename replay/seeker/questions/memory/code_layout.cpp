@@ -1,5 +1,7 @@
 #include "replay/seeker/questions/memory/code_layout.h"
 
+#include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/probe/lost_frames.h"
 
@@ -10,8 +12,8 @@ namespace stopline::memory {
 
 namespace {
 
-const debuginfo::Mapping* codeIn(const std::vector<debuginfo::Mapping>& mappings, Address address) {
-    const auto found = std::ranges::upper_bound(mappings, address, {}, &debuginfo::Mapping::end);
+const process::Mapping* codeIn(const std::vector<process::Mapping>& mappings, Address address) {
+    const auto found = std::ranges::upper_bound(mappings, address, {}, &process::Mapping::end);
     return found != mappings.end() && found->begin <= address && found->executable ? &*found : nullptr;
 }
 
@@ -23,7 +25,7 @@ void CodeLayout::start(int pid) {
     m_initial = m_present;
 }
 
-const debuginfo::Mapping* CodeLayout::mappingAt(Address address) {
+const process::Mapping* CodeLayout::mappingAt(Address address) {
     if (codeIn(m_present, address) == nullptr) {
         refresh();
     }
@@ -31,12 +33,12 @@ const debuginfo::Mapping* CodeLayout::mappingAt(Address address) {
 }
 
 Address CodeLayout::liveAddress(Address address) {
-    const debuginfo::Mapping* own = codeIn(m_initial, address) == nullptr ? mappingAt(address) : nullptr;
+    const process::Mapping* own = codeIn(m_initial, address) == nullptr ? mappingAt(address) : nullptr;
     if (own == nullptr || !own->isFile()) {
         return address;
     }
     const std::uint64_t offset = address - own->begin + own->offset;
-    const auto live = std::ranges::find_if(m_live, [&](const debuginfo::Mapping& one) {
+    const auto live = std::ranges::find_if(m_live, [&](const process::Mapping& one) {
         return one.executable && one.path == own->path && offset - one.offset < one.end - one.begin;
     });
     return live != m_live.end() ? live->begin + offset - live->offset : address;
@@ -45,9 +47,9 @@ Address CodeLayout::liveAddress(Address address) {
 translation::CodeFacts CodeLayout::factsAt(Address address) {
     using translation::CodeKind;
     constexpr Address kUnknownExtent = 4096;
-    const debuginfo::Mapping* initial = codeIn(m_initial, address);
-    if (const debuginfo::Mapping* mapping = mappingAt(address); mapping != nullptr && !mapping->isFile()) {
-        const seek::ProcessMemory memory(m_pid);
+    const process::Mapping* initial = codeIn(m_initial, address);
+    if (const process::Mapping* mapping = mappingAt(address); mapping != nullptr && !mapping->isFile()) {
+        const process::ProcessMemory memory(m_pid);
         if (const auto place = seek::DetourView(memory).placeAt(address)) {
             return {place->stage.isCopy() ? factsAt(place->pc).kind : CodeKind::Unchecked, initial == nullptr,
                     0, place->stageEnd};
@@ -107,8 +109,8 @@ void CodeLayout::addTailCaller(seek::Stack& stack, Address jump) {
 
 seek::Stack CodeLayout::unwind(const seek::Tracee& tracee, const seek::Registers& registers) {
     constexpr std::size_t kMostFrames = 64;
-    std::vector<debuginfo::Mapping> code;
-    std::ranges::copy_if(m_present, std::back_inserter(code), &debuginfo::Mapping::isCode);
+    std::vector<process::Mapping> code;
+    std::ranges::copy_if(m_present, std::back_inserter(code), &process::Mapping::isCode);
     if (std::exchange(m_unwinderCode, code) != code) {
         m_unwinder.map(m_pid);
     }

@@ -13,7 +13,7 @@ namespace stopline::memory {
 class CodeLayout {
   public:
     /// `image` has the files and lines of the live process `pid`.
-    CodeLayout(seek::ProgramImage& image, int pid) : m_image(image), m_live(debuginfo::mapsOf(pid)) {}
+    CodeLayout(seek::ProgramImage& image, int pid) : m_image(image), m_live(process::mapsOf(pid)) {}
 
     /// For a new probe, before it runs.
     void start(int pid);
@@ -31,16 +31,16 @@ class CodeLayout {
     [[nodiscard]] races::SiteTable::Program program();
 
   private:
-    void refresh() { m_present = debuginfo::mapsOf(m_pid); }
-    [[nodiscard]] const debuginfo::Mapping* mappingAt(Address address);
+    void refresh() { m_present = process::mapsOf(m_pid); }
+    [[nodiscard]] const process::Mapping* mappingAt(Address address);
 
     seek::ProgramImage& m_image;
-    std::vector<debuginfo::Mapping> m_live;
+    std::vector<process::Mapping> m_live;
     int m_pid = 0;
-    std::vector<debuginfo::Mapping> m_initial;
-    std::vector<debuginfo::Mapping> m_present;
+    std::vector<process::Mapping> m_initial;
+    std::vector<process::Mapping> m_present;
     seek::ProgramImage m_unwinder;
-    std::vector<debuginfo::Mapping> m_unwinderCode; ///< as it was when the unwinder learned of it
+    std::vector<process::Mapping> m_unwinderCode; ///< as it was when the unwinder learned of it
 };
 
 } // namespace stopline::memory

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/memory/discarded_loads.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/value_uses.h"
 #include "replay/seeker/questions/origins/discarded_value.h"
 
@@ -14,7 +15,7 @@ flow::Part loadedBy(const flow::Instruction& load, const flow::Machine& machine)
 } // namespace
 
 std::uint64_t usableBytes(CheckedReplay& replay) {
-    const seek::ProcessMemory& memory = replay.probe().memory();
+    const process::ProcessMemory& memory = replay.probe().memory();
     const seek::ThreadMachine machine(replay.probe().tracee().followed(), replay.registers(), memory);
     seek::CodeMap code;
     const auto read = [&](Address address) { return code.at(memory, address); };
@@ -26,7 +27,7 @@ std::uint64_t usableBytes(CheckedReplay& replay) {
 
 std::vector<races::Watch> doubtfulLoads(CheckedReplay& replay, std::span<const races::Verdict> verdicts) {
     CodeLayout& layout = replay.stretch().layout;
-    const seek::ProcessMemory& memory = replay.probe().memory();
+    const process::ProcessMemory& memory = replay.probe().memory();
     seek::CodeMap code;
     std::vector<races::Watch> loads;
     for (const races::Verdict& verdict : verdicts) {

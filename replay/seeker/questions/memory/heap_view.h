@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/questions/process_state/address_space.h"
 #include "tracelib/format/control/memory_control.h"
 
@@ -9,7 +10,7 @@ using seek::Address;
 
 /// Zeros where the memory cannot be read.
 template <typename Value>
-[[nodiscard]] Value readValue(const seek::ProcessMemory& memory, Address address) {
+[[nodiscard]] Value readValue(const process::ProcessMemory& memory, Address address) {
     Value value{};
     memory.read(address, sizeof value).copy(reinterpret_cast<char*>(&value), sizeof value);
     return value;
@@ -24,7 +25,7 @@ struct HeapBlock {
 /// Reads the checked heap of a stopped probe, by its shadow.
 class HeapView {
   public:
-    explicit HeapView(const seek::ProcessMemory& memory) : m_memory(memory) {}
+    explicit HeapView(const process::ProcessMemory& memory) : m_memory(memory) {}
 
     /// The blocks that are older than the replay have no red zones, so the headers of their chunks stand in.
     void guardOldBlocks(int pid);
@@ -45,7 +46,7 @@ class HeapView {
     /// The last block that starts at or before the address, and no further away than `reach`.
     [[nodiscard]] std::optional<HeapBlock> blockBefore(Address address, std::uint64_t reach) const;
 
-    const seek::ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     std::vector<verify::Range> m_oldBlocks; ///< ascending
 };
 

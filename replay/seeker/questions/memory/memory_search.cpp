@@ -1,6 +1,6 @@
 #include "replay/seeker/questions/memory/memory_search.h"
 
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/questions/memory/access_search.h"
 #include "replay/seeker/questions/memory/race_search.h"
@@ -39,7 +39,7 @@ Use limitFor(const seek::Inquiry& inquiry, const std::vector<seek::Root>& roots,
     constexpr std::uint64_t kOwnBytes = std::uint64_t{256} << 20; // the quarantine and the translated code
     const std::uint64_t rank =
         std::max(std::ranges::max(roots, {}, [](const seek::Root& one) { return one.info.bytes; }).info.bytes,
-                 agent::ProcessUse::of(inquiry.context.live).privateBytes);
+                 process::ProcessUse::of(inquiry.context.live).privateBytes);
     return {timeLimitFor(inquiry, endsByItself),
             std::max(3 * rank, inquiry.control.searchBytes.load()) + kOwnBytes};
 }

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/memory/race_audit.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/verify_protocol.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
@@ -70,7 +71,7 @@ seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery
 }
 
 std::string RaceAudit::whyNoDetector() const {
-    if (seek::runsPython(seek::ProcessMemory(m_search.replays().roots().back().slot->pid.load()))) {
+    if (seek::runsPython(process::ProcessMemory(m_search.replays().roots().back().slot->pid.load()))) {
         return "it runs Python";
     }
     if (m_search.image().hasReadLines() && !m_search.image().hasLines()) {

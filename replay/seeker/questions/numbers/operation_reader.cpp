@@ -6,7 +6,7 @@
 
 namespace stopline::numbers {
 
-std::optional<translation::Sampling> OperationReader::samplingOf(const seek::ProcessMemory& memory,
+std::optional<translation::Sampling> OperationReader::samplingOf(const process::ProcessMemory& memory,
                                                                  Address code) {
     const std::string bytes = memory.read(code, processor::kLongestInstruction);
     auto instruction = m_decoder.decode(bytes, code);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
 #include "replay/seeker/questions/numbers/operation_site.h"
@@ -14,7 +15,7 @@ class OperationReader : public scan::SampleReader {
   public:
     explicit OperationReader(seek::ProgramImage& image) : m_image(image) {}
 
-    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const seek::ProcessMemory& memory,
+    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const process::ProcessMemory& memory,
                                                                   Address code) override;
     void beginSegment(std::uint64_t segment, std::uint64_t event) override;
     void setThread(Address pointer) override;

@@ -6,7 +6,7 @@
 
 namespace stopline::numbers {
 
-std::optional<translation::Sampling> StoreCounter::samplingOf(const seek::ProcessMemory& memory,
+std::optional<translation::Sampling> StoreCounter::samplingOf(const process::ProcessMemory& memory,
                                                               Address code) {
     const seek::Function* function = m_image.functionAt(code);
     if (function == nullptr || !function->isAuthors()) {

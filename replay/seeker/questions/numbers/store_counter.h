@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/number_protocol.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
@@ -13,7 +14,7 @@ class StoreCounter final : public scan::SampleReader {
   public:
     explicit StoreCounter(seek::ProgramImage& image) : m_image(image) {}
 
-    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const seek::ProcessMemory& memory,
+    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const process::ProcessMemory& memory,
                                                                   Address code) override;
     std::size_t read(std::uint32_t site, const char* parts) override;
     [[nodiscard]] std::vector<Stores> stores() const;

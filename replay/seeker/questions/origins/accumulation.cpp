@@ -83,7 +83,7 @@ bool AccumulationSearch::accumulates(const Cycle& cycle) {
 }
 
 std::map<Address, Input> AccumulationSearch::inputsLike(const Cycle& cycle,
-                                                        const ProcessMemory& memory) const {
+                                                        const process::ProcessMemory& memory) const {
     const Passage& head = *cycle.passages.front();
     std::map<Address, Input> inputs;
     std::set<std::pair<flow::Location, flow::Location>> places;
@@ -184,7 +184,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
     const bool chooses = !m_compares && (head.flow.operation == flow::Operation::Minimum ||
                                          head.flow.operation == flow::Operation::Maximum);
     const std::uint64_t size = head.flow.to.size;
-    const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     std::map<Address, UpdateSite> sites;
     Observed observed;
     for (const auto& [pc, input] : inputsLike(cycle, unpatched)) {

@@ -1,6 +1,7 @@
 // Finds the terms that a loop has accumulated into one value.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/questions/origins/term_collector.h"
 
 namespace stopline::seek {
@@ -34,7 +35,8 @@ class AccumulationSearch {
     /// The probe stands at the update. Nothing if its lane is masked.
     [[nodiscard]] std::optional<Term> termOf(const Input& input, const Mark& moment, Probe& probe) const;
     /// The cycle's inputs, and those of other branches of its function that may add to the same register.
-    [[nodiscard]] std::map<Address, Input> inputsLike(const Cycle& cycle, const ProcessMemory& memory) const;
+    [[nodiscard]] std::map<Address, Input> inputsLike(const Cycle& cycle,
+                                                      const process::ProcessMemory& memory) const;
 
     const HistorySearch& m_search;
     CodeMap& m_code;

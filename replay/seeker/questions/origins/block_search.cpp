@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/block_search.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/block_protocol.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
@@ -29,7 +30,7 @@ Address pointerInProbe(const Inquiry& inquiry, const ProgramImage& image, const 
     }
     // Optimised code can keep the only pointer in a register. Most blocks have the same address in a replay.
     if (const std::uint64_t bytes = usableSizeOf(probe.memory(), pointer);
-        bytes != 0 && bytes == usableSizeOf(ProcessMemory(inquiry.shown()), pointer)) {
+        bytes != 0 && bytes == usableSizeOf(process::ProcessMemory(inquiry.shown()), pointer)) {
         return pointer;
     }
     throw SearchError("has that memory in no block that can be found in a replay; name a pointer variable");
@@ -85,10 +86,12 @@ void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment
     auto probe = search.replays().reach(moment);
     const Stack stack = image.unwind(probe->tracee());
     const StackFrame* frame = frameHolding(stack, probe->registers().sp(), pointer);
-    const ProcessMemory shown(inquiry.shown());
-    const bool onStack = std::ranges::any_of(shown.regions(), [pointer](const ProcessMemory::Region& one) {
-        return one.kind == ProcessMemory::Region::Kind::Stack && one.begin <= pointer && pointer < one.end;
-    });
+    const process::ProcessMemory shown(inquiry.shown());
+    const bool onStack =
+        std::ranges::any_of(shown.regions(), [pointer](const process::ProcessMemory::Region& one) {
+            return one.kind == process::ProcessMemory::Region::Kind::Stack && one.begin <= pointer &&
+                   pointer < one.end;
+        });
     if (onStack || (frame != nullptr && probe->tracee().followsWorker() && frame->cfa != UINT64_MAX)) {
         answer.result = wire::Box::of(
             BlockFacts{BlockFacts::Kind::Frame, 0, 0, frame != nullptr ? frame->function->name() : ""});

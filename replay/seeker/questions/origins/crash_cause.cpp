@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/crash_cause.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/questions/origins/unset_register.h"
 
@@ -86,7 +87,7 @@ class CrashSearch {
 
     [[nodiscard]] bool isMapped(Address address) const { return !m_probe->memory().read(address, 1).empty(); }
     [[nodiscard]] bool isWritable(Address address) const {
-        return std::ranges::any_of(m_writable, [address](const ProcessMemory::Region& one) {
+        return std::ranges::any_of(m_writable, [address](const process::ProcessMemory::Region& one) {
             return one.begin <= address && address < one.end;
         });
     }
@@ -201,7 +202,7 @@ class CrashSearch {
     const HistorySearch& m_search;
     Mark m_crash;
     std::unique_ptr<Probe> m_probe;
-    std::vector<ProcessMemory::Region> m_writable;
+    std::vector<process::ProcessMemory::Region> m_writable;
     CodeMap m_code;
 };
 

@@ -13,7 +13,7 @@ bool isParallelRuntime(ProgramImage& image, Address pc) {
            file.starts_with("libmpi");
 }
 
-bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
+bool mayBeDiscarded(const process::ProcessMemory& memory, const flow::Instruction& instruction,
                     const flow::Part& bytes) {
     CodeMap code;
     const auto read = [&](Address address) { return code.at(memory, address); };

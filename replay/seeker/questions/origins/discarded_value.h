@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/probe.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 
@@ -9,7 +10,7 @@ namespace stopline::seek {
 [[nodiscard]] bool isParallelRuntime(ProgramImage& image, Address pc);
 
 /// Some of these bytes may get no use. `bytes` as for flow::usesOf().
-[[nodiscard]] bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
+[[nodiscard]] bool mayBeDiscarded(const process::ProcessMemory& memory, const flow::Instruction& instruction,
                                   const flow::Part& bytes);
 
 /// Steps the probe until these parts, which its next instruction loads or computes, are used or gone. False

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/origins/instruction_trace.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/questions/origins/step_recorder.h"
 
@@ -49,7 +50,7 @@ bool isRepeatable(const std::vector<Step>& steps) {
 
 Position InstructionTracer::anchorBefore(const Mark& end, const Probe& atEnd, const Stack& stack,
                                          Address inside) const {
-    const ProcessMemory& memory = atEnd.memory();
+    const process::ProcessMemory& memory = atEnd.memory();
     const StackFrame& frame = frameBefore(stack);
     const Function* function = inside != 0 ? m_search.image().functionAt(inside) : frame.function;
     std::vector<Address> code =
@@ -132,7 +133,7 @@ Mark InstructionTracer::afterLastWriter(const InstructionTrace& later,
     if (frame == nullptr || frame->function == nullptr || frame->pc == frame->function->begin) {
         return later.begin;
     }
-    const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
     std::vector<Address> code = m_code.writersOf(memory, *frame->function, registers);
     std::erase_if(code, [&ignored](Address one) { return ignored.contains(one); });
     const std::vector<Address> writers = code;

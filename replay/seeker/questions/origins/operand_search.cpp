@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/operand_search.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/path_protocol.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
@@ -180,7 +181,7 @@ std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Mark& store, co
         if (!trace) {
             return std::nullopt;
         }
-        const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
+        const process::ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
         Slice slice(m_search.image(), memory, trace->stack, {}, m_compares);
         const auto open = slice.follow(
             *trace, {storedPart(*trace, wholeValue({cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false,
@@ -333,7 +334,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
 /// A heap block can lie elsewhere in the replays from an earlier checkpoint.
 void OperandSearch::markForeignAddresses(Computation& computation, const Mark& end) const {
     const Replays& replays = m_search.replays();
-    const ProcessMemory memory(replays.roots().back().slot->pid.load());
+    const process::ProcessMemory memory(replays.roots().back().slot->pid.load());
     for (Operand& operand : computation.operands) {
         operand.atLink = operand.atLink &&
                          (replays.rootOf(operand.moment.calls).lineage == replays.rootOf(end.calls).lineage ||

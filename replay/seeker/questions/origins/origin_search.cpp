@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/origin_search.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
@@ -437,7 +438,7 @@ void OriginSearch::keepOtherBranches(const SharedStore& store, std::vector<int>&
 }
 
 void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
-    const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     const SharedStore store(m_search.image(), unpatched, m_operands.code(), probe.registers().pc(),
                             m_value.size());
     Spot& spot = m_answer.links.back().spot;

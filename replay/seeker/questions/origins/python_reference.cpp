@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/python_reference.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include "replay/seeker/questions/origins/operand_search.h"
@@ -11,12 +12,12 @@ namespace stopline::seek {
 namespace {
 
 /// Since Python 3.14, a variable has flags in its lowest bits.
-Address objectIn(const ProcessMemory& memory, Address slot) {
+Address objectIn(const process::ProcessMemory& memory, Address slot) {
     return memory.word(slot) & ~Address{3};
 }
 
 /// With its stack of values, and the frame that a call is preparing.
-bool isInPythonFrame(const ProcessMemory& memory, Address address) {
+bool isInPythonFrame(const process::ProcessMemory& memory, Address address) {
     constexpr std::uint64_t kValueStackBytes = 1024;
     const bool isObject =
         readControl<trace::PythonLayout>(memory, offsetof(trace::PythonControl, layout)).minor < 11;
@@ -101,7 +102,7 @@ bool isPythonReference(const HistorySearch& search, const Mark& moment, const Ce
         return false;
     }
     const auto probe = search.replays().reach(moment);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     Address type = objectIn(memory, cell.address);
     for (int i = 0; i < kMostMetaclasses; ++i) {
         type = memory.word(type + kType);

@@ -140,8 +140,8 @@ std::vector<int> dataAssignmentsNear(const std::vector<source::Statement>& all, 
 
 } // namespace
 
-SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeMap& code, Address end,
-                         std::uint64_t cellBytes) {
+SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code,
+                         Address end, std::uint64_t cellBytes) {
     const Function* function = image.functionAt(end - 1);
     const Address store = function != nullptr ? code.storeBefore(memory, *function, end) : 0;
     m_bytes = store != 0 ? code.at(memory, store)->access()->size : 0;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/term.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 
@@ -11,7 +12,7 @@ namespace stopline::seek {
 class SharedStore {
   public:
     /// For the store that ends at `end`, and a cell of this size.
-    SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeMap& code, Address end,
+    SharedStore(ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code, Address end,
                 std::uint64_t cellBytes);
 
     /// Its own line stores no element or member.

@@ -97,7 +97,7 @@ std::string hexText(Address address) {
 
 } // namespace
 
-Slice::Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends,
+Slice::Slice(ProgramImage& image, const process::ProcessMemory& memory, Stack frames, std::set<Input> ends,
              bool compares)
     : m_image(image), m_writable(memory.regions()), m_frames(std::move(frames)), m_ends(std::move(ends)),
       m_compares(compares) {}
@@ -439,9 +439,10 @@ void Slice::requestMemory(const Step& step, Want want) {
         reader == nullptr && !isIndex(want) ? push(std::move(want)) : giveUp(want);
         return;
     }
-    const bool constant = std::ranges::none_of(m_writable, [address](const ProcessMemory::Region& region) {
-        return region.begin <= address && address < region.end;
-    });
+    const bool constant =
+        std::ranges::none_of(m_writable, [address](const process::ProcessMemory::Region& region) {
+            return region.begin <= address && address < region.end;
+        });
     if (reader == nullptr && m_image.files().fileAt(address) == m_image.files().fileAt(step.frame.code) &&
         (constant || isIndex(want))) {
         return;

@@ -1,6 +1,7 @@
 // Follows bytes backwards through recorded instructions, to the variables and memory that flowed into them.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/statement_arguments.h"
 #include "replay/seeker/questions/origins/instruction_trace.h"
 
@@ -52,7 +53,7 @@ class Slice {
 
     /// `frames` are those in which the value is asked for. The slice ends at the inputs in `ends`.
     /// `compares`: it also follows conditions, and the values that a minimum or maximum has not chosen.
-    Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends,
+    Slice(ProgramImage& image, const process::ProcessMemory& memory, Stack frames, std::set<Input> ends,
           bool compares);
 
     /// The last group is that of the registers at the start of the trace; it can be empty.
@@ -101,7 +102,7 @@ class Slice {
     void noteArithmetic(const Step& step, const flow::Flow& flow);
 
     ProgramImage& m_image;
-    std::vector<ProcessMemory::Region> m_writable;
+    std::vector<process::ProcessMemory::Region> m_writable;
     Stack m_frames;
     std::set<Input> m_ends;
     bool m_compares;

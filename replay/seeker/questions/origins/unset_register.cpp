@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/unset_register.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "tracelib/machine/machine.h"
 
@@ -14,7 +15,7 @@ std::optional<Link> findUnsetRegister(const HistorySearch& search, Mark moment, 
         !isOptimisedAt(search.image().files(), frame.pc)) {
         return std::nullopt;
     }
-    const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
     const auto valueAt = [&](const Mark& when) {
         return search.replays().reach(when)->tracee().machine().read(at, sizeof(Address));
     };

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/window_search.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/window_regions.h"
 
 #include <algorithm>
@@ -30,7 +31,7 @@ std::span<const std::byte> effectsOfCall(const CallLog& log, const ReplayedCall&
     return record != nullptr ? trace::effectsOf(*record) : std::span<const std::byte>();
 }
 
-std::optional<Address> addressOfElement(const ProcessMemory& memory, const WindowElement& element) {
+std::optional<Address> addressOfElement(const process::ProcessMemory& memory, const WindowElement& element) {
     for (const WindowRegion& region : windowRegionsOf(memory)) {
         const std::uint64_t offset = element.displacement * static_cast<std::uint64_t>(region.unit) +
                                      element.offset - region.firstOffset();

@@ -10,7 +10,7 @@ namespace stopline::path {
 
 using Branch = flow::Instruction::Branch;
 
-ContextSites::ContextSites(SourcePlaces& places, const seek::ProcessMemory& memory,
+ContextSites::ContextSites(SourcePlaces& places, const process::ProcessMemory& memory,
                            const seek::PathRequest& request)
     : m_places(places), m_memory(memory), m_request(request), m_hasCode(request.lines.size()) {
     for (std::size_t level = 0; level < request.lines.size(); ++level) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/questions/path/source_places.h"
 
@@ -21,7 +22,8 @@ struct Site {
 class ContextSites {
   public:
     /// `memory` has no patches.
-    ContextSites(SourcePlaces& places, const seek::ProcessMemory& memory, const seek::PathRequest& request);
+    ContextSites(SourcePlaces& places, const process::ProcessMemory& memory,
+                 const seek::PathRequest& request);
 
     [[nodiscard]] const std::vector<Site>& sites() const { return m_sites; }
     [[nodiscard]] std::size_t levelsWithCode() const { return m_levelsWithCode; }
@@ -42,7 +44,7 @@ class ContextSites {
                                 const seek::SourceFrame& branch);
 
     SourcePlaces& m_places;
-    const seek::ProcessMemory& m_memory;
+    const process::ProcessMemory& m_memory;
     const seek::PathRequest& m_request;
     seek::CodeMap m_code;
     std::map<const seek::Function*, Seeds> m_seeds;

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/path/path_search.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/scan/cache_mapping.h"
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
@@ -190,7 +191,7 @@ class PathSearch {
         if (stop.thread.pointer != 0 || !stop.state.isKnown()) {
             throw SearchError("is not paused in its main thread");
         }
-        const seek::ProcessMemory live(m_inquiry.context.live);
+        const process::ProcessMemory live(m_inquiry.context.live);
         debuginfo::ThreadState thread{stop.state.registers,
                                       [&live](Address address) { return live.word(address); }};
         thread.registers.push_back(stop.pc);
@@ -331,7 +332,7 @@ class PathSearch {
     PathRequest m_request;
     seek::CallLog m_log;
     SourcePlaces& m_places;
-    seek::ProcessMemory m_unpatched;
+    process::ProcessMemory m_unpatched;
 };
 
 } // namespace

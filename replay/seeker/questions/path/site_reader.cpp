@@ -18,7 +18,8 @@ void SiteReader::beginReplay(seek::Probe& probe, const seek::Mark& /*moment*/) {
     m_stack = m_image.unwind(probe.tracee());
 }
 
-std::optional<translation::Sampling> SiteReader::samplingOf(const seek::ProcessMemory& memory, Address code) {
+std::optional<translation::Sampling> SiteReader::samplingOf(const process::ProcessMemory& memory,
+                                                            Address code) {
     const auto found = std::ranges::lower_bound(m_sites, code, {}, &Site::address);
     if (found == m_sites.end() || found->address != code) {
         return std::nullopt;

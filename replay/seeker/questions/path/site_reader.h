@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/scan/sample_streams.h"
 #include "replay/seeker/questions/path/context_sites.h"
 
@@ -12,7 +13,7 @@ class SiteReader final : public scan::SampleReader {
     SiteReader(const std::vector<Site>& sites, seek::ProgramImage& image, std::uint64_t mostRecords);
 
     void beginReplay(seek::Probe& probe, const seek::Mark& moment) override;
-    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const seek::ProcessMemory& memory,
+    [[nodiscard]] std::optional<translation::Sampling> samplingOf(const process::ProcessMemory& memory,
                                                                   Address code) override;
     std::size_t read(std::uint32_t first, const char* parts) override;
     [[nodiscard]] bool hasEnough() const override { return m_isFull; }

@@ -1,5 +1,7 @@
 #include "replay/seeker/questions/path/source_places.h"
 
+#include "gdbmi/base/process/proc_files.h"
+
 #include <algorithm>
 #include <filesystem>
 #include <ranges>
@@ -84,7 +86,7 @@ std::string SourcePlaces::ownerOf(const seek::LineRange& lines) {
 
 seek::ProgramFiles SourcePlaces::files(int pid) const {
     std::set<const std::string*> sources;
-    std::set<std::string> binaries{"/proc/" + std::to_string(pid) + "/exe"};
+    std::set<std::string> binaries{process::programLink(pid)};
     for (const seek::Function* function : functions()) {
         binaries.insert(m_image.files().fileAt(function->begin));
         for (const seek::Row& row : function->rows) {

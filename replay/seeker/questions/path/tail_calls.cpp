@@ -8,7 +8,7 @@
 
 namespace stopline::path {
 
-seek::Mark passTailCalls(const seek::HistorySearch& search, const seek::ProcessMemory& unpatched,
+seek::Mark passTailCalls(const seek::HistorySearch& search, const process::ProcessMemory& unpatched,
                          seek::Found call, const seek::Mark& end) {
     constexpr int kMostJumps = 8;
     seek::CodeMap code;

@@ -1,6 +1,8 @@
 #include "replay/seeker/questions/peek/peek.h"
 
+#include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "replay/seeker/questions/peek/plain_value.h"
@@ -8,7 +10,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <filesystem>
 
 namespace stopline::peek {
 
@@ -19,9 +20,7 @@ constexpr std::size_t kMostFrames = 256;
 class PeekedThread {
   public:
     explicit PeekedThread(const Request& request) : m_request(request), m_memory(request.pid) {
-        std::error_code error;
-        m_program = debuginfo::withoutDeleted(
-            std::filesystem::read_symlink("/proc/" + std::to_string(request.pid) + "/exe", error).native());
+        m_program = process::withoutDeleted(process::programOf(request.pid));
         m_image.map(request.pid);
     }
 
@@ -42,7 +41,7 @@ class PeekedThread {
   private:
     [[nodiscard]] std::size_t libraryHash() const {
         std::size_t sum = 0;
-        for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(m_request.pid)) {
+        for (const process::Mapping& mapping : process::mapsOf(m_request.pid)) {
             sum += mapping.isCode() ? std::hash<std::string>()(mapping.path) : 0;
         }
         return sum;
@@ -107,7 +106,7 @@ class PeekedThread {
     }
 
     const Request& m_request;
-    seek::ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
     debuginfo::ProcessImage m_image;
     std::string m_program;
 };

@@ -106,7 +106,7 @@ std::string doubtIn(const SourceFrame& frame, const expression::Scope& scope, co
 
 } // namespace
 
-std::string plainValue(debuginfo::ProcessImage& image, const seek::ProcessMemory& memory,
+std::string plainValue(debuginfo::ProcessImage& image, const process::ProcessMemory& memory,
                        const SourceFrame& frame, const std::string& text) try {
     const auto scope = scopeOfFrame(image, frame);
     const auto object = scope ? expression::compileObject(text, *scope) : std::nullopt;

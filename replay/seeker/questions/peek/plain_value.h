@@ -1,8 +1,9 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/process_image.h"
+#include "replay/protocol/mark.h"
 #include "replay/protocol/peek_protocol.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
 
 namespace stopline::peek {
 
@@ -14,7 +15,7 @@ struct SourceFrame {
 
 /// The value of a variable, member or element that is an integer, a real number or a truth value, as gdb
 /// prints it. Empty for anything else, and wherever gdb's answer could be another one.
-[[nodiscard]] std::string plainValue(debuginfo::ProcessImage& image, const seek::ProcessMemory& memory,
+[[nodiscard]] std::string plainValue(debuginfo::ProcessImage& image, const process::ProcessMemory& memory,
                                      const SourceFrame& frame, const std::string& text);
 
 } // namespace stopline::peek

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/address_namer.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/protocol/untyped_names.h"
 
 #include <algorithm>
@@ -127,7 +128,7 @@ Address AddressNamer::endOfArrayVariable(Address element, std::uint64_t elementB
 }
 
 AddressNamer::Pointee AddressNamer::follow(const Piece& piece, Slot slot, Address next) {
-    const debuginfo::Mapping& mapping = *m_process.space.mappingAt(slot.value);
+    const process::Mapping& mapping = *m_process.space.mappingAt(slot.value);
     const std::optional<Range> heap = m_process.space.blockAt(slot.value);
     // Several variables for one object each give their own names to its members.
     const std::pair key(slot.value, piece.depth == 0 ? m_objects[piece.object].root : Object::kNone);

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/address_space.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/seeker/questions/process_state/loaded_files.h"
 #include "tracelib/format/process_stat.h"
 #include "tracelib/machine/checked_code.h"
@@ -39,12 +40,12 @@ bool isLibraryRange(Address address) {
 }
 
 /// When a heap grows in a forked process, the kernel lists the new part as a mapping of its own.
-std::vector<debuginfo::Mapping> joinHeaps(const std::vector<debuginfo::Mapping>& mappings) {
-    const auto mayBeHeap = [](const debuginfo::Mapping& one) {
+std::vector<process::Mapping> joinHeaps(const std::vector<process::Mapping>& mappings) {
+    const auto mayBeHeap = [](const process::Mapping& one) {
         return one.writable && !one.shared && (one.path.empty() || one.path == "[heap]");
     };
-    std::vector<debuginfo::Mapping> joined;
-    for (const debuginfo::Mapping& one : mappings) {
+    std::vector<process::Mapping> joined;
+    for (const process::Mapping& one : mappings) {
         if (!joined.empty() && joined.back().end == one.begin && joined.back().path == one.path &&
             mayBeHeap(joined.back()) && mayBeHeap(one) &&
             (!one.path.empty() || joined.back().begin % kArenaHeapBytes == 0)) {
@@ -63,11 +64,11 @@ const Range* rangeAt(const std::vector<Range>& ranges, Address address) {
 
 /// Those of the arena whose heap ends with this chunk, or 0. The main arena lies in libc's data.
 Address findFastBins(AddressSpace& space, Address lastChunk) {
-    if (const debuginfo::Mapping* heap = space.mappingAt(lastChunk);
+    if (const process::Mapping* heap = space.mappingAt(lastChunk);
         heap != nullptr && heap->path != "[heap]") {
         return space.word(lastChunk - lastChunk % kArenaHeapBytes) + kFastBinsOffset;
     }
-    for (const debuginfo::Mapping& one : space.mappings()) {
+    for (const process::Mapping& one : space.mappings()) {
         const std::string name = fileNameOf(one.path);
         if (!one.writable || !(name.starts_with("libc.so") || name.starts_with("libc-2."))) {
             continue;
@@ -85,7 +86,7 @@ Address findFastBins(AddressSpace& space, Address lastChunk) {
 /// page.
 std::unordered_set<Address> chunksInFastBins(AddressSpace& space, Address bins) {
     // The files of 2.34 and later have no number in their names.
-    const bool mixes = std::ranges::none_of(space.mappings(), [](const debuginfo::Mapping& one) {
+    const bool mixes = std::ranges::none_of(space.mappings(), [](const process::Mapping& one) {
         const std::string name = fileNameOf(one.path);
         return name.starts_with("libc-2.") && name < "libc-2.32";
     });
@@ -118,11 +119,9 @@ void cutOut(std::vector<Range>& ranges, Range hole) {
 }
 
 AddressSpace::AddressSpace(int pid)
-    : m_memory(pid),
-      m_pagemap(::open(("/proc/" + std::to_string(pid) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)),
-      m_mappings(joinHeaps(debuginfo::mapsOf(pid))), m_break(startOfBreak(pid)) {
+    : m_memory(pid), m_pageMap(pid), m_mappings(joinHeaps(process::mapsOf(pid))), m_break(startOfBreak(pid)) {
     // PMIx maps these far from all else, and only in a live rank. Numbers near them are no pointers.
-    std::erase_if(m_mappings, [](const debuginfo::Mapping& one) {
+    std::erase_if(m_mappings, [](const process::Mapping& one) {
         return one.shared && one.path.find("/pmix-gds-shmem") != std::string::npos;
     });
     m_cacheKey = findCacheKey();
@@ -144,23 +143,21 @@ std::string AddressSpace::read(Address address, std::uint64_t size) {
 }
 
 std::vector<Range> AddressSpace::touchedParts(Range range) const {
-    constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
-    const debuginfo::Mapping* mapping = mappingAt(range.begin);
+    const process::Mapping* mapping = mappingAt(range.begin);
     if (range.size() <= kPage || mapping == nullptr || mapping->isFile() || mapping->shared ||
         range.end > mapping->end) {
         return {range};
     }
     const std::uint64_t first = range.begin / kPage;
-    std::vector<std::uint64_t> entries((range.end - 1) / kPage - first + 1);
-    const std::size_t bytes = entries.size() * sizeof first;
-    if (::pread(m_pagemap.get(), entries.data(), bytes, off_t(first * sizeof first)) != ssize_t(bytes)) {
+    std::vector<process::PageState> entries((range.end - 1) / kPage - first + 1);
+    if (!m_pageMap.read(range.begin, entries)) {
         return {range};
     }
     std::vector<Range> parts;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         const Range page{std::max(range.begin, (first + i) * kPage),
                          std::min(range.end, (first + i + 1) * kPage)};
-        if ((entries[i] & kPresentOrSwapped) == 0) {
+        if (!entries[i].isPresentOrSwapped()) {
             continue;
         }
         if (parts.empty() || parts.back().end != page.begin) {
@@ -190,8 +187,8 @@ std::uint64_t AddressSpace::word(Address address) {
     return value;
 }
 
-const debuginfo::Mapping* AddressSpace::mappingAt(Address address) const {
-    const auto found = std::ranges::upper_bound(m_mappings, address, {}, &debuginfo::Mapping::end);
+const process::Mapping* AddressSpace::mappingAt(Address address) const {
+    const auto found = std::ranges::upper_bound(m_mappings, address, {}, &process::Mapping::end);
     return found != m_mappings.end() && found->begin <= address ? &*found : nullptr;
 }
 
@@ -200,7 +197,7 @@ bool AddressSpace::looksLikePointer(std::uint64_t value) const {
     if (value < 2 * kNear || value >> machine::kAddressBits != 0) {
         return false;
     }
-    const auto found = std::ranges::upper_bound(m_mappings, value - kNear, {}, &debuginfo::Mapping::end);
+    const auto found = std::ranges::upper_bound(m_mappings, value - kNear, {}, &process::Mapping::end);
     return found != m_mappings.end() && found->begin <= value + kNear;
 }
 
@@ -254,14 +251,14 @@ std::optional<Range> AddressSpace::arenaChunks(Address heap, Address end) {
 }
 
 /// Such a stack follows its guard page. libc keeps it when the thread has ended.
-bool AddressSpace::isThreadStack(const debuginfo::Mapping& mapping) const {
+bool AddressSpace::isThreadStack(const process::Mapping& mapping) const {
     constexpr std::uint64_t kLargestGuard = 64 << 10;
-    const debuginfo::Mapping* before = mappingAt(mapping.begin - 1);
+    const process::Mapping* before = mappingAt(mapping.begin - 1);
     return before != nullptr && before->path.empty() && !before->writable &&
            before->end - before->begin <= kLargestGuard;
 }
 
-AddressSpace::Blocks AddressSpace::scan(const debuginfo::Mapping& mapping) {
+AddressSpace::Blocks AddressSpace::scan(const process::Mapping& mapping) {
     Blocks found;
     if (mapping.path == "[heap]") {
         walkChunks({std::max(mapping.begin, m_break), mapping.end}, found);
@@ -295,7 +292,7 @@ AddressSpace::Blocks AddressSpace::scan(const debuginfo::Mapping& mapping) {
 }
 
 std::optional<Range> AddressSpace::blockAt(Address address) {
-    const debuginfo::Mapping* mapping = isLibraryRange(address) ? nullptr : mappingAt(address);
+    const process::Mapping* mapping = isLibraryRange(address) ? nullptr : mappingAt(address);
     if (mapping == nullptr || !mapping->writable || mapping->shared || mapping->path == "[stack]" ||
         mapping->path.starts_with("/dev/")) {
         return std::nullopt;
@@ -313,7 +310,7 @@ std::optional<Range> AddressSpace::blockAt(Address address) {
 
 std::vector<Range> AddressSpace::blocks() {
     std::vector<Range> all;
-    for (const debuginfo::Mapping& mapping : m_mappings) {
+    for (const process::Mapping& mapping : m_mappings) {
         std::ignore = blockAt(mapping.begin); // it scans the mapping if that can be a heap
         if (const auto found = m_blocks.find(mapping.begin); found != m_blocks.end()) {
             all.insert(all.end(), found->second.used.begin(), found->second.used.end());

@@ -1,8 +1,9 @@
 #pragma once
 
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/elf_file.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
+#include "replay/protocol/mark.h"
 
 #include <map>
 #include <optional>
@@ -28,7 +29,7 @@ class AddressSpace {
   public:
     explicit AddressSpace(int pid);
 
-    [[nodiscard]] const seek::ProcessMemory& memory() const { return m_memory; }
+    [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }
     /// Shorter where the memory ends.
     [[nodiscard]] std::string read(Address address, std::uint64_t size);
     /// The range is anonymous memory that has no pages yet, so it holds zeros. Libraries reserve gigabytes of
@@ -36,8 +37,8 @@ class AddressSpace {
     [[nodiscard]] bool isUntouched(Range range) const { return touchedParts(range).empty(); }
     /// 0 if it cannot be read.
     [[nodiscard]] std::uint64_t word(Address address);
-    [[nodiscard]] const std::vector<debuginfo::Mapping>& mappings() const { return m_mappings; }
-    [[nodiscard]] const debuginfo::Mapping* mappingAt(Address address) const;
+    [[nodiscard]] const std::vector<process::Mapping>& mappings() const { return m_mappings; }
+    [[nodiscard]] const process::Mapping* mappingAt(Address address) const;
     /// The value lies in or near a mapping, where numbers seldom do.
     [[nodiscard]] bool looksLikePointer(std::uint64_t value) const;
     /// The block in use that holds the address. Memory that the program has mapped itself counts as a block
@@ -57,15 +58,15 @@ class AddressSpace {
     };
     [[nodiscard]] std::vector<Range> touchedParts(Range range) const;
     [[nodiscard]] std::string readTouched(Range range) const;
-    [[nodiscard]] Blocks scan(const debuginfo::Mapping& mapping);
+    [[nodiscard]] Blocks scan(const process::Mapping& mapping);
     void walkChunks(Range chunks, Blocks& found);
     [[nodiscard]] std::optional<Range> arenaChunks(Address heap, Address end);
     [[nodiscard]] std::uint64_t findCacheKey();
-    [[nodiscard]] bool isThreadStack(const debuginfo::Mapping& mapping) const;
+    [[nodiscard]] bool isThreadStack(const process::Mapping& mapping) const;
 
-    seek::ProcessMemory m_memory;
-    FileDescriptor m_pagemap;
-    std::vector<debuginfo::Mapping> m_mappings;
+    process::ProcessMemory m_memory;
+    process::PageMap m_pageMap;
+    std::vector<process::Mapping> m_mappings;
     Address m_break; ///< where the main heap starts
     std::vector<Range> m_reserved;
     std::map<Address, Blocks> m_blocks; ///< by mapping

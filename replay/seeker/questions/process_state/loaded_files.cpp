@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/loaded_files.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/debuginfo/data_layout.h"
 #include "replay/seeker/mechanisms/probe/rest_watch.h"
 
@@ -81,17 +82,17 @@ std::string fileNameOf(const std::string& path) {
 
 LoadedFiles::LoadedFiles(int pid, AddressSpace& space) {
     std::set<std::string> code;
-    for (const debuginfo::Mapping& mapping : space.mappings()) {
+    for (const process::Mapping& mapping : space.mappings()) {
         if (mapping.isCode()) {
             code.insert(mapping.path);
         }
     }
     std::vector<OpenFile> opened;
-    for (const debuginfo::Mapping& mapping : space.mappings()) {
+    for (const process::Mapping& mapping : space.mappings()) {
         if (mapping.offset != 0 || code.erase(mapping.path) == 0) {
             continue;
         }
-        const std::string path = mapping.deleted ? debuginfo::pathOfDeleted(pid, mapping) : mapping.path;
+        const std::string path = mapping.deleted ? process::pathOfDeleted(pid, mapping) : mapping.path;
         OpenFile file{std::make_unique<debuginfo::ElfFile>(path), {}};
         file.layout = debuginfo::DataLayout::of(*file.elf);
         file.bias = mapping.begin - file.layout.begin;

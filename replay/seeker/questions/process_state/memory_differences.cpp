@@ -1,5 +1,7 @@
 #include "replay/seeker/questions/process_state/memory_differences.h"
 
+#include "gdbmi/base/process/process_maps.h"
+
 #include <algorithm>
 #include <set>
 #include <span>
@@ -109,7 +111,7 @@ void MemoryDifferences::excuseUnset(ProcessView& filled, const std::vector<Root>
     });
 }
 
-void MemoryDifferences::excuseEqual(const seek::ProcessMemory& later) {
+void MemoryDifferences::excuseEqual(const process::ProcessMemory& later) {
     constexpr std::uint64_t kPiece = 256 << 10;
     for (auto& [key, entry] : m_entries) {
         const Object& object = m_objects[entry.object];
@@ -182,7 +184,7 @@ bool MemoryDifferences::areCounters(bool orAddresses) const {
 
 bool MemoryDifferences::areRemainsOfAddresses() const {
     std::set<std::uint64_t> uppers;
-    for (const debuginfo::Mapping& one : m_live.space.mappings()) {
+    for (const process::Mapping& one : m_live.space.mappings()) {
         uppers.insert(one.begin >> 8 * kHalf);
     }
     uppers.erase(0);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/mark.h"
 #include "replay/seeker/questions/process_state/paired_walk.h"
 #include "replay/seeker/questions/process_state/unstable_memory.h"
@@ -24,7 +25,7 @@ class MemoryDifferences {
     /// Forgets the bytes that are unset in another replay, which has filled such memory with `fill`.
     void excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill);
     /// Forgets the bytes that have their live values at a later moment of the replay.
-    void excuseEqual(const seek::ProcessMemory& later);
+    void excuseEqual(const process::ProcessMemory& later);
 
     /// That differ.
     [[nodiscard]] std::uint64_t words() const;

@@ -1,21 +1,21 @@
 #include "replay/seeker/questions/process_state/memory_digest.h"
 
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_use.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/registers.h"
 #include "gdbmi/debuginfo/data_layout.h"
 #include "replay/protocol/digest_protocol.h"
 #include "replay/protocol/wire.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 #include "replay/seeker/questions/process_state/variable_names.h"
 
 #include <bit>
 #include <cstring>
 #include <ctime>
 #include <elf.h>
-#include <fstream>
 #include <set>
-#include <sys/uio.h>
-#include <sys/wait.h>
 #include <unordered_set>
 
 namespace stopline::verify {
@@ -24,15 +24,13 @@ namespace {
 
 /// The thread waits in a system call, and does so again afterwards.
 RegisterSet registersOfWaiting(int thread) {
+    const process::TracedThread traced(thread);
+    seek::require(traced.seize());
+    seek::require(traced.interrupt());
+    const process::WaitStatus stop = traced.awaitStatus();
     processor::Registers registers;
-    iovec buffer{&registers, sizeof registers};
-    int status = 0;
-    seek::checkedPtrace({PTRACE_SEIZE, thread});
-    seek::checkedPtrace({PTRACE_INTERRUPT, thread});
-    while (::waitpid(thread, &status, __WALL) < 0 && errno == EINTR) {
-    }
-    seek::checkedPtrace({PTRACE_GETREGSET, thread, &buffer, NT_PRSTATUS});
-    seek::checkedPtrace({PTRACE_DETACH, thread, std::uintptr_t(status >> 16 == 0 ? WSTOPSIG(status) : 0)});
+    seek::require(traced.readRegisters(registers));
+    seek::require(traced.detach(stop.undeliveredSignal()));
     return registers.inDwarfOrder();
 }
 
@@ -43,13 +41,8 @@ std::uint64_t keyWith(std::uint64_t key, std::initializer_list<std::uint64_t> nu
 /// The kernel gives each process two random words. libc guards stacks with the first, and pointers with the
 /// second.
 std::uint64_t randomWordOf(ProcessView& process, unsigned number) {
-    std::ifstream vector("/proc/" + std::to_string(process.pid) + "/auxv");
-    for (Elf64_auxv_t entry{}; vector.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
-        if (entry.a_type == AT_RANDOM) {
-            return process.space.word(entry.a_un.a_val + number * sizeof(Address));
-        }
-    }
-    return 0;
+    const Address words = process::auxiliaryValue(process::auxiliaryVectorOf(process.pid), AT_RANDOM);
+    return words != 0 ? process.space.word(words + number * sizeof(Address)) : 0;
 }
 
 /// A live rank waits for its hashes, so their processor time is limited by the rank's size.
@@ -58,10 +51,8 @@ class TimeLimit {
     explicit TimeLimit(int pid) {
         constexpr double kLeastSeconds = 5;
         constexpr double kBytesPerSecond = 100e6;
-        std::uint64_t mapped = 0;
-        std::uint64_t resident = 0;
-        std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> mapped >> resident;
-        const double seconds = kLeastSeconds + double(resident * machine::pageBytes()) / kBytesPerSecond;
+        const double seconds =
+            kLeastSeconds + double(process::MemorySizes::of(pid).resident) / kBytesPerSecond;
         m_end = std::clock() + std::clock_t(seconds * CLOCKS_PER_SEC);
     }
 

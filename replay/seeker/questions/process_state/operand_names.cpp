@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/operand_names.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/protocol/untyped_names.h"
 #include "replay/seeker/questions/process_state/address_namer.h"
 #include "replay/seeker/questions/process_state/located_root.h"
@@ -138,7 +139,7 @@ class OperandNames {
                 }
             }
         }
-        const debuginfo::Mapping* mapping = m_space.mappingAt(address);
+        const process::Mapping* mapping = m_space.mappingAt(address);
         cell.isBounded = block.has_value();
         m_targets.push_back(
             {address, block.value_or(mapping != nullptr ? Range{mapping->begin, mapping->end} : Range()),

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/paired_walk.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "tracelib/machine/machine.h"
 
 #include <algorithm>
@@ -123,7 +124,7 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
     };
     // A program that is not position-independent has its heap among the small numbers.
     const auto isInHeap = [](const AddressSpace& space, Address value) {
-        const debuginfo::Mapping* mapping = space.mappingAt(value);
+        const process::Mapping* mapping = space.mappingAt(value);
         return value % kWord == 0 && mapping != nullptr && mapping->path == "[heap]";
     };
     return (isPointer(live) && isPointer(replayed)) ||

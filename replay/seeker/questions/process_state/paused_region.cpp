@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/paused_region.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/questions/process_state/roots.h"
 
 namespace stopline::verify {
@@ -18,7 +19,7 @@ std::optional<PausedRegion> PausedRegion::find(const seek::HistorySearch& search
         return std::nullopt;
     }
     const Address counter = present.stops.back().state.counters[kRegions].address;
-    const auto regionsOf = [counter](const seek::ProcessMemory& memory) {
+    const auto regionsOf = [counter](const process::ProcessMemory& memory) {
         return memory.word(counter, sizeof(std::uint32_t));
     };
     const std::uint64_t wanted = regionsOf(live.space.memory());

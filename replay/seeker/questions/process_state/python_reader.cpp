@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/process_state/python_reader.h"
 
+#include "gdbmi/base/process/process_maps.h"
 #include "replay/seeker/questions/process_state/variable_names.h"
 
 #include <algorithm>
@@ -64,7 +65,7 @@ Address sharedKeysOffset(int minor) {
 std::uint64_t PythonReader::fitting(Address items, std::uint64_t count, std::uint64_t itemBytes) const {
     Address end = items;
     while ((end - items) / itemBytes < count) {
-        const debuginfo::Mapping* mapping = m_space.mappingAt(end);
+        const process::Mapping* mapping = m_space.mappingAt(end);
         if (mapping == nullptr) {
             return 0;
         }

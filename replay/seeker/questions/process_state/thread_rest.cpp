@@ -1,8 +1,9 @@
 #include "replay/seeker/questions/process_state/thread_rest.h"
 
+#include "gdbmi/base/process/threads.h"
+
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <sys/syscall.h>
 #include <thread>
 
@@ -10,26 +11,23 @@ namespace stopline::verify {
 
 namespace {
 
-std::map<int, std::vector<std::string>> callsOfThreads(int pid) {
-    std::map<int, std::vector<std::string>> calls;
-    std::error_code error;
-    for (const auto& entry :
-         std::filesystem::directory_iterator("/proc/" + std::to_string(pid) + "/task", error)) {
-        const int thread = std::stoi(entry.path().filename());
-        calls[thread] = seek::systemCallOf(thread);
+std::map<int, process::ThreadWait> waitsOfThreads(int pid) {
+    std::map<int, process::ThreadWait> waits;
+    for (const pid_t thread : process::threadsOf(pid)) {
+        waits[thread] = process::ThreadWait::of(thread);
     }
-    return calls;
+    return waits;
 }
 
 /// A stopped thread also shows a call that it was only passing, such as the `clone` that has created it.
-bool canWait(const std::string& call) {
+bool canWait(long call) {
     constexpr std::array kWaits = {
         SYS_futex,  SYS_nanosleep, SYS_clock_nanosleep, SYS_restart_syscall, SYS_sched_yield,
         SYS_poll,   SYS_ppoll,     SYS_select,          SYS_pselect6,        SYS_epoll_wait,
         SYS_read,   SYS_readv,     SYS_recvfrom,        SYS_recvmsg,         SYS_epoll_pwait,
         SYS_accept, SYS_accept4,   SYS_wait4,           SYS_waitid,          SYS_rt_sigtimedwait,
         SYS_pause,  SYS_semop,     SYS_semtimedop,      SYS_msgrcv,          SYS_rt_sigsuspend};
-    return std::ranges::any_of(kWaits, [&call](int number) { return call == std::to_string(number); });
+    return std::ranges::count(kWaits, call) != 0;
 }
 
 /// A thread that has just been created waits at its first stop, and the tracee does not list it before that.
@@ -40,7 +38,7 @@ void admitNewThreads(seek::Tracee& tracee, const seek::Inquiry& inquiry) {
         return thread == tracee.pid() || thread == tracee.followed() || tracee.isStuck(thread) ||
                std::ranges::count(tracee.otherThreads(), thread) != 0;
     };
-    for (int round = 0; round < kMostRounds && !std::ranges::all_of(callsOfThreads(tracee.pid()), isKnown);
+    for (int round = 0; round < kMostRounds && !std::ranges::all_of(waitsOfThreads(tracee.pid()), isKnown);
          ++round) {
         inquiry.tick();
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
@@ -83,26 +81,23 @@ RestingProbe bringToRest(std::unique_ptr<seek::Probe> probe, const seek::Inquiry
 }
 
 RegisterSet withProgramCounter(int pid, RegisterSet registers) {
-    for (const auto& [thread, call] : callsOfThreads(pid)) {
-        if (call.size() >= 3 && registers.size() == processor::kGeneralCount &&
-            std::stoull(call[call.size() - 2], nullptr, 16) == registers[processor::kSp]) {
-            registers.push_back(std::stoull(call.back(), nullptr, 16));
+    for (const auto& [thread, wait] : waitsOfThreads(pid)) {
+        if (wait.isWaiting() && registers.size() == processor::kGeneralCount &&
+            wait.sp == registers[processor::kSp]) {
+            registers.push_back(wait.pc);
         }
     }
     return registers;
 }
 
 bool otherThreadsRest(const ProcessView& live, const trace::DataControl& control) {
-    for (const auto& [thread, words] : callsOfThreads(live.pid)) {
-        const std::vector<std::string>& call = words;
-        if (std::ranges::count(control.mpiThreads, thread) != 0 || (call.size() >= 3 && canWait(call[0]))) {
+    for (const auto& [thread, wait] : waitsOfThreads(live.pid)) {
+        if (std::ranges::count(control.mpiThreads, thread) != 0 || canWait(wait.call)) {
             continue;
         }
-        const auto isKnown = [&call](const RegisterSet& one) {
-            return one.at(processor::kSp) == std::stoull(call[call.size() - 2], nullptr, 16);
-        };
-        if (call.size() < 3 || (!live.files.isThreadRuntime(std::stoull(call.back(), nullptr, 16)) &&
-                                std::ranges::none_of(live.threads, isKnown))) {
+        const auto isKnown = [sp = wait.sp](const RegisterSet& one) { return one.at(processor::kSp) == sp; };
+        if (!wait.isWaiting() ||
+            (!live.files.isThreadRuntime(wait.pc) && std::ranges::none_of(live.threads, isKnown))) {
             return false;
         }
     }

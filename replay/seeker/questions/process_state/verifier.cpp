@@ -1,6 +1,8 @@
 #include "replay/seeker/questions/process_state/verifier.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
@@ -169,7 +171,7 @@ Mark Verifier::findPresent() {
     m_search.replays().refresh();
     const int newest = m_search.replays().roots().back().slot->pid.load();
     m_search.image().map(newest);
-    if (seek::runsPython(seek::ProcessMemory(m_inquiry.context.live)) || m_present.pending().empty()) {
+    if (seek::runsPython(process::ProcessMemory(m_inquiry.context.live)) || m_present.pending().empty()) {
         m_search.image().readLines(newest, m_libraries, m_inquiry.tick);
     }
     constexpr std::uint64_t kMostVisits = 100'000; // a few seconds
@@ -184,12 +186,12 @@ Mark Verifier::momentOf(const seek::Root& truth) {
     }
     if (truth.slot == &m_inquiry.control.ends[trace::kAtExit]) {
         const int pid = truth.slot->pid.load();
-        const std::vector<debuginfo::Mapping> maps = debuginfo::mapsOf(pid);
-        const auto library = std::ranges::find_if(maps, [](const debuginfo::Mapping& one) {
+        const std::vector<process::Mapping> maps = process::mapsOf(pid);
+        const auto library = std::ranges::find_if(maps, [](const process::Mapping& one) {
             return fileNameOf(one.path).starts_with("libstopline-mpi-");
         });
         if (library != maps.end() &&
-            std::ranges::count(maps, trace::kPythonControlAddress, &debuginfo::Mapping::begin) != 0) {
+            std::ranges::count(maps, trace::kPythonControlAddress, &process::Mapping::begin) != 0) {
             const std::vector<debuginfo::FunctionSymbol> functions =
                 debuginfo::ElfFile(library->path).functions();
             const auto end =

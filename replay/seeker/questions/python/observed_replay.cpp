@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/python/observed_replay.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
@@ -62,7 +63,7 @@ Spot ObservedReplay::spotOf(const PythonRecord& record) const {
 }
 
 bool ObservedReplay::drain(Probe& probe, const Reader& read) const {
-    const ProcessMemory& memory = probe.memory();
+    const process::ProcessMemory& memory = probe.memory();
     const std::string output =
         memory.read(kObservationAddress + offsetof(PythonObservation, output),
                     std::min(memory.word(kObservationAddress + offsetof(PythonObservation, used)),
@@ -96,7 +97,7 @@ bool ObservedReplay::run(const Window& interval, const std::string& observer, co
         throw SearchError("cannot look for so long a name");
     }
     const auto probe = scan::reachOnAnyProcessor(m_search.replays(), interval.from.at);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     const auto currentLine = [&memory] {
         return readControl<trace::PythonVisit>(memory, offsetof(PythonControl, current));
     };
@@ -138,7 +139,7 @@ std::vector<NamedValue> ObservedReplay::evaluate(const PythonRecord& record) con
     }
     const Mark moment = m_python.momentOf(record.visit);
     const auto probe = m_search.replays().reach(moment);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     if (readControl<int>(memory, offsetof(PythonControl, line)) != record.line) {
         throw SearchError("runs other Python lines in each replay, perhaps in finalizers or signal handlers");
     }

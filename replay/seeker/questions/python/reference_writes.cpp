@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/python/reference_writes.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/questions/origins/allocation_search.h"
@@ -122,7 +123,7 @@ class ReferenceSearch {
     }
 
     /// The allocator's list of free blocks is about to get this block.
-    [[nodiscard]] static bool isBeingFreed(const ProcessMemory& memory, Address block) {
+    [[nodiscard]] static bool isBeingFreed(const process::ProcessMemory& memory, Address block) {
         const auto minor = readControl<std::uint64_t>(memory, offsetof(trace::PythonControl, layout.minor));
         const Address poolBytes = minor < 10 ? 4096 : 16384;
         const Address firstFree = memory.word(block / poolBytes * poolBytes + sizeof(Address));

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/registers/last_value_search.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
@@ -297,7 +298,7 @@ FrameCode codeOfFrame(const HistorySearch& search, const StackFrame& frame, cons
     expression::CodePoint point{files.withDebugInformation(files.fileAt(frame.code)), frame.code};
     dwfl_module_getdwarf(point.module, &point.bias);
     point.function = *function;
-    const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
     return {[&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, point,
             wanted.inlineDepth, wanted.line};
 }
@@ -307,7 +308,7 @@ void translatePointer(const Inquiry& inquiry, const HistorySearch& search, const
                       const Probe& atStop, LastValue& value) {
     Address pointer = 0;
     value.shown.copy(reinterpret_cast<char*>(&pointer), sizeof pointer);
-    const std::vector<ProcessMemory::Region> regions = atStop.memory().regions();
+    const std::vector<process::ProcessMemory::Region> regions = atStop.memory().regions();
     if (search.image().isFixed(atStop.memory(), pointer) || regions.empty() ||
         pointer < regions.front().begin || pointer >= regions.back().end ||
         !search.image().files().fileAt(pointer).empty()) {
@@ -315,7 +316,7 @@ void translatePointer(const Inquiry& inquiry, const HistorySearch& search, const
     }
     const Replays& replays = search.replays();
     const auto moved = replays.rootOf(value.held.moment.calls).lineage == replays.rootOf(stop.calls).lineage
-                           ? relocate(atStop.memory(), ProcessMemory(inquiry.shown()), pointer, 0,
+                           ? relocate(atStop.memory(), process::ProcessMemory(inquiry.shown()), pointer, 0,
                                       atStop.registers().sp() - processor::kRedZone)
                            : std::nullopt;
     value.foreignAddress = !moved;

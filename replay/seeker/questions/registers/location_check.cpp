@@ -5,7 +5,7 @@
 namespace stopline::seek {
 
 bool LocationCheck::precedesStore(const expression::LocationRange& range, const Cell& cell,
-                                  const ProcessMemory& memory, const flow::Machine& machine) {
+                                  const process::ProcessMemory& memory, const flow::Machine& machine) {
     const auto followsStore = [&](Address address) {
         const flow::Instruction* before =
             m_code.contains(address - 1)
@@ -20,7 +20,8 @@ bool LocationCheck::precedesStore(const expression::LocationRange& range, const 
            !followsStore(range.begin.first);
 }
 
-bool LocationCheck::precedesComputation(const expression::LocationRange& range, const ProcessMemory& memory) {
+bool LocationCheck::precedesComputation(const expression::LocationRange& range,
+                                        const process::ProcessMemory& memory) {
     constexpr int kMostInstructions = 200;
     const auto starts = m_code.statementsAt(range.begin.first);
     const auto own = std::ranges::find(starts, range.begin.second - 1, &expression::StatementStart::view);

@@ -2,6 +2,7 @@
 // another value for it. The machine code tells most of these ranges from true ones.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/expression/frame_code.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 
@@ -15,11 +16,11 @@ class LocationCheck {
     /// The range reads the memory of `cell`, and ends with a store to it although none has begun it. The
     /// machine stands in the range.
     [[nodiscard]] bool precedesStore(const expression::LocationRange& range, const Cell& cell,
-                                     const ProcessMemory& memory, const flow::Machine& machine);
+                                     const process::ProcessMemory& memory, const flow::Machine& machine);
     /// The range begins with its statement and merely names a register or memory, although arithmetic of that
     /// statement is still to come.
     [[nodiscard]] bool precedesComputation(const expression::LocationRange& range,
-                                           const ProcessMemory& memory);
+                                           const process::ProcessMemory& memory);
 
   private:
     const expression::FrameCode& m_code;

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/registers/register_search.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
@@ -193,7 +194,7 @@ class HeldValueSearch {
             frame->function = hot; // its branch has led to the rare code
         }
         std::vector<Address> code{frame->function->begin};
-        const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
+        const process::ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
         for (const flow::Instruction* one : m_operands.code().instructionsOf(memory, *frame->function)) {
             if (one->branch == flow::Instruction::Branch::Jump && one->fallsThrough &&
                 one->address != code.back()) {

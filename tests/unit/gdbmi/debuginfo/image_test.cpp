@@ -21,13 +21,14 @@ constexpr std::string_view kMaps = "00400000-00401000 r-xp 00002000 08:01 77    
                                    "7ffc-7fff rw-p 00000000 00:00 0   [stack]";
 
 TEST(ProcessMaps, ParsesEachKindOfLine) {
-    const std::vector<Mapping> expected{{0x400000, 0x401000, 0x2000, false, true, false, true, "/opt/my app"},
-                                        {0x7f00, 0x7f80, 0, true, false, true, false, "/dev/shm/x"},
-                                        {0x7f80, 0x7fa0, 0, true, false, false, false, ""},
-                                        {0x7ffc, 0x7fff, 0, true, false, false, false, "[stack]"}};
-    EXPECT_TRUE(parseMaps(kMaps) == expected);
-    EXPECT_FALSE(mapsOf(::getpid()).empty());
-    EXPECT_TRUE(mapsOf(-1).empty());
+    const std::vector<process::Mapping> expected{
+        {0x400000, 0x401000, 0x2000, false, true, false, true, "/opt/my app"},
+        {0x7f00, 0x7f80, 0, true, false, true, false, "/dev/shm/x"},
+        {0x7f80, 0x7fa0, 0, true, false, false, false, ""},
+        {0x7ffc, 0x7fff, 0, true, false, false, false, "[stack]"}};
+    EXPECT_TRUE(process::parseMaps(kMaps) == expected);
+    EXPECT_FALSE(process::mapsOf(::getpid()).empty());
+    EXPECT_TRUE(process::mapsOf(-1).empty());
 }
 
 TEST(ProcessMaps, SurvivesMutation) {
@@ -35,7 +36,7 @@ TEST(ProcessMaps, SurvivesMutation) {
     for (int round = 0; round < 5000; ++round) {
         std::string text(kMaps.substr(0, 1 + random() % kMaps.size()));
         text[random() % text.size()] = " -\nf/"[random() % 6];
-        for (const Mapping& mapping : parseMaps(text)) {
+        for (const process::Mapping& mapping : process::parseMaps(text)) {
             ASSERT_LT(mapping.begin, mapping.end) << text;
         }
     }

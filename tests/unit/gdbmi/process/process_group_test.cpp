@@ -1,4 +1,4 @@
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_tree.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace stopline::agent {
+namespace stopline::process {
 namespace {
 
 pid_t startSleeper() {
@@ -47,4 +47,4 @@ TEST(KillOwnGroup, SparesTheOtherTasksThatSlurmPutsIntoIt) {
 }
 
 } // namespace
-} // namespace stopline::agent
+} // namespace stopline::process

@@ -1,16 +1,16 @@
 #include "replay/seeker/mechanisms/probe/hardware.h"
 
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/flow/x86_64/flow_builder.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 
 #include <array>
 #include <cpuid.h>
 #include <csignal>
 #include <elf.h>
 #include <sys/reg.h>
-#include <sys/uio.h>
 
 namespace stopline::seek {
 
@@ -34,11 +34,17 @@ std::size_t debugRegisterOffset(std::size_t number) {
 }
 
 bool pokeDebugRegister(int thread, std::size_t number, std::uint64_t value) {
-    const int error = ptraceError({PTRACE_POKEUSER, thread, value, debugRegisterOffset(number)});
-    if (error != 0 && error != ESRCH) {
+    const process::RequestResult result =
+        process::TracedThread(thread).setUserWord(debugRegisterOffset(number), value);
+    if (!succeeds(result) && result.error != ESRCH) {
         throw SearchError("cannot be searched, because its host offers no hardware breakpoints");
     }
-    return error == 0;
+    return bool(result);
+}
+
+process::RequestResult readFloatRegisters(int thread, void* registers) {
+    std::size_t size = sizeof(user_fpregs_struct);
+    return process::TracedThread(thread).readRegisterSet(NT_PRFPREG, registers, size);
 }
 
 /// Of a component of the XSAVE area; 0 if the processor lacks it.
@@ -79,14 +85,14 @@ bool writeVector(int thread, std::size_t number, std::size_t offset, const std::
     constexpr std::size_t kComponentsInUse = 512; // a bit for each; the kernel ignores the data of the others
     const auto [part, at] = placeOfVectorByte(number, offset);
     std::string area(kLargestArea, '\0');
-    iovec buffer{area.data(), area.size()};
+    std::size_t size = area.size();
     if (offsetOfComponent(part) == 0 || offset % 16 + bytes.size() > 16 ||
-        ptraceError({PTRACE_GETREGSET, thread, &buffer, NT_X86_XSTATE}) != 0) {
+        !succeeds(process::TracedThread(thread).readRegisterSet(NT_X86_XSTATE, area.data(), size))) {
         return false;
     }
     area.replace(offsetOfComponent(part) + at, bytes.size(), bytes);
     area[kComponentsInUse] = char(area[kComponentsInUse] | 1 << part);
-    return ptraceError({PTRACE_SETREGSET, thread, &buffer, NT_X86_XSTATE}) == 0;
+    return succeeds(process::TracedThread(thread).setRegisterSet(NT_X86_XSTATE, area.data(), size));
 }
 
 } // namespace
@@ -130,9 +136,9 @@ bool setDebugRegisters(int thread, std::span<const Trigger> triggers) {
 
 unsigned takeDebugStatus(int thread) {
     std::uint64_t status = 0;
-    checkedPtrace({PTRACE_PEEKUSER, thread, &status, debugRegisterOffset(kStatusRegister)});
+    require(process::TracedThread(thread).readUserWord(debugRegisterOffset(kStatusRegister), status));
     if ((status & 15) != 0) {
-        checkedPtrace({PTRACE_POKEUSER, thread, std::uintptr_t{0}, debugRegisterOffset(kStatusRegister)});
+        require(process::TracedThread(thread).setUserWord(debugRegisterOffset(kStatusRegister), 0));
     }
     return static_cast<unsigned>(status & 15);
 }
@@ -160,9 +166,10 @@ std::string ThreadMachine::wholeRegister(flow::Location start) const {
     }
     if (m_vectors.empty()) {
         m_vectors.resize(4096);
-        iovec buffer{m_vectors.data(), m_vectors.size()};
-        if (ptraceError({PTRACE_GETREGSET, m_thread, &buffer, NT_X86_XSTATE}) != 0) {
-            checkedPtrace({PTRACE_GETFPREGS, m_thread, m_vectors.data()});
+        std::size_t size = m_vectors.size();
+        if (!succeeds(
+                process::TracedThread(m_thread).readRegisterSet(NT_X86_XSTATE, m_vectors.data(), size))) {
+            require(readFloatRegisters(m_thread, m_vectors.data()));
         }
     }
     const std::size_t number = numberFrom(flow::vectorRegister(0));
@@ -184,7 +191,7 @@ bool FloatTraps::differs(int thread, std::uint32_t exceptions) const {
 void FloatTraps::set(int thread, std::uint32_t exceptions) {
     constexpr std::uint32_t kMaskBits = flow::kFloatExceptions << kMaskShift;
     user_fpregs_struct registers{};
-    if (!differs(thread, exceptions) || !ptraceIfAlive({PTRACE_GETFPREGS, thread, &registers})) {
+    if (!differs(thread, exceptions) || !requireIfAlive(readFloatRegisters(thread, &registers))) {
         return;
     }
     if (m_trapped.empty()) {
@@ -192,19 +199,20 @@ void FloatTraps::set(int thread, std::uint32_t exceptions) {
     }
     m_trapped[thread] = exceptions;
     registers.mxcsr = (registers.mxcsr & ~kMaskBits) | (m_programsMasks & ~(exceptions << kMaskShift));
-    std::ignore = ptraceIfAlive({PTRACE_SETFPREGS, thread, &registers});
+    std::ignore = requireIfAlive(
+        process::TracedThread(thread).setRegisterSet(NT_PRFPREG, &registers, sizeof registers));
 }
 
 bool FloatTraps::hasCaused(int thread) const {
     siginfo_t info{};
-    return differs(thread, 0) && ptraceIfAlive({PTRACE_GETSIGINFO, thread, &info}) &&
+    return differs(thread, 0) && requireIfAlive(process::TracedThread(thread).readSignalInfo(info)) &&
            info.si_code >= FPE_FLTDIV && info.si_code <= FPE_FLTINV;
 }
 
 std::uint32_t FloatTraps::raisedIn(int thread) {
     user_fpregs_struct registers{};
-    return ptraceIfAlive({PTRACE_GETFPREGS, thread, &registers}) ? registers.mxcsr & flow::kFloatExceptions
-                                                                 : 0;
+    return requireIfAlive(readFloatRegisters(thread, &registers)) ? registers.mxcsr & flow::kFloatExceptions
+                                                                  : 0;
 }
 
 } // namespace stopline::seek

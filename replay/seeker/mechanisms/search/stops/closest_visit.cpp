@@ -49,7 +49,7 @@ ClosestVisit::ClosestVisit(const StopState& wanted)
 }
 
 ClosestVisit::State ClosestVisit::stateOf(const std::vector<std::uint64_t>& registers,
-                                          const ProcessMemory& memory) const {
+                                          const process::ProcessMemory& memory) const {
     State state = wordsOf(registers);
     for (const auto& [address, words] : m_ranges) {
         append(state, memory.read(address, words * kStateWordBytes), words);
@@ -61,7 +61,7 @@ std::int64_t ClosestVisit::weightOf(std::size_t word) const {
     return word + m_counters >= m_wanted.size() ? std::ssize(m_wanted) : 1;
 }
 
-bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory) {
+bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const process::ProcessMemory& memory) {
     if (registers[processor::kSp] != m_sp) {
         return false;
     }

@@ -1,7 +1,8 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/mark.h"
 #include "replay/seeker/mechanisms/expression/term.h"
-#include "replay/seeker/mechanisms/probe/process_memory.h"
 
 #include <set>
 
@@ -16,7 +17,7 @@ class ClosestVisit {
     explicit ClosestVisit(const StopState& wanted);
 
     /// True if this visit is the closest so far. The registers are in DWARF's order.
-    bool add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory);
+    bool add(const std::vector<std::uint64_t>& registers, const process::ProcessMemory& memory);
     /// A visit at which it is 0 cannot change the choice.
     [[nodiscard]] const expression::Term& filter();
     /// For such visits.
@@ -36,7 +37,7 @@ class ClosestVisit {
   private:
     using State = std::vector<std::uint32_t>;
     [[nodiscard]] State stateOf(const std::vector<std::uint64_t>& registers,
-                                const ProcessMemory& memory) const;
+                                const process::ProcessMemory& memory) const;
     [[nodiscard]] std::int64_t weightOf(std::size_t word) const;
     /// 1 if a word of the probe's state is not as in `state`.
     [[nodiscard]] expression::Term differs(std::size_t word, const State& state) const;

@@ -1,5 +1,7 @@
 #include "replay/seeker/mechanisms/search/stops/output_search.h"
 
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include <algorithm>
 #include <cctype>
@@ -10,7 +12,7 @@ namespace stopline::seek {
 
 std::string bytesToWrite(const Probe& probe) {
     const Registers& call = probe.registers();
-    const ProcessMemory& memory = probe.memory();
+    const process::ProcessMemory& memory = probe.memory();
     if (call.systemCall() != SYS_writev) {
         return memory.read(call.argument(1), call.argument(2));
     }
@@ -41,7 +43,7 @@ std::string withoutNumbers(std::string_view line) {
 /// agent's copy of the output lacks it.
 std::uint64_t numberAmongSimilar(const trace::DataControl& control, const OutputRequest& query) {
     const trace::LiveOutput::Stream& stream = control.output.streams[query.stream == 1 ? 0 : 1];
-    std::ifstream copy("/proc/" + std::to_string(control.agent) + "/fd/" + std::to_string(stream.descriptor));
+    std::ifstream copy(process::descriptorLink(control.agent, stream.descriptor));
     const std::string words = withoutNumbers(query.text);
     std::uint64_t similar = 0;
     std::uint64_t equal = 0;

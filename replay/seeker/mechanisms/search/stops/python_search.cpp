@@ -14,24 +14,25 @@ using trace::PythonVisit;
 
 namespace {
 
-std::string readControlText(const ProcessMemory& memory, std::size_t offset) {
+std::string readControlText(const process::ProcessMemory& memory, std::size_t offset) {
     const std::string bytes = memory.read(trace::kPythonControlAddress + offset, PythonRule::kTextBytes);
     return bytes.substr(0, bytes.find('\0'));
 }
 
 template <typename T>
-void writeControl(const ProcessMemory& memory, std::size_t offset, const T* values, std::size_t count = 1) {
+void writeControl(const process::ProcessMemory& memory, std::size_t offset, const T* values,
+                  std::size_t count = 1) {
     const std::string_view bytes(reinterpret_cast<const char*>(values), count * sizeof(T));
     if (count > 0 && !memory.write(trace::kPythonControlAddress + offset, bytes)) {
         throw SearchError("has a replay whose memory cannot be written");
     }
 }
 
-void putControl(const ProcessMemory& memory, std::size_t offset, std::uint64_t value) {
+void putControl(const process::ProcessMemory& memory, std::size_t offset, std::uint64_t value) {
     writeControl(memory, offset, &value);
 }
 
-void announceControlChange(const ProcessMemory& memory) {
+void announceControlChange(const process::ProcessMemory& memory) {
     putControl(memory, offsetof(PythonControl, generation),
                readControl<std::uint64_t>(memory, offsetof(PythonControl, generation)) + 1);
 }
@@ -39,7 +40,7 @@ void announceControlChange(const ProcessMemory& memory) {
 } // namespace
 
 PythonSearch::PythonSearch(const HistorySearch& search) : m_search(search) {
-    const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
     if (runsPython(memory)) {
         m_lineFunction = readControl<Address>(memory, offsetof(PythonControl, stopFunction));
         m_markFunction = readControl<Address>(memory, offsetof(PythonControl, markFunction));
@@ -54,7 +55,7 @@ void PythonSearch::setRules(const Probe& probe, const std::vector<PythonRule>& r
 }
 
 bool PythonSearch::hasOneThread(int pid) {
-    const ProcessMemory memory(pid);
+    const process::ProcessMemory memory(pid);
     const auto state = readControl<Address>(memory, offsetof(PythonControl, mainThreadState));
     // A thread state starts with the pointers to its neighbours.
     return state != 0 && memory.word(state) == 0 && memory.word(state + sizeof(Address)) == 0;
@@ -101,9 +102,9 @@ Mark PythonSearch::endOf(const PythonLine& line, std::uint64_t segment) const {
 
 std::optional<std::pair<Spot, int>>
 PythonSearch::lastMatch(const Window& window,
-                        const std::function<void(const ProcessMemory&)>& prepare) const {
+                        const std::function<void(const process::ProcessMemory&)>& prepare) const {
     auto probe = m_search.replays().reach(window.from.at);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     prepare(memory);
     announceControlChange(memory);
     Walk(*probe, window.from, window.to).next();
@@ -124,7 +125,7 @@ PythonSearch::lastMatch(const Window& window,
 
 PythonSearch::Frames PythonSearch::framesAt(const Mark& moment) const {
     const auto probe = m_search.replays().reach(moment);
-    const ProcessMemory& memory = probe->memory();
+    const process::ProcessMemory& memory = probe->memory();
     Frames frames;
     frames.atLine = probe->registers().pc() == m_lineFunction;
     const auto current = readControl<PythonVisit>(memory, offsetof(PythonControl, current));
@@ -142,7 +143,7 @@ PythonSearch::Frames PythonSearch::framesAt(const Mark& moment) const {
 }
 
 Spot PythonSearch::stepBack(const Frames& frames, PythonStep step) const {
-    const auto prepare = [&](const ProcessMemory& memory) {
+    const auto prepare = [&](const process::ProcessMemory& memory) {
         writeControl(memory, offsetof(PythonControl, step), &step);
         putControl(memory, offsetof(PythonControl, stepsInLibraries), frames.inLibrary ? 1 : 0);
         putControl(memory, offsetof(PythonControl, stepDepth), frames.firstLines.size());
@@ -183,8 +184,8 @@ Spot PythonSearch::finish(const Mark& from) const {
 
 std::optional<std::pair<Spot, int>> PythonSearch::lastHit(const Window& window, int shown,
                                                           const std::set<int>& ids) const {
-    const ProcessMemory source(shown);
-    return lastMatch(window, [&](const ProcessMemory& memory) {
+    const process::ProcessMemory source(shown);
+    return lastMatch(window, [&](const process::ProcessMemory& memory) {
         for (std::size_t i = 0; i < PythonControl::kMostRules; ++i) {
             const std::size_t offset = offsetof(PythonControl, rules) + i * sizeof(PythonRule);
             if (const auto rule = readControl<PythonRule>(source, offset); ids.contains(int(rule.id))) {

@@ -2,6 +2,7 @@
 // match, so it runs through a window without stopping. See tracelib/format/control/python_control.h.
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "tracelib/format/control/python_control.h"
 
@@ -55,7 +56,7 @@ class PythonSearch {
     [[nodiscard]] Spot stepBack(const Frames& frames, trace::PythonStep step) const;
     /// `prepare` tells the probe which lines match.
     [[nodiscard]] std::optional<std::pair<Spot, int>>
-    lastMatch(const Window& window, const std::function<void(const ProcessMemory&)>& prepare) const;
+    lastMatch(const Window& window, const std::function<void(const process::ProcessMemory&)>& prepare) const;
 
     const HistorySearch& m_search;
     Address m_lineFunction = 0;

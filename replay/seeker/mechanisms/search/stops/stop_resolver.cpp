@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/search/stops/closest_visit.h"
@@ -37,7 +38,7 @@ expression::Term filterOf(const Stop& clue, bool anyDepth) {
 }
 
 /// The start of the system call in which the stop lies, or 0.
-Address systemCallAt(const Stop& stop, const ProcessMemory& memory) {
+Address systemCallAt(const Stop& stop, const process::ProcessMemory& memory) {
     const Address start = stop.pc - processor::kSystemCall.size();
     return memory.read(start, processor::kSystemCall.size()) == processor::kSystemCall ? start : 0;
 }
@@ -111,7 +112,7 @@ class StopResolver {
     Mark matchInWorker(std::uint64_t calls, const Stop& stop) {
         const WorkerStop worker(m_inquiry, m_search, calls, stop);
         const Address thread = stop.thread.pointer;
-        const auto segment = systemCallAt(stop, ProcessMemory(m_inquiry.shown())) == 0
+        const auto segment = systemCallAt(stop, process::ProcessMemory(m_inquiry.shown())) == 0
                                  ? worker.earlierSegment()
                                  : std::nullopt;
         std::optional<Match> early = segment ? closestVisit(inThread(*segment, thread), stop) : std::nullopt;
@@ -340,7 +341,7 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
 
 std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,
                                       Address address, std::uint64_t equalBytes) {
-    const ProcessMemory shown(inquiry.shown());
+    const process::ProcessMemory shown(inquiry.shown());
     return image.isFixed(shown, address) ? relocateInTask(shown, probe.memory(), address).value_or(address)
                                          : relocate(shown, probe.memory(), address, equalBytes,
                                                     probe.registers().sp() - processor::kRedZone);

@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/search/trust/live_stop.h"
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/probe.h"
 
 #include <mutex>
@@ -21,7 +22,7 @@ std::size_t firstSharedFrame(const Stack& stack, ProgramImage& image) {
 
 /// Equal stacks have their return addresses in the same words, so the live one need not be unwound.
 void compareWithLiveStack(Probe& probe, ProgramImage& image) {
-    const ProcessMemory live(probe.inquiry().context.live);
+    const process::ProcessMemory live(probe.inquiry().context.live);
     const Stack stack = image.unwind(probe.tracee());
     for (std::size_t i = stack.size(), first = firstSharedFrame(stack, image); i-- > first;) {
         const Address slot = stack[i - 1].cfa - sizeof(Address);

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/seeker/mechanisms/search/call_log.h"
 #include "replay/seeker/mechanisms/search/trust/untraced_replay.h"
 #include "tracelib/format/control/watch_file.h"
@@ -62,7 +63,7 @@ class RacingAccesses::WatchFile {
     [[nodiscard]] const Contents& contents() const { return *m_block; }
 
   private:
-    agent::SharedBlock<Contents> m_block{"stopline-watches"};
+    process::SharedBlock<Contents> m_block{"stopline-watches"};
 };
 
 std::optional<trust::Doubt> RacingAccesses::within(const trust::Report& replays) {
@@ -149,11 +150,11 @@ trust::Doubt RacingAccesses::describe(const WatchFile& file, int checkpoint) con
     const std::uint32_t group = file.contents().watches[hit.watch % header.watchCount].group;
     trust::Doubt doubt{trust::Sign::RacingAccess, (hit.store ? "writes " : "reads ") + memoryOfGroup(group),
                        hit.event};
-    const std::vector<debuginfo::Mapping> maps = debuginfo::mapsOf(checkpoint);
+    const std::vector<process::Mapping> maps = process::mapsOf(checkpoint);
     for (const trace::WatchHit::Frame& frame :
          std::span(hit.frames, std::min<std::size_t>(hit.frameCount, std::size(hit.frames)))) {
         const char* path = header.modules[frame.module % trace::WatchHeader::kMostModules];
-        for (const debuginfo::Mapping& one : maps) {
+        for (const process::Mapping& one : maps) {
             const Address site = one.begin + frame.offset - one.offset;
             if (std::error_code ignored; one.executable && site > one.begin && site <= one.end &&
                                          std::filesystem::equivalent(one.path, path, ignored) &&

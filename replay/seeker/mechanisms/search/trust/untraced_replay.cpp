@@ -1,6 +1,6 @@
 #include "replay/seeker/mechanisms/search/trust/untraced_replay.h"
 
-#include "gdbmi/base/process/agent_process.h"
+#include "gdbmi/base/process/process_end.h"
 #include "replay/protocol/host/fork_request.h"
 
 #include <sys/resource.h>
@@ -31,8 +31,8 @@ UntracedReplay::Duration UntracedReplay::run(const Root& root, Duration most,
     if (pid <= 0) {
         return {};
     }
-    const std::shared_ptr<void> killer(nullptr, [pid, process = agent::openPidfd(pid)](void*) {
-        agent::killProcess(process, pid);
+    const std::shared_ptr<void> killer(nullptr, [pid, process = process::openPidfd(pid)](void*) {
+        process::killProcess(process, pid);
         ::close(process);
     });
     const rlimit seconds{rlim_t(most / 1s + 2), rlim_t(most / 1s + 2)}; // in case the seeker is killed
@@ -42,7 +42,7 @@ UntracedReplay::Duration UntracedReplay::run(const Root& root, Duration most,
     Duration used{};
     const auto deadline = std::chrono::steady_clock::now() + 5s + 5 * most;
     while (used < most && !isDone() && m_block->replay.ended.load() == trace::PastEnd::None &&
-           !agent::hasEnded(pid) && std::chrono::steady_clock::now() < deadline) {
+           !process::hasEnded(pid) && std::chrono::steady_clock::now() < deadline) {
         m_inquiry.tick();
         std::this_thread::sleep_for(1ms);
         if (::clock_getcpuclockid(pid, &clock) == 0 && ::clock_gettime(clock, &time) == 0) {

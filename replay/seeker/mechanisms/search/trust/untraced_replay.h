@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/seeker/mechanisms/probe/replays.h"
 
 #include <chrono>
@@ -19,7 +20,7 @@ class UntracedReplay {
 
   private:
     const Inquiry& m_inquiry;
-    agent::SharedBlock<trace::PastControl> m_block{"stopline-probe"};
+    process::SharedBlock<trace::PastControl> m_block{"stopline-probe"};
 };
 
 } // namespace stopline::seek

@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/translation/code_cache.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/translation/x86_64/trace_writer.h"
 
@@ -27,7 +28,7 @@ auto& valueOf(auto& registers, Register reg) {
 }
 
 /// Before clone or clone3. The latter takes a structure.
-Served beforeClone(const Registers& registers, const seek::ProcessMemory& memory) {
+Served beforeClone(const Registers& registers, const process::ProcessMemory& memory) {
     constexpr Address kStackField = 40;
     const bool isOld = registers.words[RAX] == SYS_clone;
     const Address first = registers.words[RDI];
@@ -302,7 +303,7 @@ void CodeCache::enter(Registers& registers) {
 
 Served CodeCache::serve(Registers& registers) {
     State& state = *m_state;
-    const seek::ProcessMemory& memory = *state.host.memory;
+    const process::ProcessMemory& memory = *state.host.memory;
     const Address at = registers.pc() - processor::kTrapDistance;
     if (state.translation.plan.checks == Checks::Threads && at - kFirstCode < streamRoutines().size()) {
         return {Served::Kind::Stream};

@@ -1,9 +1,10 @@
 // Finds an allocation that has failed shortly before the end of a rank, and measures the rank's memory.
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/process_use.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
 #include "replay/seeker/questions/experiment/inputs/hooked_replay.h"
 #include "replay/seeker/questions/experiment/inputs/input_queries.h"
 
-#include <fstream>
 #include <unistd.h>
 
 namespace stopline::inputs {
@@ -73,7 +74,7 @@ FailedAllocation tooLongAt(const seek::HistorySearch& search, const seek::Found&
     }
     seek::CodeMap code;
     std::set<seek::Address> jumps;
-    const seek::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    const process::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
     for (const seek::Function* part : {thrower, search.image().functionAt(thrower->hotPart)}) {
         for (seek::Address at = part != nullptr ? part->begin : 0; part != nullptr && at < part->end;
              at = code.after(memory, *part, at)) {
@@ -131,21 +132,15 @@ std::vector<Footprint> measureFootprints(const experiment::Setup& setup) {
         first = root.info.event <= kEndOfInit ? root.firstSegment : first;
     }
     const std::uint64_t span = std::max(setup.inquiry.context.end.calls, first) - first;
-    const auto page = std::uint64_t(::getpagesize());
     std::vector<Footprint> footprints;
     std::uint64_t firstData = 0;
     for (std::uint64_t i = 0; i <= kIntervals; ++i) {
         const auto probe = replays.reach({first + span * i / kIntervals});
-        std::uint64_t unused = 0;
-        std::uint64_t resident = 0;
-        std::uint64_t shared = 0;
-        std::uint64_t data = 0;
-        std::ifstream("/proc/" + std::to_string(probe->tracee().pid()) + "/statm") >> unused >> resident >>
-            shared >> unused >> unused >> data;
-        firstData = i == 0 ? data : firstData;
+        const process::MemorySizes sizes = process::MemorySizes::of(probe->tracee().pid());
+        firstData = i == 0 ? sizes.data : firstData;
         if (footprints.empty() || footprints.back().event != probe->event()) {
-            footprints.push_back(
-                {probe->event(), (data - std::min(data, firstData)) * page, (resident - shared) * page});
+            footprints.push_back({probe->event(), sizes.data - std::min(sizes.data, firstData),
+                                  sizes.resident - sizes.shared});
         }
     }
     return footprints;

@@ -1,4 +1,5 @@
 // Finds how far a failed rank has got in the file that it was reading.
+#include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/source/input_text.h"
 #include "replay/seeker/mechanisms/search/stops/output_search.h"
 #include "replay/seeker/questions/experiment/inputs/input_queries.h"
@@ -80,7 +81,7 @@ std::optional<std::size_t> lastSeenLine(const experiment::Setup& setup, const Pa
     return unseen != starts.begin() ? std::optional(*std::prev(unseen)) : std::nullopt;
 }
 
-std::uint64_t bytesOfFortranArray(const seek::ProcessMemory& memory, seek::Address descriptor) {
+std::uint64_t bytesOfFortranArray(const process::ProcessMemory& memory, seek::Address descriptor) {
     // The offsets in the array descriptor of gfortran 8 and later.
     constexpr std::uint64_t kElementBytes = 16;
     constexpr std::uint64_t kRank = 28;

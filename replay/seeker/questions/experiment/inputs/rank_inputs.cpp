@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/experiment/inputs/rank_inputs.h"
 
+#include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/source/input_text.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
 #include "tracelib/format/process_stat.h"
@@ -74,7 +75,7 @@ void RankInputs::onCall(HookedReplay& hooked) {
     using enum FileHook::Action;
     constexpr std::uint64_t kLongestPath = 4096;
     const HookedReplay::Call& call = hooked.call();
-    const seek::ProcessMemory& memory = hooked.replay().probe().memory();
+    const process::ProcessMemory& memory = hooked.replay().probe().memory();
     Descriptor& file = m_descriptors[call.descriptor];
     switch (call.hook.action) {
     case Open:
@@ -105,7 +106,7 @@ void RankInputs::onCall(HookedReplay& hooked) {
     }
 }
 
-void RankInputs::onRead(const HookedReplay::Call& call, const seek::ProcessMemory& memory) {
+void RankInputs::onRead(const HookedReplay::Call& call, const process::ProcessMemory& memory) {
     constexpr std::uint64_t kMostKeptBytes = 128 << 20;
     Descriptor& file = m_descriptors[call.descriptor];
     const auto size = std::uint64_t(call.result);
@@ -182,7 +183,7 @@ void RankInputs::addCommandLine(std::uint64_t segment) {
     const seek::Address begin = stat.numberOrZero(trace::StatField::ArgumentsBegin);
     const seek::Address environment = stat.numberOrZero(trace::StatField::EnvironmentBegin);
     std::istringstream words(
-        seek::ProcessMemory(pid).read(begin, stat.numberOrZero(trace::StatField::EnvironmentEnd) - begin));
+        process::ProcessMemory(pid).read(begin, stat.numberOrZero(trace::StatField::EnvironmentEnd) - begin));
     seek::Address at = begin;
     std::uint64_t number = 0;
     std::string option;
@@ -222,7 +223,7 @@ bool RankInputs::isMadeByJob(const std::string& name) const {
         seconds(now) - seconds(sinceBoot) +
         double(agentStat.numberOrZero(trace::StatField::StartTime)) / double(::sysconf(_SC_CLK_TCK));
     const std::string directory =
-        "/proc/" + std::to_string(m_setup.search.replays().roots().back().slot->pid.load()) + "/cwd/";
+        process::directoryLink(m_setup.search.replays().roots().back().slot->pid.load()) + '/';
     struct stat status {};
     return name != kStandardInput &&
            (name.empty() || ::stat((name.starts_with('/') ? name : directory + name).c_str(), &status) != 0 ||

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/protocol/input_protocol.h"
 #include "replay/seeker/questions/experiment/inputs/hooked_replay.h"
 
@@ -57,7 +58,7 @@ class RankInputs {
         Passage* passage = nullptr;
     };
     void onCall(HookedReplay& hooked);
-    void onRead(const HookedReplay::Call& call, const seek::ProcessMemory& memory);
+    void onRead(const HookedReplay::Call& call, const process::ProcessMemory& memory);
     [[nodiscard]] bool isMadeByJob(const std::string& name) const;
 
     const experiment::Setup& m_setup;

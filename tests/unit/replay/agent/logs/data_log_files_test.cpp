@@ -1,3 +1,4 @@
+#include "gdbmi/base/process/shared_block.h"
 #include "replay/agent/logs/data_log_files.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +19,7 @@ TEST(DataLogFiles, AreReadDuringDirectWrites) {
         char bytes[1 << 20];
     };
     const auto pages = std::make_unique<Pages>();
-    const agent::SharedBlock<trace::DataControl> control("stopline-test");
+    const process::SharedBlock<trace::DataControl> control("stopline-test");
     ASSERT_TRUE(control.valid());
     agent::DataLogFiles files(*control);
     files.create(std::filesystem::current_path());

@@ -92,19 +92,19 @@ TEST(HostMemory, RespectsTheLimitOfAnEnclosingCgroup) {
         std::ofstream(root / name) << text;
     };
     write("proc/meminfo", "MemTotal: 100 kB\nMemAvailable: 50 kB\n");
-    EXPECT_EQ(HostMemory::read(root).total, 102400U);
+    EXPECT_EQ(process::HostMemory::read(root).total, 102400U);
     write("proc/self/cgroup", "0::/job/step\n");
     write("sys/fs/cgroup/job/step/memory.max", "max\n");
     write("sys/fs/cgroup/job/memory.max", "9000\n");
     write("sys/fs/cgroup/job/memory.stat", "anon 1000\nfile 7000\nshmem 500\n");
-    EXPECT_EQ(HostMemory::read(root).total, 9000U);
-    EXPECT_EQ(HostMemory::read(root).available, 7500U);
+    EXPECT_EQ(process::HostMemory::read(root).total, 9000U);
+    EXPECT_EQ(process::HostMemory::read(root).available, 7500U);
     write("sys/fs/cgroup/job/pids.max", "50\n");
     write("sys/fs/cgroup/job/pids.current", "43\n");
-    EXPECT_EQ(freeTasks(100, root), 7U);
+    EXPECT_EQ(process::freeTasks(100, root), 7U);
     write("proc/self/cgroup", "5:memory:/job\n");
     write("sys/fs/cgroup/memory/job/memory.limit_in_bytes", "4000\n");
-    EXPECT_EQ(HostMemory::read(root).total, 4000U);
+    EXPECT_EQ(process::HostMemory::read(root).total, 4000U);
 }
 
 } // namespace

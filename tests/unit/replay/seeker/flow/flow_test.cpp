@@ -1,8 +1,10 @@
 // Compares the flows of instructions with what the processor does.
+#include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/traced_thread.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/flow/x86_64/flow_builder.h"
 #include "replay/seeker/mechanisms/probe/hardware.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 
 #include <gtest/gtest.h>
 
@@ -103,8 +105,6 @@ extern "C" void avx512Block(double*);
 namespace stopline::flow {
 namespace {
 
-using seek::checkedPtrace;
-
 /// A child process that stands at the start of a block.
 class Stepper {
   public:
@@ -121,12 +121,12 @@ class Stepper {
     Stepper& operator=(const Stepper&) = delete;
 
     void step() const {
-        checkedPtrace({PTRACE_SINGLESTEP, m_pid});
+        seek::require(process::TracedThread(m_pid).resume(process::TracedThread::Until::NextInstruction));
         ::waitpid(m_pid, nullptr, 0);
     }
     [[nodiscard]] seek::Registers registers() const {
         seek::Registers all;
-        checkedPtrace({PTRACE_GETREGS, m_pid, &all});
+        seek::require(process::TracedThread(m_pid).readRegisters(all));
         return all;
     }
     [[nodiscard]] seek::ThreadMachine machine() const { return {m_pid, registers(), m_memory}; }
@@ -142,7 +142,7 @@ class Stepper {
         }
         const int pid = ::fork();
         if (pid == 0) {
-            ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr);
+            std::ignore = process::TracedThread::letParentTrace();
             ::raise(SIGSTOP);
             block(numbers);
             ::_exit(0);
@@ -152,7 +152,7 @@ class Stepper {
     }
 
     int m_pid;
-    seek::ProcessMemory m_memory;
+    process::ProcessMemory m_memory;
 };
 
 void expectFlowsOfProcessor(void (*block)(double*), int leastInstructions) {

@@ -2,6 +2,7 @@
 #undef emit
 #undef slots
 
+#include "gdbmi/base/process/process_memory.h"
 #include "replay/seeker/mechanisms/translation/x86_64/trace_writer.h"
 
 #include <gtest/gtest.h>
@@ -79,7 +80,7 @@ TEST(FrameBytes, CoverLocalsAndTheRedZone) {
 /// The translator also meets the data and padding behind calls that do not return.
 TEST(TraceWriter, SurvivesRandomBytes) {
     std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
-    const seek::ProcessMemory memory(::getpid());
+    const process::ProcessMemory memory(::getpid());
     const Host host{&memory, {}, {}};
     const CodeFacts facts{CodeKind::Own};
     std::size_t checked = 0;

@@ -58,7 +58,7 @@ void becomeCheckpoint(const char* descriptor, FakeValues* values) {
         }
         past->header.pid = probe;
         ::munmap(past, sizeof *past);
-        agent::storeAndWake(slot.request, 0);
+        process::storeAndWake(slot.request, 0);
     }
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::setpgid(0, 0);

@@ -2,7 +2,9 @@
 #undef slots // the precompiled header has Qt, and DataControl has a member of this name
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "gdbmi/base/process/shared_block.h"
+#include "gdbmi/base/process/traced_thread.h"
+#include "replay/seeker/mechanisms/probe/trace_errors.h"
 #include "replay/seeker/mechanisms/search/stops/reverse_stepper.h"
 #include "replay/seeker/questions/origins/origin_search.h"
 #include "tests/unit/replay/seeker/search/fake_rank.h"
@@ -96,7 +98,7 @@ class SeekerSearch : public testing::Test {
         return links;
     }
 
-    agent::SharedBlock<trace::DataControl> m_control{"seeker-test"};
+    process::SharedBlock<trace::DataControl> m_control{"seeker-test"};
     pid_t m_rank = 0;
     Inquiry m_inquiry{*m_control, [] {}};
     Replays m_replays{m_inquiry};
@@ -199,12 +201,12 @@ TEST_F(SeekerSearch, AKilledProbeIsAnErrorAndNoAnswer) {
     ::kill(pid, SIGKILL);
     int status = 0;
     while (::waitpid(pid, &status, __WALL) == pid && WIFSTOPPED(status)) {
-        checkedPtrace({PTRACE_CONT, pid});
+        require(process::TracedThread(pid).resume());
     }
     const std::string error =
         errorOf([&] { return Walk(*probe, Position::on({1}), Mark{1}.then(codeOf("ADD"))).next(); });
     EXPECT_TRUE(error.starts_with("cannot be searched, because ptrace failed: No such process")) << error;
-    EXPECT_FALSE(ptraceIfAlive({PTRACE_CONT, pid}));
+    EXPECT_FALSE(requireIfAlive(process::TracedThread(pid).resume()));
     EXPECT_THROW(std::ignore = takeDebugStatus(pid), SearchError);
 }
 

@@ -1,13 +1,14 @@
-#include "gdbmi/base/process/background_processes.h"
+#include "replay/protocol/host/background_processes.h"
 
-#include "gdbmi/base/process/process_census.h"
+#include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_tree.h"
 #include "tracelib/format/mapping.h"
 #include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <csignal>
-#include <filesystem>
-#include <fstream>
 #include <set>
 #include <unistd.h>
 
@@ -15,14 +16,10 @@ namespace stopline::agent {
 namespace {
 
 /// False for a zombie.
-bool hasRankEnvironment(const std::filesystem::path& process) {
-    std::ifstream environment(process / "environ");
-    for (std::string entry; std::getline(environment, entry, '\0');) {
-        if (entry.starts_with(std::string(trace::kMapVariable) + '=')) {
-            return true;
-        }
-    }
-    return false;
+bool hasRankEnvironment(pid_t pid) {
+    const std::string start = std::string(trace::kMapVariable) + '=';
+    return std::ranges::any_of(process::environmentOf(pid),
+                               [&start](const std::string& entry) { return entry.starts_with(start); });
 }
 
 /// A new checkpoint has not always left the agent's process group yet. It blocks all signals but SIGSYS,
@@ -36,25 +33,18 @@ bool hasCheckpointMask(const trace::ProcessStat& stat) {
 
 /// Whether the process has the agent's standard output open under a number above 2.
 bool hasCopyOfOutput(pid_t pid) {
-    std::error_code error;
-    const std::filesystem::path output = std::filesystem::read_symlink("/proc/self/fd/1", error);
-    std::filesystem::directory_iterator it("/proc/" + std::to_string(pid) + "/fd", error);
-    for (; output.native().starts_with("pipe:") && it != std::filesystem::directory_iterator();
-         it.increment(error)) {
-        if (std::strtol(it->path().filename().c_str(), nullptr, 10) > STDERR_FILENO &&
-            std::filesystem::read_symlink(it->path(), error) == output) {
-            return true;
-        }
-    }
-    return false;
+    const std::string output = process::linkTarget(process::ownDescriptorLink(STDOUT_FILENO));
+    return output.starts_with("pipe:") &&
+           std::ranges::any_of(process::descriptorsOf(pid), [&](int descriptor) {
+               return descriptor > STDERR_FILENO && process::descriptorTarget(pid, descriptor) == output;
+           });
 }
 
 } // namespace
 
 std::vector<BackgroundProcess> programChildren() {
     std::vector<BackgroundProcess> found;
-    for (const pid_t pid : childrenOf(::getpid())) {
-        const std::filesystem::path process = "/proc/" + std::to_string(pid);
+    for (const pid_t pid : process::childrenOf(::getpid())) {
         const pid_t session = ::getsid(pid);
         const bool inOwnSession = session != ::getsid(0);
         // Checkpoints and replays have process groups of their own in the agent's session.
@@ -62,7 +52,7 @@ std::vector<BackgroundProcess> programChildren() {
             continue;
         }
         const trace::ProcessStat stat = trace::statOfProcess(pid);
-        if (stat.exists() && (inOwnSession || !hasCheckpointMask(stat)) && hasRankEnvironment(process)) {
+        if (stat.exists() && (inOwnSession || !hasCheckpointMask(stat)) && hasRankEnvironment(pid)) {
             found.push_back({pid, std::string(stat.name()), inOwnSession});
         }
     }

@@ -1,5 +1,5 @@
 // What agents of one job remove at the same moment.
-#include "gdbmi/base/process/agent_process.h"
+#include "replay/protocol/host/launcher_files.h"
 
 #include <gtest/gtest.h>
 

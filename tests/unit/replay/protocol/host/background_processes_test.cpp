@@ -1,4 +1,4 @@
-#include "gdbmi/base/process/background_processes.h"
+#include "replay/protocol/host/background_processes.h"
 
 #include "tracelib/format/mapping.h"
 
