@@ -1,5 +1,5 @@
 // A checkpoint keeps the large mappings of its rank. If the program has since deleted such a file, its disk
-// space stays taken until the checkpoint ends. A rank's RewindService owns this watch over the file system of
+// space stays taken until the checkpoint ends. A rank's BudgetKeeper owns this watch over the file system of
 // the working directory.
 #pragma once
 
