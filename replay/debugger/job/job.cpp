@@ -1,7 +1,6 @@
 #include "replay/debugger/job/job.h"
 
 #include "gdbmi/base/process/proc_files.h"
-#include "replay/debugger/launcher/launcher_start.h"
 #include "replay/debugger/job/agent_tracer.h"
 #include "replay/debugger/job/launch/launch_plan.h"
 #include "replay/debugger/job/stored/lone_agents.h"
@@ -12,7 +11,6 @@
 #include <QDir>
 #include <QFile>
 #include <QFileInfo>
-#include <QLoggingCategory>
 #include <QPointer>
 #include <QStandardPaths>
 #include <QTimer>
@@ -20,8 +18,6 @@
 #include <algorithm>
 
 namespace stopline::replay {
-
-Q_LOGGING_CATEGORY(logJob, "stopline.job", QtWarningMsg)
 
 namespace {
 // How long a launcher that was told to end may take before it is killed. Open MPI takes two seconds of its own,
@@ -60,38 +56,40 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
          QObject* parent)
     : QObject(parent), m_spec(spec), m_installation(installation), m_incarnation(incarnation), m_configure(std::move(configure)),
       m_jobs(jobs) {
-    connect(&m_server, &agent::AgentServer::agentConnected, this, &Job::onAgent);
-    connect(&m_server, &agent::AgentServer::rejected, this, [](const QString& why) { qCInfo(logJob) << "rejected:" << why; });
-    connect(&m_launcher, &QProcess::readyReadStandardOutput, this, [this] {
-        emit launcherOutput(1, m_launcher.readAllStandardOutput());
-    });
-    connect(&m_launcher, &QProcess::readyReadStandardError, this, [this] {
-        const QByteArray bytes = m_launcher.readAllStandardError();
-        const bool explained = agent::explainKill(QString::fromLocal8Bit(m_errors)).has_value();
-        const auto reason = agent::explainKill(QString::fromLocal8Bit(m_errors + bytes));
-        m_errors = (m_errors + bytes).right(kKeptErrors);
-        emit launcherOutput(2, bytes);
-        if (reason && !explained && !m_killed) {
-            emit failed(reason->text, reason->remedy);
-        }
-        checkUnreachable();
-    });
-    connect(&m_launcher, &QProcess::finished, this, [this] {
-        if (m_killed || !isDismissedAgent(m_launcher)) {
+    m_launcher.captureOutput();
+    connect(&m_launcher, &JobLauncher::agentConnected, this, &Job::onAgent);
+    connect(&m_launcher, &JobLauncher::output, this, &Job::onLauncherOutput);
+    connect(&m_launcher, &JobLauncher::failedToStart, this, &Job::onLauncherFailed);
+    connect(&m_launcher, &JobLauncher::finished, this, [this] {
+        if (m_killed || !isDismissedAgent(m_launcher.process())) {
             onLauncherFinished();
         }
     });
-    connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
-        if (error == QProcess::FailedToStart) {
-            m_failed = true;
-            const QString folder = m_launcher.workingDirectory();
-            emit failed(tr("The launcher %1 could not be started: %2").arg(agent::launcherOf(m_launcher), m_launcher.errorString()),
-                        !folder.isEmpty() && !QFileInfo(folder).isDir()
-                            ? tr("The job's working directory, %1, does not exist. Create it.").arg(folder)
-                            : tr("Install an MPI (Debian: openmpi-bin) or name the launcher with --launcher."));
-            onLauncherFinished();
-        }
-    });
+}
+
+void Job::onLauncherOutput(int stream, const QByteArray& bytes) {
+    if (stream == 1) {
+        emit launcherOutput(stream, bytes);
+        return;
+    }
+    const bool explained = agent::explainKill(QString::fromLocal8Bit(m_errors)).has_value();
+    const auto reason = agent::explainKill(QString::fromLocal8Bit(m_errors + bytes));
+    m_errors = (m_errors + bytes).right(kKeptErrors);
+    emit launcherOutput(stream, bytes);
+    if (reason && !explained && !m_killed) {
+        emit failed(reason->text, reason->remedy);
+    }
+    checkUnreachable();
+}
+
+void Job::onLauncherFailed(const QString& launcher, const QString& reason) {
+    m_failed = true;
+    const QString folder = m_launcher.process().workingDirectory();
+    emit failed(tr("The launcher %1 could not be started: %2").arg(launcher, reason),
+                !folder.isEmpty() && !QFileInfo(folder).isDir()
+                    ? tr("The job's working directory, %1, does not exist. Create it.").arg(folder)
+                    : tr("Install an MPI (Debian: openmpi-bin) or name the launcher with --launcher."));
+    onLauncherFinished();
 }
 
 /// Not every launcher ends the job when one of its processes fails, and the other ranks would wait in MPI_Init.
@@ -106,13 +104,6 @@ void Job::checkUnreachable() {
     }
 }
 
-void Job::removeSessionDirectory() {
-    if (m_launcherPid > 0) {
-        removeLauncherDirectory(m_launcherPid);
-        m_launcherPid = 0;
-    }
-}
-
 Job::~Job() {
     for (RankProcess* rank : m_ranks) {
         if (rank != nullptr) {
@@ -124,24 +115,16 @@ Job::~Job() {
     }
     m_launcher.disconnect(this);
     if (m_retired) {
-        m_launcher.waitForFinished(kTerminateMs);
+        m_launcher.process().waitForFinished(kTerminateMs);
     }
-    if (m_launcher.state() != QProcess::NotRunning) {
-        // Agents end their ranks when the connection goes; the launcher follows its agents. It gets a moment for that.
-        m_server.close();
-        m_launcher.terminate();
-        if (!m_launcher.waitForFinished(kTerminateMs)) {
-            m_launcher.kill();
-            m_launcher.waitForFinished(1000);
-        }
-    }
-    removeSessionDirectory();
+    m_launcher.endAndWait(kTerminateMs);
+    m_launcher.removeSessionDirectory();
 }
 
 void Job::start() {
     LaunchPlan plan = planLaunch(m_spec, m_installation);
     if (plan.error.isEmpty()) {
-        plan.error = m_server.listen(plan.listen);
+        plan.error = m_launcher.listen(plan.listen);
         plan.remedy = tr("Give --listen an address of this host and a free port.");
     }
     if (const QString gdb = QStandardPaths::findExecutable(m_installation.gdb); plan.otherHosts && !gdb.isEmpty()) {
@@ -156,11 +139,10 @@ void Job::start() {
         return;
     }
     // A window that is killed before any agent has started leaves nobody else to end the launcher.
-    prepareLauncher(m_launcher, m_spec, m_server);
-    connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
-    agent::startLauncher(m_launcher, plan.program, plan.arguments);
+    m_launcher.prepare(m_spec);
+    m_launcher.start(plan.program, plan.arguments);
     if (m_spec.alone) {
-        startFurtherAgents(*this, m_launcher, *m_spec.alone, m_installation, m_server);
+        startFurtherAgents(*this, m_launcher.process(), *m_spec.alone, m_installation, m_launcher.server());
     }
 }
 
@@ -177,18 +159,18 @@ void Job::changeLoneRanks(const std::shared_ptr<const LoneRanks>& ranks) {
             leaving->link()->finish();
         }
     }
-    exchangeAgents(*this, m_launcher, ranks, m_installation, m_server);
+    exchangeAgents(*this, m_launcher.process(), ranks, m_installation, m_launcher.server());
 }
 
 void Job::writeInput(const QByteArray& bytes) {
-    if (m_launcher.state() != QProcess::NotRunning && m_spec.inputFile.isEmpty()) {
-        m_launcher.write(bytes);
+    if (m_launcher.isRunning() && m_spec.inputFile.isEmpty()) {
+        m_launcher.process().write(bytes);
     }
 }
 
 void Job::endInput() {
-    if (m_launcher.state() != QProcess::NotRunning && m_spec.inputFile.isEmpty()) {
-        m_launcher.closeWriteChannel();
+    if (m_launcher.isRunning() && m_spec.inputFile.isEmpty()) {
+        m_launcher.process().closeWriteChannel();
     }
 }
 
@@ -249,13 +231,8 @@ void Job::onAgent(agent::AgentLink* link) {
         return;
     }
     link->setName(rankText(row));
-    agent::RankConfig config;
+    agent::RankConfig config = rankConfigOf(m_spec, m_installation);
     config.incarnation = m_incarnation;
-    config.libraryDirectory = m_installation.libraryDirectory;
-    config.gdbProgram = m_installation.gdb;
-    config.mapDirectory = m_installation.mapDirectory;
-    config.keepBytes = m_spec.keepBytes;
-    config.alsoNoted = m_spec.alsoNoted;
     config.deferGdb = !m_spec.alone && defersGdbs(m_jobs.rankCount());
     m_configure(row, config);
     if (m_spec.alone) {
@@ -336,8 +313,8 @@ void Job::finishAgents() {
         const auto waits = [](const RankProcess* rank) {
             return rank != nullptr && rank->link()->connected() && rank->link()->status().background;
         };
-        if (!m_launcherDone && std::ranges::none_of(m_ranks, waits)) {
-            m_launcher.kill();
+        if (!m_launcher.isOver() && std::ranges::none_of(m_ranks, waits)) {
+            m_launcher.process().kill();
         }
     });
     patience->start(2 * kTerminateMs);
@@ -366,18 +343,18 @@ void Job::kill(LastSteps last) {
     if (again) {
         return;
     }
-    m_server.close(); // an agent that has not connected yet finds nobody to talk to
+    m_launcher.stopListening(); // an agent that has not connected yet finds nobody to talk to
     QMetaObject::invokeMethod(this, &Job::checkGone, Qt::QueuedConnection);
-    if (m_launcher.state() == QProcess::NotRunning) {
+    if (!m_launcher.isRunning()) {
         onLauncherFinished();
         return;
     }
     if (!m_endedByItself) { // else the launcher is about to end as well, with the job's own code
-        m_launcher.terminate();
+        m_launcher.process().terminate();
     }
     QTimer::singleShot(kTerminateMs, this, [this] {
-        if (!m_launcherDone) {
-            m_launcher.kill();
+        if (!m_launcher.isOver()) {
+            m_launcher.process().kill();
         }
     });
 }
@@ -394,12 +371,11 @@ void Job::checkGone() {
 }
 
 void Job::onLauncherFinished() {
-    m_launcherDone = true;
-    m_server.close(); // the agents of a dead relay will not return
-    removeSessionDirectory();
+    m_launcher.markOver();
+    m_launcher.removeSessionDirectory();
     if (!complete() && !m_killed && !m_failed) {
         m_failed = true;
-        const auto [text, remedy] = explainLauncherFailure(QString::fromLocal8Bit(m_errors), m_launcher.exitCode());
+        const auto [text, remedy] = explainLauncherFailure(QString::fromLocal8Bit(m_errors), m_launcher.process().exitCode());
         emit failed(text, remedy);
     }
     // Agents' last words may still be on their way; then nothing of the job is left.
@@ -407,7 +383,7 @@ void Job::onLauncherFinished() {
 }
 
 void Job::checkOver() {
-    if (m_over || !m_launcherDone) {
+    if (m_over || !m_launcher.isOver()) {
         return;
     }
     for (RankProcess* rank : m_ranks) {
@@ -431,8 +407,8 @@ void Job::checkOver() {
         summary = tr("killed");
     } else if (m_failed) {
         summary = tr("could not be started");
-    } else if (m_launcher.exitStatus() == QProcess::NormalExit) {
-        summary = tr("the launcher exited with code %1").arg(m_launcher.exitCode());
+    } else if (m_launcher.process().exitStatus() == QProcess::NormalExit) {
+        summary = tr("the launcher exited with code %1").arg(m_launcher.process().exitCode());
     } else {
         summary = tr("the launcher was killed");
     }

@@ -3,11 +3,11 @@
 
 #include "replay/debugger/link/agent_link.h"
 #include "replay/model/timeline/jobs.h"
+#include "replay/debugger/job/launch/job_launcher.h"
 #include "replay/debugger/job/launch_spec.h"
 #include "replay/debugger/job/rank_process.h"
 
 #include <QObject>
-#include <QProcess>
 #include <QStringList>
 
 #include <functional>
@@ -71,6 +71,8 @@ class Job : public QObject {
   private:
     void onAgent(agent::AgentLink* link);
     [[nodiscard]] RankId welcome(const agent::Hello& hello);
+    void onLauncherOutput(int stream, const QByteArray& bytes);
+    void onLauncherFailed(const QString& launcher, const QString& reason);
     void onLauncherFinished();
     void rankEnded(RankId rank);
     /// Whether `holds` of all ranks of a job that has come.
@@ -81,7 +83,6 @@ class Job : public QObject {
     void checkOver();
     void checkGone();
     void checkUnreachable();
-    void removeSessionDirectory();
 
     LaunchSpec m_spec;
     Installation m_installation;
@@ -89,12 +90,10 @@ class Job : public QObject {
     Configure m_configure;
     const JobTable& m_jobs;
     std::vector<JobKey> m_here; ///< of which some rank has connected
-    agent::AgentServer m_server;
-    QProcess m_launcher;
+    JobLauncher m_launcher;
     std::vector<RankProcess*> m_ranks; ///< by row
     int m_connected = 0;
     QByteArray m_errors; ///< last of the launcher's stderr, for messages
-    qint64 m_launcherPid = 0;
     bool m_killed = false;
     LastSteps m_lastSteps = LastSteps::Read; ///< once it is killed
     bool m_endedByItself = false; ///< when it was killed, all ranks had ended already
@@ -102,7 +101,6 @@ class Job : public QObject {
     bool m_retired = false;
     bool m_gone = false;
     bool m_finishing = false;
-    bool m_launcherDone = false;
     bool m_failed = false;
     bool m_over = false;
     int m_overLooks = 0; ///< since the launcher has ended, that have found an agent

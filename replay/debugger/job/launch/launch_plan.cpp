@@ -176,6 +176,16 @@ void detachLaunchersFromTerminal() {
     launchersAreDetached = true;
 }
 
+agent::RankConfig rankConfigOf(const LaunchSpec& spec, const Installation& installation) {
+    agent::RankConfig config;
+    config.libraryDirectory = installation.libraryDirectory;
+    config.gdbProgram = installation.gdb;
+    config.mapDirectory = installation.mapDirectory;
+    config.keepBytes = spec.keepBytes;
+    config.alsoNoted = spec.alsoNoted;
+    return config;
+}
+
 void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::AgentServer& server) {
     QProcessEnvironment environment = jobEnvironment(spec);
     environment.insert(QString::fromLatin1(agent::kConnectVariable), server.connectAddress());

@@ -31,6 +31,8 @@ struct LaunchCheck {
 /// The launcher's command line, and the problems that can be found without starting the job.
 [[nodiscard]] LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation);
 [[nodiscard]] LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation);
+/// The part of an agent's configuration that is the same for all ranks of a job, with or without gdb.
+[[nodiscard]] agent::RankConfig rankConfigOf(const LaunchSpec& spec, const Installation& installation);
 /// Later launchers start in a session of their own, where a hangup of the terminal does not reach them.
 void detachLaunchersFromTerminal();
 

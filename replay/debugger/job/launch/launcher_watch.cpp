@@ -1,7 +1,6 @@
 #include "replay/debugger/job/launch/launcher_watch.h"
 
 #include "gdbmi/base/process/process_facts.h"
-#include "gdbmi/base/process/process_tree.h"
 #include "gdbmi/base/process/threads.h"
 #include "tracelib/machine/machine.h"
 
@@ -41,11 +40,6 @@ bool isStuck(pid_t pid) {
 
 bool isOpenMpi4Launcher(qint64 pid) {
     return programNameOf(pid) == "orterun";
-}
-
-qint64 firstChildOf(qint64 pid) {
-    const std::vector<pid_t> children = process::childrenOf(pid_t(pid));
-    return children.empty() ? 0 : children.front();
 }
 
 LauncherWatch::LauncherWatch() {

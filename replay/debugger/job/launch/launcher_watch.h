@@ -6,8 +6,6 @@
 namespace stopline::replay {
 
 [[nodiscard]] bool isOpenMpi4Launcher(qint64 pid);
-/// 0 if there is none.
-[[nodiscard]] qint64 firstChildOf(qint64 pid);
 
 /// The mpirun of Open MPI 4 and 5 sometimes deadlocks in PMIx, mostly after a job has aborted. Its main
 /// thread then waits for a lock, and its other threads are idle or wait for one too. A launcher that passes

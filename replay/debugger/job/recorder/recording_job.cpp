@@ -3,7 +3,6 @@
 #include "replay/protocol/containment_protocol.h"
 #include "replay/protocol/optional_agent.h"
 #include "replay/protocol/host/background_processes.h"
-#include "replay/debugger/launcher/launcher_start.h"
 #include "replay/protocol/link_timeout.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/model/describe/words.h"
@@ -64,16 +63,14 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
                            QObject* parent)
     : QObject(parent), m_spec(spec), m_installation(installation), m_file(file) {
     m_installation.gdb.clear();
-    m_launcher.setProcessChannelMode(QProcess::ForwardedChannels);
-    connect(&m_server, &agent::AgentServer::agentConnected, this, &RecordingJob::onAgent);
-    connect(&m_launcher, &QProcess::finished, this, &RecordingJob::onLauncherFinished);
-    connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
-        if (error == QProcess::FailedToStart) {
-            m_startFailed = true;
-            emit said(QStringLiteral("the launcher %1 could not be started: %2")
-                          .arg(agent::launcherOf(m_launcher), m_launcher.errorString()));
-            onLauncherFinished();
-        }
+    m_launcher.process().setProcessChannelMode(QProcess::ForwardedChannels);
+    connect(&m_launcher, &JobLauncher::agentConnected, this, &RecordingJob::onAgent);
+    connect(&m_launcher, &JobLauncher::output, this, &RecordingJob::output);
+    connect(&m_launcher, &JobLauncher::finished, this, &RecordingJob::onLauncherFinished);
+    connect(&m_launcher, &JobLauncher::failedToStart, this, [this](const QString& launcher, const QString& reason) {
+        m_startFailed = true;
+        emit said(QStringLiteral("the launcher %1 could not be started: %2").arg(launcher, reason));
+        onLauncherFinished();
     });
     connect(&m_fetch, &QTimer::timeout, this, &RecordingJob::fetchNext);
     connect(&m_launcherWatch, &LauncherWatch::deadlocked, this, &RecordingJob::onLauncherDeadlocked);
@@ -98,7 +95,7 @@ void RecordingJob::setReplay(std::unique_ptr<files::StoreLease> files, Job::Conf
 }
 
 void RecordingJob::contain(const QString& store, const QString& report) {
-    m_supervisorArguments = {QString::fromLatin1(containment::kContainOption), store, report};
+    m_supervisor = {m_installation.agent, QString::fromLatin1(containment::kContainOption), store, report};
 }
 
 void RecordingJob::setFlight(const FlightOptions& options) {
@@ -118,7 +115,7 @@ void RecordingJob::setFlight(const FlightOptions& options) {
     };
     m_writer.addBookmarks();
     m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }, &m_writer, whyNoRoom});
-    m_flight->relayOutputOf(m_launcher);
+    m_flight->relayOutputOf(m_launcher.process());
     connect(m_flight.get(), &FlightRecorder::said, this, &RecordingJob::said);
     connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::watchLauncher);
     connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::checkComplete, Qt::QueuedConnection);
@@ -136,9 +133,7 @@ files::DiskSpace RecordingJob::diskSpace() const {
 }
 
 void RecordingJob::captureOutput() {
-    m_launcher.setProcessChannelMode(QProcess::SeparateChannels);
-    connect(&m_launcher, &QProcess::readyReadStandardOutput, this, [this] { emit output(1, m_launcher.readAllStandardOutput()); });
-    connect(&m_launcher, &QProcess::readyReadStandardError, this, [this] { emit output(2, m_launcher.readAllStandardError()); });
+    m_launcher.captureOutput();
 }
 
 QString RecordingJob::flush() {
@@ -173,7 +168,7 @@ QString RecordingJob::start() {
             .arg(fromNative(wrong));
     }
     m_awaitsPartName = !m_writer.hasUsualPartName();
-    if (const QString wrong = m_server.listen(plan.listen); !wrong.isEmpty()) {
+    if (const QString wrong = m_launcher.listen(plan.listen); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
     }
@@ -189,12 +184,12 @@ QString RecordingJob::start() {
         emit said(store.problem);
     }
     if (m_spec.inputFile.isEmpty()) {
-        m_input = std::make_unique<InputTee>(STDIN_FILENO, m_launcher, this);
-        connect(&m_launcher, &QProcess::started, m_input.get(), &InputTee::start);
+        m_input = std::make_unique<InputTee>(STDIN_FILENO, m_launcher.process(), this);
+        connect(&m_launcher.process(), &QProcess::started, m_input.get(), &InputTee::start);
     }
-    prepareLauncher(m_launcher, m_spec, m_server);
+    m_launcher.prepare(m_spec);
     if (m_flight) {
-        m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.processEnvironment()));
+        m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.process().processEnvironment()));
     }
     m_started = QDateTime::currentMSecsSinceEpoch() * 1'000'000;
     if (const QString wrong = m_flight && m_flight->history() ? m_flight->history()->start(m_file, m_started) : QString(); !wrong.isEmpty()) {
@@ -208,11 +203,10 @@ QString RecordingJob::start() {
     }
     m_clock.start();
     writeJob();
-    connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
-    if (m_supervisorArguments.isEmpty()) {
-        agent::startLauncher(m_launcher, plan.program, plan.arguments);
+    if (m_supervisor.isEmpty()) {
+        m_launcher.start(plan.program, plan.arguments);
     } else {
-        m_launcher.start(m_installation.agent, m_supervisorArguments + QStringList(plan.program) + plan.arguments);
+        m_launcher.startUnder(m_supervisor, plan.program, plan.arguments);
     }
     return {};
 }
@@ -230,16 +224,10 @@ void RecordingJob::writeJob() {
                           {"ranks", std::to_string(m_ranks.size())}}));
 }
 
-void RecordingJob::signalLauncher(int signal) {
-    if (m_launcher.state() != QProcess::NotRunning && m_launcherPid > 0) {
-        ::kill(static_cast<pid_t>(m_launcherPid), signal);
-    }
-}
-
 void RecordingJob::kill() {
     // Open MPI 4's mpirun takes a second to end a job, and may crash or hang if a rank is in MPI_Finalize.
     // On one host the agents can do without it.
-    m_launcherStopped = !m_ranks.empty() && isOpenMpi4Launcher(m_launcherPid) &&
+    m_launcherStopped = !m_ranks.empty() && isOpenMpi4Launcher(m_launcher.pid()) &&
                         std::ranges::all_of(m_ranks, [](const auto& rank) { return rank && rank->link && !rank->link->hello().remote; });
     signalLauncher(m_launcherStopped ? SIGSTOP : SIGTERM);
     for (const auto& rank : m_ranks) {
@@ -251,7 +239,7 @@ void RecordingJob::kill() {
 }
 
 bool RecordingJob::abandon(int signal) {
-    if (m_launcher.state() != QProcess::Running || m_launcherDone) {
+    if (m_launcher.process().state() != QProcess::Running || m_launcher.isOver()) {
         return false;
     }
     m_over = true;
@@ -268,8 +256,8 @@ bool RecordingJob::abandon(int signal) {
             delete rank->link.data();
         }
     }
-    disconnect(&m_launcher, &QProcess::finished, this, nullptr);
-    connect(&m_launcher, &QProcess::finished, this, [](int code, QProcess::ExitStatus status) {
+    disconnect(&m_launcher, &JobLauncher::finished, this, nullptr);
+    connect(&m_launcher.process(), &QProcess::finished, this, [](int code, QProcess::ExitStatus status) {
         ::_exit(status == QProcess::NormalExit ? std::max(code, 1) : 128 + code);
     });
     sayFault(tr("Stopline has failed (%1). The job goes on unrecorded, and %2 holds its earlier events. Please report this bug.")
@@ -335,14 +323,9 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     connect(link, &agent::AgentLink::fault, this,
             [this, &rank](const QString& code, const QString& text, const QString& remedy) { onFault(rank, code, text, remedy); });
     connect(link, &agent::AgentLink::closed, this, [this, &rank] { onClosed(rank); });
-    agent::RankConfig config;
+    agent::RankConfig config = rankConfigOf(m_spec, m_installation);
     config.gate = trace::Gate::None; // the agent sees to it
     config.incarnation = Incarnation(1);
-    config.libraryDirectory = m_installation.libraryDirectory;
-    config.gdbProgram.clear();
-    config.mapDirectory = m_installation.mapDirectory;
-    config.keepBytes = m_spec.keepBytes;
-    config.alsoNoted = m_spec.alsoNoted;
     config.randomizeAddresses = !m_fixedAddresses;
     config.record = true;
     config.files = m_files ? QByteArray(m_files->settings().encode().c_str()) : QByteArray();
@@ -584,40 +567,40 @@ void RecordingJob::complete(Rank& rank, int waitStatus) {
 }
 
 void RecordingJob::watchLauncher() {
-    if (!m_launcherDone && !(m_flight && m_flight->holdsRanks()) &&
+    if (!m_launcher.isOver() && !(m_flight && m_flight->holdsRanks()) &&
         std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
-        m_launcherWatch.start(m_supervisorArguments.isEmpty() ? m_launcherPid : firstChildOf(m_launcherPid));
+        m_launcherWatch.start(m_launcher.launcherPid());
     }
 }
 
 void RecordingJob::onLauncherDeadlocked() {
-    if (m_launcherDone || std::ranges::any_of(m_ranks, [](const auto& one) { return one && (!one->complete || one->unrecorded); })) {
+    if (m_launcher.isOver() || std::ranges::any_of(m_ranks, [](const auto& one) { return one && (!one->complete || one->unrecorded); })) {
         return;
     }
     emit said(QStringLiteral("All ranks have ended, but Open MPI's launcher is deadlocked in its clean-up and is "
                              "killed. The recording is complete."));
     m_launcherKilled = true;
-    signalLauncher(m_supervisorArguments.isEmpty() ? SIGKILL : SIGTERM);
+    signalLauncher(m_supervisor.isEmpty() ? SIGKILL : SIGTERM);
 }
 
 void RecordingJob::onLauncherFinished() {
-    if (m_launcherDone) {
+    if (m_launcher.isOver()) {
         return;
     }
-    m_launcherDone = true;
-    m_server.close(); // agents that have lost their connections will not return
+    m_launcher.markOver();
     m_outages.onJobOver();
-    m_exitCode = m_startFailed                                     ? 127
-                 : m_launcherKilled                                ? m_failureCode
-                 : m_launcher.exitStatus() == QProcess::NormalExit ? m_launcher.exitCode()
-                                                                   : 128 + m_launcher.exitCode();
+    const QProcess& ended = m_launcher.process();
+    m_exitCode = m_startFailed                                ? 127
+                 : m_launcherKilled                           ? m_failureCode
+                 : ended.exitStatus() == QProcess::NormalExit ? ended.exitCode()
+                                                              : 128 + ended.exitCode();
     m_patience.start(kPatienceMs);
     // Agents' last words may still be on their way.
     QTimer::singleShot(0, this, &RecordingJob::checkComplete);
 }
 
 void RecordingJob::checkComplete() {
-    if (m_over || !m_launcherDone || (m_flight && m_flight->saving())) {
+    if (m_over || !m_launcher.isOver() || (m_flight && m_flight->saving())) {
         return;
     }
     for (const auto& rank : m_ranks) {
@@ -629,13 +612,12 @@ void RecordingJob::checkComplete() {
     m_fetch.stop();
     m_patience.stop();
     // Open MPI 4's launcher sometimes crashes when it ends a failed job.
-    if (m_launcher.exitStatus() == QProcess::CrashExit && m_launcher.exitCode() == SIGSEGV && m_failureWeight >= 3 &&
+    if (m_launcher.process().exitStatus() == QProcess::CrashExit && m_launcher.process().exitCode() == SIGSEGV && m_failureWeight >= 3 &&
         m_exitCode != m_failureCode) {
         m_exitCode = m_failureCode;
         emit said(QStringLiteral("The launcher has crashed. The exit code is that of the first failure: %1.").arg(failure()));
     }
-    if (m_launcherPid > 0) {
-        removeLauncherDirectory(m_launcherPid);
+    if (m_launcher.removeSessionDirectory()) {
         removeLaunchersParent();
     }
     writeFile();

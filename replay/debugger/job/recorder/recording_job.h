@@ -12,7 +12,6 @@
 
 #include <QElapsedTimer>
 #include <QObject>
-#include <QProcess>
 #include <QString>
 #include <QTimer>
 
@@ -82,7 +81,7 @@ class RecordingJob : public QObject {
     /// have ended by this: "killed by stopline after 60 s without a new call".
     void setEndedBy(const QString& what) { m_endedBy = what; }
     /// Gives a signal to the launcher. The job may end by it; finished() follows then.
-    void signalLauncher(int signal);
+    void signalLauncher(int signal) { m_launcher.sendSignal(signal); }
     /// Ends a job that hangs, as quickly as its launcher allows.
     void kill();
     /// For a FaultRescue: dismisses the agents, and exits the process when the launcher ends. False if it has ended.
@@ -132,12 +131,10 @@ class RecordingJob : public QObject {
     Installation m_installation;
     QString m_file;
     RecordingWriter m_writer;
-    agent::AgentServer m_server;
-    QProcess m_launcher;
+    JobLauncher m_launcher;
     std::unique_ptr<InputTee> m_input; ///< null: the launcher reads a file
     bool m_agentsAreOptional = false;
-    QStringList m_supervisorArguments; ///< if there are any, m_launcher is the supervisor of the real one
-    qint64 m_launcherPid = 0;
+    QStringList m_supervisor; ///< The command under which the launcher runs, if there is one.
     JobTable m_jobs;
     std::vector<std::unique_ptr<Rank>> m_ranks; ///< by row; null: has not come
     std::size_t m_nextFetch = 0;
@@ -152,7 +149,6 @@ class RecordingJob : public QObject {
     int m_failureCode = 0; ///< of the first failure; stands for that of a launcher that crashes or has to be killed
     bool m_launcherKilled = false;
     bool m_launcherStopped = false;
-    bool m_launcherDone = false;
     bool m_startFailed = false;
     quint64 m_jitter = 0;
     bool m_findRaces = false;

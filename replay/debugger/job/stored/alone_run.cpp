@@ -12,9 +12,9 @@ namespace stopline::replay {
 
 AloneRun::AloneRun(std::shared_ptr<const StoredRank> rank, QByteArray files)
     : m_rank(std::move(rank)), m_files(std::move(files)) {
-    connect(&m_server, &agent::AgentServer::agentConnected, this, &AloneRun::onAgent);
-    connect(&m_agent, &QProcess::finished, this, [this] {
-        if (!m_exitCode && m_agent.exitStatus() == QProcess::CrashExit) {
+    connect(&m_launcher, &JobLauncher::agentConnected, this, &AloneRun::onAgent);
+    connect(&m_launcher, &JobLauncher::finished, this, [this] {
+        if (!m_exitCode && m_launcher.process().exitStatus() == QProcess::CrashExit) {
             emit said(tr("The agent of rank %1 was killed.").arg(m_rank->rank().value()));
         }
         emit finished(m_exitCode.value_or(1));
@@ -22,37 +22,38 @@ AloneRun::AloneRun(std::shared_ptr<const StoredRank> rank, QByteArray files)
 }
 
 QString AloneRun::start(const QByteArray& input) {
-    if (QString error = m_server.listen(); !error.isEmpty()) {
+    if (QString error = m_launcher.listen({}); !error.isEmpty()) {
         return error;
     }
     LaunchSpec spec = m_rank->launch();
     spec.environment << m_hidden.value_or(decltype(spec.environment)());
     const LaunchPlan plan = planLaunch(spec, m_installation);
+    QProcess& agentProcess = m_launcher.process();
     if (m_hidden) {
-        m_agent.setStandardOutputFile(m_outputFiles.first);
-        m_agent.setStandardErrorFile(m_outputFiles.second);
+        agentProcess.setStandardOutputFile(m_outputFiles.first);
+        agentProcess.setStandardErrorFile(m_outputFiles.second);
     } else {
-        m_agent.setProcessChannelMode(QProcess::ForwardedChannels);
+        agentProcess.setProcessChannelMode(QProcess::ForwardedChannels);
     }
-    prepareLauncher(m_agent, spec, m_server);
-    m_agent.start(plan.program, plan.arguments);
-    if (!m_agent.waitForStarted()) {
-        return tr("%1 cannot be started: %2.").arg(plan.program, m_agent.errorString());
+    m_launcher.prepare(spec);
+    agentProcess.start(plan.program, plan.arguments);
+    if (!agentProcess.waitForStarted()) {
+        return tr("%1 cannot be started: %2.").arg(plan.program, agentProcess.errorString());
     }
     if (spec.inputFile.isEmpty()) {
-        m_agent.write(input);
-        m_agent.closeWriteChannel();
+        agentProcess.write(input);
+        agentProcess.closeWriteChannel();
     }
     return {};
 }
 
 void AloneRun::kill() {
-    m_agent.kill(); // the rank dies with its agent
+    m_launcher.process().kill(); // the rank dies with its agent
 }
 
 void AloneRun::killAndWait() {
     kill();
-    m_agent.waitForFinished();
+    m_launcher.process().waitForFinished();
 }
 
 void AloneRun::onAgent(agent::AgentLink* link) {

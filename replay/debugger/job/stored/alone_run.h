@@ -56,8 +56,7 @@ class AloneRun : public QObject {
     quint64 m_replayedCalls = 0;
     QString m_difference;
     bool m_hasDiverged = false;
-    agent::AgentServer m_server;
-    QProcess m_agent;
+    JobLauncher m_launcher; ///< Its process is the agent.
 };
 
 } // namespace stopline::replay
