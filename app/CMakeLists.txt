@@ -22,10 +22,8 @@ stopline_component(stopline_remote remote QT core USES stopline_mi Qt6::Network)
 stopline_component(stopline_mcp mcp QT core USES stopline_remote)
 stopline_component(stopline_serve serve QT core USES stopline_prompt stopline_remote)
 
-stopline_component(stopline_libc_border libc_border QT core USES stopline_native PRIVATE ${CMAKE_DL_LIBS})
-
 add_executable(stopline main.cpp)
-target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_serve stopline_mcp stopline_commands stopline_dap stopline_replay stopline_libc_border)
+target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_serve stopline_mcp stopline_commands stopline_dap stopline_replay)
 target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
 add_dependencies(stopline stopline-jobs)

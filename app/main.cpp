@@ -3,6 +3,7 @@
 #include "app/cli/command_line.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/output_options.h"
+#include "app/cli/program_arguments.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
@@ -19,7 +20,6 @@
 #include "app/commands/trapped_launcher.h"
 #include "app/commands/verify_main.h"
 #include "app/dap_diagram/painting_application.h"
-#include "app/libc_border/libc_border.h"
 #include "app/mcp/mcp_server.h"
 #include "app/serve/client_mains.h"
 #include "app/serve/serve_main.h"
@@ -186,7 +186,6 @@ int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments,
 } // namespace
 
 int main(int argc, char* argv[]) {
-    const QStringList arguments = app::enterLibcBorder(argc, argv);
     if (stopline::process::freeTasks(1) == 0 && !stopline::replay::canStartThread()) {
         std::fputs("stopline: cannot start a thread. End other programs, or raise `ulimit -u` or the cgroup's pids.max.\n", stderr);
         return 1;
@@ -194,6 +193,12 @@ int main(int argc, char* argv[]) {
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
     std::signal(SIGXFSZ, SIG_IGN); // at `ulimit -f` our write fails, and we say so
     hideLocaleWarning();
+    const Result<QStringList> given = app::readArguments(argc, argv);
+    if (!given) {
+        app::say(given.error().text);
+        return app::kScriptWrong;
+    }
+    const QStringList& arguments = given.value();
     app::CommandLine line = app::parseCommandLine(arguments);
     if (const QString wrong = app::whyNoOutputs(line); !wrong.isEmpty()) {
         app::say(wrong);

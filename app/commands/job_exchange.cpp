@@ -54,7 +54,7 @@ QByteArrayList variablesStartingWith(std::string_view prefix) {
 QByteArray loaderFileContents() {
     std::string bytes;
     for (const QByteArray& entry : variablesStartingWith(jobs::kLoaderPrefix)) {
-        bytes += unescapeBytes(entry.toStdString()) + '\0';
+        bytes += entry.toStdString() + '\0';
     }
     return QByteArray::fromStdString(bytes);
 }

@@ -2,7 +2,6 @@
 #include "gdbmi/gdb/effect_ban.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
-#include "gdbmi/base/native/native_text.h"
 
 #include <QLoggingCategory>
 
@@ -68,7 +67,7 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
         if (diagnostics::logIsOn) {
             diagnostics::writeLog("to " + q->objectName().toStdString(), line.toStdString());
         }
-        transport->send(EffectBan::around(readLimit.around(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())})))));
+        transport->send(EffectBan::around(readLimit.around(line)));
     });
     QObject::connect(&queue, &CommandQueue::notResponding, q, &GdbSession::notResponding);
     QObject::connect(&queue, &CommandQueue::overdueChanged, q, &GdbSession::overdueChanged);

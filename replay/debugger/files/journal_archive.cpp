@@ -1,6 +1,8 @@
 // An archive is a CBOR map. "complete" is the journal's flag, and "entries" is an array of [table, host,
 // path, value]. The value is an array of the FileState's numbers. In the table of saved contents it is those
 // bytes, or the name of a file in the directory of large originals.
+//
+// The paths of the job's files and of the store's entries can have any bytes, so they never pass through Qt.
 #include "replay/debugger/files/journal_archive.h"
 
 #include "gdbmi/base/native/native_text.h"
@@ -13,6 +15,9 @@
 
 #include <algorithm>
 #include <array>
+#include <fcntl.h>
+#include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 #include <utility>
@@ -20,6 +25,8 @@
 namespace stopline::replay {
 
 namespace {
+
+namespace fs = std::filesystem;
 
 constexpr std::array kArchivedTables{files::kOriginals, files::kInputs, files::kProblems, files::kSaved};
 constexpr qint64 kEmbeddedBytes = qint64{8} << 20;
@@ -64,23 +71,61 @@ void makePrivateDirectory(const QDir& large) {
     QFile::setPermissions(large.path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
 }
 
-void linkOrCopy(const QString& from, const QString& to) {
-    if (!files::sys::makeLink(toNative(from).c_str(), toNative(to).c_str())) {
-        QFile::copy(from, to);
+fs::path nativePathIn(const QDir& large, const QString& name) {
+    return toNative(large.absoluteFilePath(name));
+}
+
+/// Nothing if the file cannot be read, or has more than `room` bytes.
+std::optional<QByteArray> readSmallFile(const char* path, qint64 room) {
+    std::error_code error;
+    const std::uintmax_t size = fs::file_size(path, error);
+    if (error || std::cmp_greater(size, room)) {
+        return std::nullopt;
+    }
+    QByteArray bytes(qsizetype(size), Qt::Uninitialized);
+    if (!std::ifstream(path, std::ios::binary).read(bytes.data(), bytes.size())) {
+        return std::nullopt;
+    }
+    return bytes;
+}
+
+/// A failure leaves no partial copy.
+bool copyWhole(const fs::path& from, const fs::path& to) {
+    std::error_code error;
+    if (fs::copy_file(from, to, error)) {
+        return true;
+    }
+    if (error != std::errc::file_exists) {
+        fs::remove(to, error);
+    }
+    return false;
+}
+
+void linkOrCopy(const fs::path& from, const fs::path& to) {
+    if (!files::sys::makeLink(from.c_str(), to.c_str())) {
+        copyWhole(from, to);
+    }
+}
+
+void moveOriginal(const fs::path& from, const fs::path& to) {
+    std::error_code error;
+    fs::rename(from, to, error);
+    if (error && copyWhole(from, to)) { // the store can be on another file system
+        fs::remove(from, error);
     }
 }
 
 QCborValue packContents(const char* saved, const QDir& large, LargeOriginals how, qint64& room) {
     const bool storeStays = how == LargeOriginals::Link;
-    QFile file(fromNative(saved));
-    if (file.size() <= room && file.open(QIODevice::ReadOnly)) {
-        room -= file.size();
-        return file.readAll();
+    if (const std::optional<QByteArray> bytes = readSmallFile(saved, room)) {
+        room -= bytes->size();
+        return *bytes;
     }
     // A link leads to the original of the replayed recording, which may be deleted before this one.
-    const QString linked = file.symLinkTarget();
-    if (storeStays && !linked.isEmpty() && QFileInfo(linked).dir().canonicalPath() == large.canonicalPath()) {
-        return QFileInfo(linked).fileName();
+    std::error_code ignored;
+    const fs::path linked = fs::read_symlink(saved, ignored);
+    if (storeStays && fs::equivalent(linked.parent_path(), toNative(large.path()), ignored)) {
+        return fromNative(linked.filename().native());
     }
     // The unique name keeps a recording from using another one's originals. If the move fails, a replay says
     // so.
@@ -89,10 +134,10 @@ QCborValue packContents(const char* saved, const QDir& large, LargeOriginals how
         return name;
     }
     makePrivateDirectory(large);
-    if (linked.isEmpty() && !storeStays) {
-        file.rename(large.filePath(name));
+    if (linked.empty() && !storeStays) {
+        moveOriginal(saved, nativePathIn(large, name));
     } else {
-        linkOrCopy(linked.isEmpty() ? file.fileName() : linked, large.filePath(name));
+        linkOrCopy(linked.empty() ? fs::path(saved) : linked, nativePathIn(large, name));
     }
     return name;
 }
@@ -117,15 +162,14 @@ void packInputs(const files::Store& store, QCborArray& entries, qint64& room) {
         const auto isUnchanged = [&, name = path.constData(), state = read] {
             return files::FileState::of(name).sameVersion(state);
         };
-        QFile file(fromNative(path.constData()));
-        if (std::cmp_greater(size, room) || !isUnchanged() || !file.open(QIODevice::ReadOnly)) {
+        if (!isUnchanged()) {
             continue;
         }
-        if (const QByteArray bytes = file.read(qint64(size));
-            std::cmp_equal(bytes.size(), size) && isUnchanged()) {
-            room -= bytes.size();
+        if (const std::optional<QByteArray> bytes = readSmallFile(path.constData(), room);
+            bytes && std::cmp_equal(bytes->size(), size) && isUnchanged()) {
+            room -= bytes->size();
             entries.append(QCborArray{toByteArray(files::kOriginals), QByteArray(), path, packState(read)});
-            entries.append(QCborArray{toByteArray(files::kSaved), QByteArray(), path, bytes});
+            entries.append(QCborArray{toByteArray(files::kSaved), QByteArray(), path, *bytes});
         }
     }
 }
@@ -133,11 +177,15 @@ void packInputs(const files::Store& store, QCborArray& entries, qint64& room) {
 bool unpackContents(const QCborValue& value, const QDir& large, const char* saved) {
     if (value.isString()) {
         return !value.toString().contains(u'/') &&
-               files::sys::makeSymlink(toNative(large.absoluteFilePath(value.toString())).c_str(), saved);
+               files::sys::makeSymlink(nativePathIn(large, value.toString()).c_str(), saved);
     }
-    QFile file(fromNative(saved));
+    // An entry that exists can be a link to a large original, which must not be overwritten.
+    constexpr mode_t kAnyone = 0666;
+    const int descriptor = ::open(saved, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kAnyone);
+    QFile file;
     const QByteArray bytes = value.toByteArray();
-    return file.open(QIODevice::NewOnly) && file.write(bytes) == bytes.size() && file.flush();
+    return descriptor >= 0 && file.open(descriptor, QIODevice::WriteOnly, QFile::AutoCloseHandle) &&
+           file.write(bytes) == bytes.size() && file.flush();
 }
 
 bool unpackEntry(const QCborArray& entry, const QDir& large, const files::Store& local) {
@@ -270,7 +318,7 @@ void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording
     for (const QString& name : from.entryList(QDir::Files | QDir::NoSymLinks)) {
         if (wanted.contains(name) && !to.exists(name)) {
             makePrivateDirectory(to);
-            linkOrCopy(from.filePath(name), to.filePath(name));
+            linkOrCopy(nativePathIn(from, name), nativePathIn(to, name));
         }
     }
 }

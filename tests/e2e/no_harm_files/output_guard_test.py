@@ -57,7 +57,6 @@ UNGUARDED_SOURCES = {
     "app/commands/job_exchange.cpp": "a temporary folder",
     "app/commands/self_test.cpp": "a temporary folder",
     "app/demos/demo_build.cpp": "a folder that it has just created",
-    "app/libc_border/libc_border.cpp": "passes calls on",
     "app/remote/run_folder.cpp": "the private folder of served runs",
     "app/script/build_sources.cpp": "a temporary folder",
     "app/serve/serve_main.cpp": "the private folder of served runs",

@@ -28,7 +28,7 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-stopline_unit_tests(gdbmi_tests FOLDERS native tasks mi gdb ALONE gdb/session_test.cpp
+stopline_unit_tests(gdbmi_tests FOLDERS tasks mi gdb ALONE gdb/session_test.cpp
     SOURCES gdb/scenes.cpp gdb/transcript_player.cpp LIBRARIES stopline_gdb stopline_qt)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})

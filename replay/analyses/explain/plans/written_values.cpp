@@ -87,6 +87,10 @@ Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     Future<FileFindings> listed;
     inquest.session.run.listOutputs(listed.handler());
     FileFindings journal = co_await listed;
+    for (const QString& path : journal.outputs.filter(QChar(QChar::ReplacementCharacter))) {
+        inquest.noteAbout(u"Files whose names are not UTF-8 were not examined: %1"_s,
+                          QFileInfo(path).fileName());
+    }
     const std::function<QStringList()> sort = std::bind_front(explain::oldestFirst, journal.outputs);
     journal.outputs = co_await Inquest::inBackground(sort);
     co_return journal;

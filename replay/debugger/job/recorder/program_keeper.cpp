@@ -22,7 +22,7 @@ using namespace Qt::StringLiterals;
 namespace {
 
 FileDescriptor openBuild(const std::string& path, const std::string& build) {
-    FileDescriptor file(::open(escapeBytes(path).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
     const debuginfo::ElfFile elf(file.valid() ? process::descriptorPath(file.get()) : std::string());
     return elf.valid() && elf.buildId() == build ? std::move(file) : FileDescriptor();
 }

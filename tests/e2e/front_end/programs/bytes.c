@@ -1,4 +1,4 @@
-/* bytes FILE WORD: prints its inputs in hexadecimal, and counts its runs in FILE. It fails with a third argument. */
+/* bytes VARIABLE WORD: prints its inputs in hexadecimal, and counts its runs in the file $VARIABLE. A third argument fails it. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +23,7 @@ int main(int argc, char** argv) {
     show("GIVEN", getenv("GIVEN"));
     show("TMPDIR", getenv("TMPDIR"));
     fflush(stdout);
-    FILE* file = fopen(argv[1], "r+");
+    FILE* file = fopen(getenv(argv[1]), "r+");
     if (file == NULL || fscanf(file, "%d", &runs) != 1) {
         MPI_Abort(MPI_COMM_WORLD, 9);
     }
