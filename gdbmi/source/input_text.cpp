@@ -1,9 +1,9 @@
 #include "gdbmi/source/input_text.h"
 
+#include "gdbmi/source/number_scanner.h"
 #include "gdbmi/source/tokens.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 namespace stopline::source {
@@ -21,20 +21,10 @@ bool hasOneOf(std::string_view text, std::size_t at, std::string_view characters
     return at < text.size() && characters.find(text[at]) != std::string_view::npos;
 }
 
-/// `begin` if no number starts there.
-std::size_t endOfInputNumber(std::string_view text, std::size_t begin) {
-    const std::size_t first = begin + (hasOneOf(text, begin, "+-") ? 1 : 0);
-    std::size_t end = endOfRun(text, first, isDigit);
-    if (hasOneOf(text, end, ".")) {
-        end = endOfRun(text, end + 1, isDigit);
-    }
-    if (std::ranges::none_of(text.substr(first, end - first), isDigit)) {
-        end = endOfRun(text, begin, isWordCharacter);
-        return lowerCase(text.substr(begin, end - begin)) == "nan" ? end : begin;
-    }
-    const std::size_t exponent = end + (hasOneOf(text, end + 1, "+-") ? 2 : 1);
-    const std::size_t last = endOfRun(text, exponent, isDigit);
-    return hasOneOf(text, end, "eEdD") && last > exponent ? last : end;
+/// In an input, stars are a decoration, and "inf" is as likely a name.
+bool isInputNumber(const NumberField& field) {
+    using enum NumberField::Kind;
+    return field.kind == Whole || field.kind == Real || field.spelling().ends_with("nan");
 }
 
 } // namespace
@@ -80,8 +70,11 @@ std::string_view withoutComment(std::string_view line) {
 std::vector<std::string> inputWords(std::string_view line) {
     line = withoutComment(line);
     std::vector<std::string> words;
+    const NumberScanner scanner(line, '.');
     for (std::size_t at = 0; at < line.size();) {
-        const std::size_t end = std::max(endOfInputNumber(line, at), endOfRun(line, at, isWordCharacter));
+        const std::optional<NumberField> number = scanner.fieldAt(at);
+        const std::size_t end = std::max(number && isInputNumber(*number) ? number->end() : at,
+                                         endOfRun(line, at, isWordCharacter));
         if (end > at) {
             words.push_back(lowerCase(line.substr(at, end - at)));
         }
@@ -108,22 +101,18 @@ std::vector<std::string_view> inputKeys(std::string_view line) {
 
 std::vector<InputNumber> inputNumbers(std::string_view text) {
     std::vector<InputNumber> numbers;
-    for (std::size_t at = 0; at < text.size();) {
-        const std::size_t end = endOfInputNumber(text, at);
-        if (end > at) {
-            numbers.push_back({at, text.substr(at, end - at)});
+    for (NumberScanner scanner(text, '.'); const auto field = scanner.next();) {
+        if (isInputNumber(*field)) {
+            numbers.push_back({.offset = field->begin, .text = field->text});
         }
-        at = end > at ? end : std::max(endOfRun(text, at, isWordCharacter), at + 1);
     }
     return numbers;
 }
 
 double valueOfNumber(std::string_view number) {
-    std::string plain = lowerCase(number.substr(number.starts_with('+') ? 1 : 0));
-    std::ranges::replace(plain, 'd', 'e');
-    double value = HUGE_VAL; // it stays if the number is out of range
-    std::from_chars(plain.data(), plain.data() + plain.size(), value);
-    return value;
+    const NumberField field{.kind = NumberField::Kind::Real, .text = number};
+    const bool isOutOfRange = std::isnan(field.value()) && !field.spelling().ends_with("nan");
+    return isOutOfRange ? HUGE_VAL : field.value();
 }
 
 std::string nudgedNumber(std::string_view number) {

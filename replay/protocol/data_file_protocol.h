@@ -28,6 +28,37 @@ struct RankCounts {
     auto fields() { return std::tie(good, bad); }
 };
 
+struct Element {
+    enum class Type : std::uint8_t { None, Integer, Float, Double };
+    Type type = Type::None;
+    std::string name = {};    ///< "temp[3,10,7]"; empty in a raw file
+    std::uint64_t offset = 0; ///< in a raw file
+    double value = 0;
+    double before = 0; ///< its neighbours
+    double after = 0;
+    std::uint64_t arrayLength = 0;
+
+    [[nodiscard]] bool isReal() const { return type >= Type::Float; }
+    auto fields() { return std::tie(type, name, offset, value, before, after, arrayLength); }
+};
+
+/// A recorded write has given the bytes at `offset` of a raw file this type. It is assumed to hold up to the
+/// next run. None means that the write tells no floating-point type.
+struct RawRun {
+    std::uint64_t offset = 0;
+    Element::Type type = Element::Type::None;
+    auto fields() { return std::tie(offset, type); }
+};
+
+/// One byte of a raw file, with enough of its surroundings to recognise the write that has made it.
+struct RawSpot {
+    std::uint64_t offset = 0;
+    std::string before = {};
+    std::string rest = {}; ///< It begins with the byte. It is empty if there is no such spot.
+    std::uint64_t fileBytes = 0;
+    auto fields() { return std::tie(offset, before, rest, fileBytes); }
+};
+
 struct Request {
     enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure };
     Kind kind = Kind::Compare;
@@ -44,24 +75,12 @@ struct Request {
     // Of Read. The variables of a raw file are `double` and `float`, or `double@BYTE` without indices.
     std::string variable = {};
     std::vector<std::uint64_t> indices = {};
+    /// For Compare, in ascending order. The bytes before the first run have no type.
+    std::vector<RawRun> runs = {};
     auto fields() {
         return std::tie(kind, path, good, variants, extent, sameLayout, relative, absolute, ranks, canVary,
-                        variable, indices);
+                        variable, indices, runs);
     }
-};
-
-struct Element {
-    enum class Type : std::uint8_t { None, Integer, Float, Double };
-    Type type = Type::None;
-    std::string name = {}; ///< "temp[3,10,7]"; empty in a raw file, where the type and the values are a guess
-    std::uint64_t offset = 0; ///< in a raw file
-    double value = 0;
-    double before = 0; ///< its neighbours
-    double after = 0;
-    std::uint64_t arrayLength = 0;
-
-    [[nodiscard]] bool isReal() const { return type >= Type::Float; }
-    auto fields() { return std::tie(type, name, offset, value, before, after, arrayLength); }
 };
 
 struct Answer {
@@ -76,9 +95,10 @@ struct Answer {
     std::uint64_t varying = 0;
     std::string doubt = {};          ///< a difference that may be harmless
     std::vector<Element> means = {}; ///< of Measure: the mean magnitude of each floating-point variable
+    RawSpot untyped = {};            ///< The first difference in a raw file that a further run could explain.
     auto fields() {
         return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying, doubt,
-                        means);
+                        means, untyped);
     }
 };
 

@@ -1,9 +1,9 @@
-#include "replay/analyses/explain/results/number_scanner.h"
+#include "gdbmi/source/number_scanner.h"
 
 #include <cstdint>
 #include <cstdlib>
 
-using namespace stopline::explain;
+using namespace stopline::source;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view line(reinterpret_cast<const char*>(data), size);

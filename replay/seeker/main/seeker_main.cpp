@@ -30,6 +30,7 @@
 #include "replay/seeker/questions/dispatch/seeker.h"
 #include "replay/seeker/questions/experiment/inputs/input_queries.h"
 #include "replay/seeker/questions/experiment/queries.h"
+#include "replay/seeker/questions/experiment/written_type.h"
 #include "replay/seeker/questions/growth/growth_queries.h"
 #include "replay/seeker/questions/lines/line_questions.h"
 #include "replay/seeker/questions/memory/memory_search.h"
@@ -202,6 +203,8 @@ class HigherQuestions {
             experiment::answerQuery(inquiry, search, *trial, answer);
         } else if (const auto line = query.as<experiment::WrittenLine>()) {
             experiment::findWrittenLine({inquiry, search, {}}, *line, {}, answer);
+        } else if (const auto bytes = query.as<experiment::WrittenBytes>()) {
+            answer.result = wire::Box::of(experiment::findWrittenType(inquiry, search, *bytes));
         } else if (const auto read = query.as<inputs::ReadNumber>()) {
             experiment::findWriterOfNumber({inquiry, search, {}}, *read, answer);
         } else if (const auto input = query.as<inputs::Request>()) {

@@ -158,7 +158,8 @@ class Tests(ExplainCase):
     def test_big_endian_rounding(self):
         program = self.case("big_endian_false_difference.f90", options="-fconvert=big-endian")
         self.keep(program)
-        self.expect_no_symptom(*FOLDER, *job(program))
+        self.assertIn("Wrong results are not ruled out", self.expect_undecided(*FOLDER, *job(program)))
+        self.assertIn("bytes of an unknown type differ", str(self.reply["notes"]))
 
     def test_text_forms_in_a_folder(self):
         program = self.case("fortran_text_forms.f90")

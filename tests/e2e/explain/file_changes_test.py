@@ -108,17 +108,19 @@ class Tests(unittest.TestCase):
         self.check_changes(RAW | AMBIGUOUS, {"same": either, "other": either})
 
     def test_wrong_field(self):
+        """The comparer has no recorded writes, so raw bytes have no type."""
         good = [1.2 + i / 97 for i in range(COUNT)]
         formats = DESCRIBED | RAW
         found = self.results("other", [(write(good), write([1.1 * one for one in good])) for write in formats.values()])
-        self.assertEqual(dict(zip(formats, found)), dict.fromkeys(formats, "differs"))
+        self.assertEqual(dict(zip(formats, found)), dict.fromkeys(DESCRIBED, "differs") | dict.fromkeys(RAW, "undecided"))
 
     def test_rounding(self):
         for name, write in (DESCRIBED | RAW).items():
             pairs = [(write(good), write([one * (1 + draw.uniform(-1e-14, 1e-14)) for one in good]))
                      for draw, good in self.fields(name)]
             with self.subTest(name):
-                self.assertEqual(set(self.results("other", pairs)), {"agrees"})
+                self.assertEqual(self.results("other", pairs),
+                                 ["undecided" if name in RAW and good != bad else "agrees" for good, bad in pairs])
 
     def test_difference_after_much_rounding(self):
         good = [1.5 + math.sin(i) if i % 3 else 1e-17 for i in range(60000)]

@@ -13,6 +13,8 @@ from types import SimpleNamespace
 READER = Path(os.environ["STOPLINE_TEST_BUILD"]) / "bin/stopline-files"
 COMPARE, FIND_NAN = 0, 1
 FIELDS = "type:Q name:s offset:Q value:d before:d after:d length:Q gap:s good:d mismatch:s first:Q differing:Q"
+FIELDS += " agreeing:Q varying:Q doubt:s means:Q untyped:Q"
+FLOAT, DOUBLE = 2, 3
 NAN = float("nan")
 
 
@@ -40,12 +42,14 @@ def ramp(count):
     return [1.1 + i / 7 for i in range(count)]
 
 
-def ask(bad, good=None, same_layout=False):
+def ask(bad, good=None, same_layout=False, runs=()):
+    """`runs` has the offsets and types that recorded writes would tell."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "bad").write_bytes(bad)
         Path(folder, "good").write_bytes(good or b"")
         request = (struct.pack("Q", FIND_NAN if good is None else COMPARE) + text("bad") + text("good")
-                   + struct.pack("3Q2d5Q", 0, 0, same_layout, 1e-9, 0, 0, 0, True, 0, 0))
+                   + struct.pack("3Q2d6Q", 0, 0, same_layout, 1e-9, 0, 0, 0, True, 0, 0, len(runs))
+                   + b"".join(struct.pack("2Q", *run) for run in runs))
         reply = io.BytesIO(subprocess.check_output([READER], input=request, cwd=folder, timeout=300))
     answer = SimpleNamespace()
     for name, code in (field.split(":") for field in FIELDS.split()):
@@ -60,21 +64,39 @@ class Tests(unittest.TestCase):
         bad = good[:-2] + [0.25, NAN]
         self.assertEqual(ask(netcdf(bad, 1200), netcdf(good, 1200)).name, "u[1199,998]")
         self.assertEqual(ask(netcdf(bad, 1)).name, "u[0,1199999]")
-        answer = ask(b"v1\n" + raw("d", bad), b"v1\n" + raw("d", good))
+        answer = ask(b"v1\n" + raw("d", bad), b"v1\n" + raw("d", good), runs=[(3 + 8 * 1_199_998, DOUBLE)])
         self.assertEqual((answer.offset, answer.value, answer.differing), (3 + 8 * 1_199_998, 0.25, 2))
-        self.assertIn("another order", ask(raw("d", good[::-1]), raw("d", good)).gap)
+        self.assertIn("another order", ask(raw("d", good[::-1]), raw("d", good), runs=[(0, DOUBLE)]).gap)
 
-    def test_guessed_types(self):
+    def test_given_types(self):
         good = ramp(99)
-        for code, width, rounding in (("f", 4, 1e-6), ("d", 8, 1e-12)):
-            answer = ask(record(raw(code, good[:-1] + [0.25])), record(raw(code, good)))
+        for code, kind, width, rounding in (("f", FLOAT, 4, 1e-6), ("d", DOUBLE, 8, 1e-12)):
+            answer = ask(record(raw(code, good[:-1] + [0.25])), record(raw(code, good)), runs=[(4 + 98 * width, kind)])
             self.assertEqual((answer.offset, answer.value), (4 + 98 * width, 0.25))
             self.assertEqual(ask(raw(code, good + [NAN])).offset, 99 * width)
             self.assertEqual(ask(raw(code, [NAN] * 8)).length, 8)
-            answer = ask(raw(code, [one * (1 + rounding) for one in good]), raw(code, good))
+            answer = ask(raw(code, [one * (1 + rounding) for one in good]), raw(code, good), runs=[(0, kind)])
             self.assertEqual((answer.differing, answer.gap), (0, ""))
         for data in (raw("i", range(-500, 500)), raw("d", good) + raw("q", [-1]), random.Random(1).randbytes(1 << 20)):
             self.assertEqual(ask(data).type, 0)
+
+    def test_bytes_without_a_type(self):
+        good = ramp(99)
+        pair = raw("d", good[:-1] + [0.25]), raw("d", good)
+        # The type of an earlier write is not enough to report a number.
+        for runs in (), [(0, DOUBLE)]:
+            answer = ask(*pair, runs=runs)
+            self.assertEqual((answer.type, answer.differing, answer.untyped // 8), (0, 0, 98))
+            self.assertIn("unknown type", answer.gap)
+            answer = ask(*pair, same_layout=True, runs=runs)
+            self.assertEqual((answer.type, answer.differing, answer.first // 8), (0, 1, 98))
+        answer = ask(raw("d", good) + raw("q", [7]), raw("d", good) + raw("q", [8]), runs=[(0, DOUBLE)])
+        self.assertEqual(answer.untyped, 99 * 8)
+
+    def test_nan_in_another_order_or_place(self):
+        for data in struct.pack(">3d", 1.5, NAN, 2.5), b"v1\n" + raw("d", [1.5, NAN]):
+            answer = ask(data)
+            self.assertEqual((answer.type, answer.gap), (0, "it has bytes of an unknown type"))
 
     def test_layouts(self):
         field = raw("d", ramp(24))
@@ -82,10 +104,11 @@ class Tests(unittest.TestCase):
                                (raw("d", [2]) + field, raw("d", [1]) + field, "whole numbers"),
                                (field + field, field, "384 bytes instead of 192"),
                                (netcdf(ramp(24), 2), netcdf(ramp(24), 1), "u[2,12] instead of u[1,24]")):
-            answer = ask(bad, good)
+            runs = [(0, DOUBLE)] if gap == "whole numbers" else []
+            answer = ask(bad, good, runs=runs)
             self.assertEqual(answer.differing, 0)
             self.assertIn(gap, answer.gap)
-            self.assertEqual(ask(bad, good, same_layout=True).differing, 1)
+            self.assertEqual(ask(bad, good, same_layout=True, runs=runs).differing, 1)
 
     def test_damage(self):
         self.assertIn("NetCDF file is damaged", ask(netcdf(ramp(99), 9)[:300]).gap)

@@ -1,6 +1,5 @@
 // Reduces a file to a few numbers, by which the results of several jobs are ranked.
 #include "replay/analyses/comparison/data_files/queries.h"
-#include "replay/analyses/comparison/data_files/raw_file.h"
 #include "replay/analyses/comparison/data_files/value_judge.h"
 
 namespace stopline::data_files {
@@ -41,20 +40,6 @@ Answer measureVariables(const Variables& all) {
         }
         mean.addTo(answer, name);
     }
-    return answer;
-}
-
-Answer measureRaw(const Request& request) {
-    MeanMagnitude mean;
-    RawFile(request.path).forEachPiece(0, [&mean](const RawPiece& piece) {
-        for (std::size_t at = 0; piece.type != Element::Type::None && at < piece.bytes.size();
-             at += widthOf(piece.type)) {
-            mean.add(piece.valueAt(at));
-        }
-        return true;
-    });
-    Answer answer;
-    mean.addTo(answer, {});
     return answer;
 }
 

@@ -14,6 +14,5 @@ namespace stopline::data_files {
 [[nodiscard]] Answer readRaw(const Request& request);
 
 [[nodiscard]] Answer measureVariables(const Variables& all);
-[[nodiscard]] Answer measureRaw(const Request& request);
 
 } // namespace stopline::data_files

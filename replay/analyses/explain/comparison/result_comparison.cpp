@@ -62,7 +62,6 @@ QString binaryDifferenceText(const QString& subject, const OutputDifference& dif
     if (!difference.data.mismatch.empty()) {
         return subject + u' ' + QString::fromStdString(difference.data.mismatch);
     }
-    // The type of raw bytes is a guess, so only a replay of the write can give the value.
     return u"%1 differs from byte %2 on"_s.arg(subject, QString::number(difference.position));
 }
 
@@ -206,30 +205,28 @@ Task<> ResultComparison::varyPeers(RankId rank, QString line) {
     co_return Unit{};
 }
 
-std::function<OutputComparison()> ResultComparison::comparisonOf(const QVector<RankId>& writers,
-                                                                 const OutputName& name,
-                                                                 const QByteArray& own) const {
-    if (name.stream != 0) {
-        return std::bind_front(&explain::GoodOutput::compare,
-                               m_good.ranks().at(writers.first()).streams.at(name.stream), own, m_rules);
-    }
+Task<OutputComparison> ResultComparison::compareStream(RankId rank, int stream, const QByteArray& own) const {
+    return Inquest::inBackground<OutputComparison>(std::bind_front(
+        &explain::GoodOutput::compare, m_good.ranks().at(rank).streams.at(stream), own, m_rules));
+}
+
+Task<OutputComparison> ResultComparison::compareFile(const QVector<RankId>& writers, const QString& goodName,
+                                                     TypedFile& own) const {
     // The replays may have used up their own time.
     const explain::FileRules rules{m_rules, m_tolerance,
                                    QDeadlineTimer(m_inquest.deadline.remainingTime() / 2)};
-    return std::bind_front(explain::compareFile, fromNative(own.toStdString()),
-                           m_good.goodFile(name.file, writers), rules);
+    return own.compare(m_good.goodFile(goodName, writers), rules);
 }
 
 Task<OutputComparison> ResultComparison::compareOutput(QVector<RankId> writers, OutputName name,
-                                                       QByteArray own) {
+                                                       Comparison compareOnce) {
     const auto variantsOf = [this](RankId one) { return m_good.ranks().at(one).variants; };
     constexpr unsigned kMostVariants = 6 * kVariations;
     OutputComparison found;
     for (qsizetype before = -1;;) {
         const RankId rank = std::ranges::min(writers, {}, variantsOf);
         const unsigned variants = variantsOf(rank);
-        const std::function<OutputComparison()> work = comparisonOf(writers, name, own);
-        found = co_await Inquest::inBackground(work);
+        found = co_await compareOnce();
         dropExpected(found, name);
         if (name.stream == 2 || (name.stream == 1 && m_messages.restart)) {
             found.doubt.clear();
@@ -301,7 +298,8 @@ Task<> ResultComparison::compareStreams(RankId rank) {
         }
         const QByteArray bytes = streams[stream] + output.unfinishedLine(rank, stream);
         const QVector<RankId> writers{rank};
-        const OutputComparison found = co_await compareOutput(writers, name, bytes);
+        const Comparison once = [&] { return compareStream(rank, stream, bytes); };
+        const OutputComparison found = co_await compareOutput(writers, name, once);
         if (!found.differences.isEmpty()) {
             m_found.push_back({rank, name, found.differences.first()});
         } else if (!found.doubt.isEmpty() && m_coverage.doubt.isEmpty()) {
@@ -395,8 +393,9 @@ Task<> ResultComparison::compareFiles() {
         OutputComparison found{
             .gap = obstacle, .doubt = u"the good run has not written it, or only through a child process"_s};
         if (obstacle.isEmpty() && !writers.isEmpty()) {
-            const QByteArray own = QByteArray::fromStdString(toNative(path));
-            found = co_await compareOutput(writers, goodName, own);
+            TypedFile own(m_inquest, path);
+            const Comparison once = [&] { return compareFile(writers, goodName.file, own); };
+            found = co_await compareOutput(writers, goodName, once);
             m_coverage.hasReadFile |= found.agreeing != 0;
         } else if (name.file.contains(u"__pycache__/")) {
             continue;
@@ -426,6 +425,11 @@ Task<> ResultComparison::compareFiles() {
         // In a repetition, bytes of an unknown type are often padding, addresses or tables in their order.
         if (!found.differences.isEmpty() && !(isRepetition() && hasUnknownType(found.differences.first()))) {
             m_found.push_back({writers.first(), name, found.differences.first()});
+            if (hasUnknownType(found.differences.first())) {
+                m_inquest.noteAbout(
+                    u"Only the bytes of %1 were compared, because no write tells a floating-point type for them"_s,
+                    name.file);
+            }
             if (found.differences.first().isReal() && !found.differences.first().isFaint()) {
                 co_return Unit{};
             }

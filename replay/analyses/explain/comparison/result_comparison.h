@@ -4,6 +4,7 @@
 #include "replay/analyses/comparison/report.h"
 #include "replay/analyses/explain/comparison/file_tally.h"
 #include "replay/analyses/explain/comparison/good_results.h"
+#include "replay/analyses/explain/comparison/typed_file.h"
 #include "replay/analyses/explain/inquest/inquest.h"
 #include "replay/analyses/explain/results/written_numbers.h"
 
@@ -63,6 +64,8 @@ class ResultComparison {
     [[nodiscard]] const Coverage& coverage() const { return m_coverage; }
 
   private:
+    using Comparison = std::function<Task<explain::OutputComparison>()>;
+
     Task<> compareStreams(RankId rank);
     Task<> compareFiles();
     /// `names` are files of the good run without a counterpart.
@@ -70,11 +73,13 @@ class ResultComparison {
     [[nodiscard]] QStringList filledGoodFiles() const;
     /// Returns why the files cannot be compared, or an empty text.
     Task<QString> loadAllRanks();
-    /// `own` has the bytes of a stream, or the path of a file.
-    [[nodiscard]] std::function<explain::OutputComparison()>
-    comparisonOf(const QVector<RankId>& writers, const OutputName& name, const QByteArray& own) const;
+    [[nodiscard]] Task<explain::OutputComparison> compareStream(RankId rank, int stream,
+                                                                const QByteArray& own) const;
+    [[nodiscard]] Task<explain::OutputComparison> compareFile(const QVector<RankId>& writers,
+                                                              const QString& goodName, TypedFile& own) const;
     /// Varies the good run until that explains no further difference.
-    Task<explain::OutputComparison> compareOutput(QVector<RankId> writers, OutputName name, QByteArray own);
+    Task<explain::OutputComparison> compareOutput(QVector<RankId> writers, OutputName name,
+                                                  Comparison compareOnce);
     Task<> varyPeers(RankId rank, QString line);
     void dropExpected(explain::OutputComparison& found, const OutputName& name);
     [[nodiscard]] bool isReduced(const explain::OutputDifference& difference) const;

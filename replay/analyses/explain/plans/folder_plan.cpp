@@ -103,8 +103,9 @@ class FolderComparison {
     Task<> compare(FolderPairs::Pair pair) {
         Columns timers;
         QString doubt;
+        TypedFile file(m_inquest, pair.path);
         for (;;) {
-            explain::OutputComparison found = co_await compareWithout(pair, timers);
+            explain::OutputComparison found = co_await compareWithout(file, pair.goodPath, timers);
             hasCompared = true;
             found.doubt = found.doubt.isEmpty() ? doubt : found.doubt;
             if (pair.isUneven && !found.differences.isEmpty()) {
@@ -141,15 +142,15 @@ class FolderComparison {
   private:
     using Columns = std::set<std::pair<QString, qsizetype>>; ///< with the patterns of their lines
 
-    Task<explain::OutputComparison> compareWithout(const FolderPairs::Pair& pair, const Columns& timers) {
+    Task<explain::OutputComparison> compareWithout(TypedFile& file, const QString& goodPath,
+                                                   const Columns& timers) {
         explain::FileRules rules = m_rules;
         rules.text.isExcused = [timers](const explain::OutputDifference& one) {
             return !timers.empty() && timers.contains({explain::patternOf(one.line), one.column});
         };
         explain::GoodFile good;
-        good.versions.push_back({QStringList(pair.goodPath)});
-        return Inquest::inBackground<explain::OutputComparison>(
-            std::bind_front(explain::compareFile, pair.path, good, rules));
+        good.versions.push_back({QStringList(goodPath)});
+        return file.compare(good, rules);
     }
 
     /// Keeps a result that counts as computed.

@@ -270,7 +270,7 @@ Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch&
     return coverage;
 }
 
-/// A constant NaN marks missing data, and the type of raw bytes is a guess. So the element counts only if the
+/// A constant NaN marks missing data, and raw bytes can have another type. So the element counts only if the
 /// run computes a NaN.
 Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written) {
     const NanList nans = co_await findFirstNans(inquest);

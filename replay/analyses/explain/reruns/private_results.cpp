@@ -38,10 +38,8 @@ QByteArray describeBinaryResult(const QString& path, const QString& copy, QDeadl
         explain::askAboutFile({data_files::Request::Kind::Measure, toNative(copy)}, deadline);
     QString text;
     for (const data_files::Element& one : answer.means) {
-        const QString name = QFileInfo(path).fileName();
-        text +=
-            u"mean magnitude of %1 = %2\n"_s.arg(one.name.empty() ? name : explain::elementText(name, one),
-                                                 QString::number(one.value, 'g', kDigits));
+        text += u"mean magnitude of %1 = %2\n"_s.arg(explain::elementText(QFileInfo(path).fileName(), one),
+                                                     QString::number(one.value, 'g', kDigits));
     }
     return text.isEmpty() ? endOfResultFile(copy) : text.toUtf8();
 }

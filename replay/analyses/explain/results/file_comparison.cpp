@@ -55,7 +55,8 @@ OutputComparison compareBinaryFile(const QString& path, const GoodFile& good, co
                                 .relative = rules.tolerance.relative,
                                 .absolute = rules.tolerance.absolute,
                                 .ranks = rules.text.ranks,
-                                .canVary = rules.canVary};
+                                .canVary = rules.canVary,
+                                .runs = rules.runs};
     for (std::size_t i = 1; i < good.versions.size(); ++i) {
         request.variants.push_back(toNative(good.versions[i].parts.first()));
     }
@@ -64,7 +65,8 @@ OutputComparison compareBinaryFile(const QString& path, const GoodFile& good, co
                            .agreeing = qsizetype(answer.agreeing),
                            .varying = qsizetype(answer.varying),
                            .gap = QString::fromStdString(answer.gap),
-                           .doubt = QString::fromStdString(answer.doubt)};
+                           .doubt = QString::fromStdString(answer.doubt),
+                           .untyped = answer.untyped};
     if (answer.differing != 0) {
         found.differences << OutputDifference{
             .kind = OutputDifference::Kind::Bytes, .position = qsizetype(answer.firstByte), .data = answer};

@@ -24,7 +24,9 @@ struct FileRules {
     OutputRules text;
     compare::Tolerance tolerance;
     QDeadlineTimer deadline;
-    bool canVary = true; ///< as in data_files::Request
+    // These two are as in data_files::Request.
+    bool canVary = true;
+    std::vector<data_files::RawRun> runs = {};
 
     [[nodiscard]] bool hasSameLayout() const { return text.pairing == OutputRules::Pairing::InOrder; }
 };

@@ -53,6 +53,7 @@ struct OutputComparison {
     QString gap = {};                           ///< why a file or a part of it was left out
     QString doubt = {};                         ///< a difference that may be harmless
     bool hasOtherBytes = false;                 ///< of a file
+    data_files::RawSpot untyped = {};           ///< as in data_files::Answer
 };
 
 class GoodOutput {

@@ -1,12 +1,14 @@
 #include "replay/analyses/explain/results/printed_numbers.h"
 
-#include "replay/analyses/explain/results/number_scanner.h"
+#include "gdbmi/source/number_scanner.h"
 
 #include <QRegularExpression>
 
 namespace stopline::explain {
 
 using namespace Qt::StringLiterals;
+using source::NumberField;
+using source::NumberScanner;
 
 QString patternOf(const QString& line) {
     const std::string bytes = line.toLatin1().toStdString(); // it keeps the positions

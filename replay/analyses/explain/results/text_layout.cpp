@@ -1,6 +1,6 @@
 #include "replay/analyses/explain/results/text_layout.h"
 
-#include "replay/analyses/explain/results/number_scanner.h"
+#include "gdbmi/source/number_scanner.h"
 #include "replay/analyses/explain/results/output_files.h"
 #include "replay/analyses/explain/results/printed_numbers.h"
 #include "replay/analyses/explain/results/text_lines.h"
@@ -11,6 +11,8 @@
 namespace stopline::explain {
 
 using namespace Qt::StringLiterals;
+using source::NumberField;
+using source::NumberScanner;
 
 namespace {
 

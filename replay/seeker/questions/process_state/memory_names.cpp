@@ -13,6 +13,23 @@ std::string typedName(AddressNamer& namer, const AddressNamer::Candidate& candid
     return isUntyped(candidate.element.variable.name) ? std::string() : namer.uniqueName(candidate.element);
 }
 
+/// A complex number counts as two real ones.
+Range realNumberAt(const TypedPath& path, Address address) {
+    if (!path.type || debuginfo::tagOf(*path.type) != DW_TAG_base_type) {
+        return {};
+    }
+    const auto encoding = debuginfo::constantOf(*path.type, DW_AT_encoding).value_or(0);
+    const auto parts = std::uint64_t(encoding == DW_ATE_complex_float ? 2 : 1);
+    const std::uint64_t bytes = debuginfo::sizeOf(*path.type).value_or(0) / parts;
+    const std::uint64_t offset = address - path.address;
+    if ((encoding != DW_ATE_float && encoding != DW_ATE_complex_float) ||
+        (bytes != sizeof(float) && bytes != sizeof(double)) || offset >= parts * bytes) {
+        return {};
+    }
+    const Address begin = address - offset % bytes;
+    return {.begin = begin, .end = begin + bytes};
+}
+
 /// Until then, a parallel region's shared variables can have its memory.
 bool isDeclaredLater(const Root& root, Address pc, debuginfo::ProcessImage& image) {
     const auto place = root.around.point.address != pc && !root.around.fortran
@@ -32,15 +49,18 @@ MemoryName nameVariable(AddressNamer& namer, debuginfo::ProcessImage& image, Add
         if (root.kind == Root::Kind::Frame && name.function.empty()) {
             name.function = root.function;
         } else if (root.kind == Root::Kind::Data && name.element.empty()) {
-            name.element = typedName(namer, namer.inRoot(i, address));
+            const AddressNamer::Candidate candidate = namer.inRoot(i, address);
+            name.element = typedName(namer, candidate);
+            name.real = realNumberAt(candidate.element.path, address);
         } else if (isUsersVariable(root) && !isDeclaredLater(root, pc, image)) {
             // A dummy argument yields to the caller's variable, whose declaration reserves the memory.
             Dwarf_Die variable = *root.variable;
-            name = {{},
-                    typedName(namer, namer.inRoot(i, address)),
-                    std::string(debuginfo::declaredFileOf(variable)),
-                    0,
-                    root.function};
+            const AddressNamer::Candidate candidate = namer.inRoot(i, address);
+            name = {.block = {},
+                    .element = typedName(namer, candidate),
+                    .file = std::string(debuginfo::declaredFileOf(variable)),
+                    .function = root.function,
+                    .real = realNumberAt(candidate.element.path, address)};
             dwarf_decl_line(&variable, &name.line);
             if (!root.elsewhere && debuginfo::tagOf(variable) == DW_TAG_variable) {
                 break;
@@ -61,11 +81,11 @@ class BlockName {
     void consider(AddressNamer& namer, const AddressNamer::Candidate& candidate, bool isPart = false) {
         VariableNames::Named pointer = candidate.element;
         pointer.variable.name = candidate.pointer;
-        MemoryName name{namer.uniqueName(pointer),
-                        typedName(namer, candidate),
-                        {},
-                        0,
-                        candidate.element.variable.function};
+        MemoryName name{.block = namer.uniqueName(pointer),
+                        .element = typedName(namer, candidate),
+                        .file = {},
+                        .function = candidate.element.variable.function,
+                        .real = realNumberAt(candidate.element.path, m_address)};
         isPart = isPart || candidate.start != m_block.begin;
         const unsigned flaws =
             (isPart ? 4U : 0U) + (name.element.empty() ? 2U : 0U) + (name.block == "this" ? 1U : 0U);

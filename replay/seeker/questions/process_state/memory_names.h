@@ -14,6 +14,7 @@ struct MemoryName {
     std::string file;    ///< of the declaration of a variable outside the heap, as the next one
     int line = 0;
     std::string function; ///< whose frame has that variable, or the variable that leads to the block
+    Range real = {};      ///< The memory of the float or double at the address, if the element is one.
 };
 
 /// The program's block in a chunk of malloc, which a checked replay surrounds with unused bytes.

@@ -27,7 +27,7 @@ Answer answerRequest(const Request& request) {
                        ? readVariable(request, *all)
                        : readRaw(request);
         case Request::Kind::Measure:
-            return all ? measureVariables(*all) : measureRaw(request);
+            return all ? measureVariables(*all) : Answer();
         }
         return {.gap = "stopline-files belongs to another version of Stopline"};
     } catch (const std::exception& error) {

@@ -1,10 +1,10 @@
-#include "replay/analyses/explain/results/number_scanner.h"
+#include "gdbmi/source/number_scanner.h"
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 
-namespace stopline::explain {
+namespace stopline::source {
 
 namespace {
 
@@ -147,4 +147,4 @@ std::optional<NumberField> NumberScanner::next() {
     return std::nullopt;
 }
 
-} // namespace stopline::explain
+} // namespace stopline::source

@@ -1,4 +1,4 @@
-// Splits a line of output into numbers, in the spellings of C and Fortran.
+// Splits a line of a program's input or output into numbers, in the spellings of C and Fortran.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace stopline::explain {
+namespace stopline::source {
 
 struct NumberField {
     enum class Kind : std::uint8_t {
@@ -28,23 +28,28 @@ struct NumberField {
     [[nodiscard]] double rounding() const;
 };
 
+/// The only reader of numbers in text that a program reads or writes. The caller owns the text, which must
+/// outlive the scanner and its fields. The fields come in ascending order and never overlap.
 class NumberScanner {
   public:
+    /// A line that has only numbers, commas and semicolons is read with decimal commas.
     explicit NumberScanner(std::string_view line);
+    NumberScanner(std::string_view text, char point) : m_line(text), m_point(point) {}
 
     /// Skips the digits inside a word.
     [[nodiscard]] std::optional<NumberField> next();
+    /// The field that begins exactly there, whatever precedes it.
+    [[nodiscard]] std::optional<NumberField> fieldAt(std::size_t begin) const;
 
   private:
     [[nodiscard]] char at(std::size_t index) const { return index < m_line.size() ? m_line[index] : '\0'; }
     [[nodiscard]] std::size_t endOfDigits(std::size_t index) const;
     [[nodiscard]] std::size_t endOfFraction(std::size_t first) const;
     [[nodiscard]] std::size_t endOfExponent(std::size_t index, bool hasPoint) const;
-    [[nodiscard]] std::optional<NumberField> fieldAt(std::size_t begin) const;
 
     std::string_view m_line;
     char m_point = '.';
     std::optional<NumberField> m_last;
 };
 
-} // namespace stopline::explain
+} // namespace stopline::source
