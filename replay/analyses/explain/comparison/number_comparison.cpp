@@ -9,7 +9,6 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 using parting::Run;
-using NumberKind = numbers::Request::Kind;
 
 namespace {
 
@@ -109,18 +108,16 @@ int NumberComparison::rankCount(Run run) const {
     return (run == Run::Bad ? m_inquest.timeline() : m_inquest.goodRun->recording().timeline()).rankCount();
 }
 
-numbers::Request NumberComparison::requestFor(NumberKind kind, Span span, Run run, RankId rank) const {
-    return {.kind = kind,
-            .fromEvent = m_meetings.eventOf(span.from, run, rank),
+numbers::Request NumberComparison::requestFor(Span span, Run run, RankId rank) const {
+    return {.fromEvent = m_meetings.eventOf(span.from, run, rank),
             .toEvent = m_meetings.eventOf(span.to, run, rank),
             .isCoarse = m_isCoarse};
 }
 
 Task<> NumberComparison::open(bool isRestart) {
     m_inquest.setActivity(u"comparing the numbers of both runs"_s);
-    const numbers::Request nothing{.kind = NumberKind::Stores, .fromEvent = 1, .toEvent = 1};
-    co_await m_inquest.get<std::vector<numbers::Stores>>(RankId(0), nothing,
-                                                         Run::Good); // this opens the good run
+    const auto nothing = questions::numberStores({.fromEvent = 1, .toEvent = 1});
+    co_await m_inquest.ask(RankId(0), nothing, Run::Good); // this opens the good run
     if (rankCount(Run::Good) > kMostComparedRanks) {
         co_return failure(u"computed numbers are compared only with a good run of up to %1 ranks"_s.arg(
             kMostComparedRanks));
@@ -157,11 +154,8 @@ Task<std::vector<SuspectNumber>> NumberComparison::sourcesOf(OriginChoice choice
 }
 
 Task<SuspectNumber> NumberComparison::sentBy(Sender sender, std::size_t bytes) {
-    const seek::OriginRequest query{.kind = seek::OriginRequest::Kind::SentValue,
-                                    .cell = {0, std::string(bytes, '\0')},
-                                    .sent = sender.element};
-    const seek::Answer answer = co_await m_inquest.ask(sender.rank, query);
-    const double value = realIn({0, answer.links.at(0).value});
+    const std::string sent = co_await m_inquest.ask(sender.rank, questions::sentValue(sender.element, bytes));
+    const double value = realIn({0, sent});
     co_return SuspectNumber{sender.rank, sender.element.event - 1, value};
 }
 
@@ -173,10 +167,10 @@ Task<std::size_t> NumberComparison::summarise(Span span, std::uint64_t mostOpera
     m_cutAfter.reset();
     for (int number = 0; number < rankCount(Run::Good); ++number) {
         const RankId rank(number);
-        numbers::Request request = requestFor(NumberKind::Summary, span, Run::Good, rank);
+        numbers::Request request = requestFor(span, Run::Good, rank);
         request.mostOperations = mostOperations / ranks;
         request.mostNumbers = kMostNumbers / ranks;
-        numbers::Summary summary = co_await m_inquest.get<numbers::Summary>(rank, request, Run::Good);
+        numbers::Summary summary = co_await m_inquest.ask(rank, questions::numberSummary(request), Run::Good);
         numbers::unite(m_known, std::move(summary.numbers));
         if (summary.cutAt != 0) {
             reached = std::min(reached, m_meetings.firstAfter(Run::Good, rank, summary.cutAt) - 1);
@@ -217,7 +211,7 @@ Task<WrongNumber> NumberComparison::strongestRoot(std::vector<SuspectNumber> sus
         std::vector<Task<numbers::Root>> tasks;
         for (const SuspectNumber& one :
              suspects | std::views::drop(first) | std::views::take(kMostComparedRanks)) {
-            numbers::Request request = requestFor(NumberKind::Root, m_span, Run::Bad, one.rank);
+            numbers::Request request = requestFor(m_span, Run::Bad, one.rank);
             if (one.event != 0 && (request.toEvent == 0 || one.event < request.toEvent)) {
                 request.toEvent = one.event + 1;
             }
@@ -225,7 +219,7 @@ Task<WrongNumber> NumberComparison::strongestRoot(std::vector<SuspectNumber> sus
             request.mostOperations = m_cutAfter.value_or(UINT64_MAX) / 2 / std::uint64_t(rankCount(Run::Bad));
             request.known = m_known;
             request.wanted = one.value;
-            tasks.push_back(m_inquest.get<numbers::Root>(one.rank, request));
+            tasks.push_back(m_inquest.ask(one.rank, questions::numberRoot(request)));
         }
         const std::vector<Result<numbers::Root>> roots = co_await allOf(tasks);
         for (std::size_t i = 0; i < roots.size(); ++i) {
@@ -290,12 +284,11 @@ Task<> NumberComparison::findCounterpart(WrongNumber& wrong) {
     const numbers::Execution& at = wrong.root.execution;
     const std::size_t next = m_meetings.firstAfter(Run::Bad, wrong.rank, at.spot.event);
     for (int number = 0; number < rankCount(Run::Good); ++number) {
-        numbers::Request request =
-            requestFor(NumberKind::Counterpart, {next - 1, next}, Run::Good, RankId(number));
+        numbers::Request request = requestFor({next - 1, next}, Run::Good, RankId(number));
         request.pattern = wrong.root.pattern;
         request.mostOperations = m_cutAfter.value_or(UINT64_MAX);
         const std::vector<numbers::Counterpart> found =
-            co_await m_inquest.get<std::vector<numbers::Counterpart>>(RankId(number), request, Run::Good);
+            co_await m_inquest.ask(RankId(number), questions::numberCounterparts(request), Run::Good);
         for (const numbers::Counterpart& one : found) {
             const numbers::Operation& good = one.execution.operation;
             STOPLINE_LOG("counterpart with score ", one.score, " at ", one.execution.spot.place(), ": ",
@@ -333,9 +326,9 @@ Task<std::vector<RareStore>> NumberComparison::findRareStores(Run run, RankId ra
     parting::Both<std::vector<numbers::Stores>> all;
     for (const Run each : parting::kRuns) {
         for (int number = 0; number < rankCount(each); ++number) {
-            const numbers::Request request = requestFor(NumberKind::Stores, span, each, RankId(number));
+            const numbers::Request request = requestFor(span, each, RankId(number));
             const std::vector<numbers::Stores> own =
-                co_await m_inquest.get<std::vector<numbers::Stores>>(RankId(number), request, each);
+                co_await m_inquest.ask(RankId(number), questions::numberStores(request), each);
             all[each].insert(all[each].end(), own.begin(), own.end());
         }
     }

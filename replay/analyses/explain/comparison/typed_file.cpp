@@ -1,7 +1,6 @@
 #include "replay/analyses/explain/comparison/typed_file.h"
 
 #include "replay/analyses/explain/plans/written_values.h"
-#include "replay/protocol/written_bytes.h"
 
 namespace stopline::replay {
 
@@ -31,9 +30,8 @@ Task<data_files::RawRun> TypedFile::findRun(data_files::RawSpot spot) {
     for (int number = 0; number < m_inquest.timeline().rankCount() && best.matchingBytes < allBytes;
          ++number) {
         const RankId rank(number);
-        const experiment::WrittenBytes request{.spot = spot, .endEvent = lastCallEvent(m_inquest, rank)};
-        const Result<experiment::WrittenType> own =
-            co_await attempt(m_inquest.get<experiment::WrittenType>(rank, request));
+        const auto question = questions::writtenType(spot, lastCallEvent(m_inquest, rank));
+        const Result<experiment::WrittenType> own = co_await attempt(m_inquest.ask(rank, question));
         if (own && own.value().matchingBytes > best.matchingBytes) {
             best = own.value();
         }

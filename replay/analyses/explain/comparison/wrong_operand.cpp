@@ -128,9 +128,9 @@ class WrongOperand {
 
     Task<std::string> dataOf(MessageIndex message) {
         const Sender sender = senderOf(m_inquest.timeline(), message);
-        const seek::CallDataRequest query{sender.element};
-        const seek::Answer answer = co_await m_inquest.ask(sender.rank, query);
-        std::string bytes = answer.parts.empty() ? std::string() : answer.parts.front().bytes;
+        const std::vector<seek::PayloadPart> parts =
+            co_await m_inquest.ask(sender.rank, questions::callData(sender.element));
+        std::string bytes = parts.empty() ? std::string() : parts.front().bytes;
         co_return bytes;
     }
 

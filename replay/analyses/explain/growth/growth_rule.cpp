@@ -121,9 +121,7 @@ class GrowthRule {
 
   private:
     Task<growth::Element> locate(const BlowUp& found, const growth::Sample& sample) {
-        const growth::Request request{
-            .kind = growth::Request::Kind::Element, .arrays = {found.array}, .sample = sample};
-        return m_inquest.get<growth::Element>(found.rank, request);
+        return m_inquest.ask(found.rank, questions::elementOf(found.array, sample));
     }
 
     Task<BlowUp> findBehind(Trail& trail) {
@@ -177,7 +175,8 @@ class GrowthRule {
         if (found.outerStep != 0 || found.isFromFirst || store.kind != seek::Link::Kind::Assigned) {
             co_return 0;
         }
-        const seek::ExecutedPlace place = co_await placeAt(m_inquest, store.rank, store.moment);
+        const seek::ExecutedPlace place =
+            co_await m_inquest.ask(store.rank, questions::placeAt(store.moment));
         QVector<SourceLocation> stack;
         for (const seek::SourceFrame& frame : place.stack) {
             stack.prepend(sourceOfPlace(frame));

@@ -23,17 +23,17 @@ bool goesRound(const Trail& trail) {
 }
 
 /// For the last link's own cell, and its operands that are still in memory.
-seek::Query arraysQuery(const Trail& trail) {
-    growth::Request request{growth::Request::Kind::Arrays, trail.end().moment};
+PastQuery<std::vector<growth::Array>> arraysQuery(const Trail& trail) {
+    std::vector<seek::Cell> cells;
     if (trail.end().kind == seek::Link::Kind::Assigned && trail.chain.kind == u"real") {
-        request.cells.push_back(trail.end().cell);
+        cells.push_back(trail.end().cell);
     }
     for (const OriginChoice& one : realOperands(trail)) {
         if (!one.isNameless && !isRound(one)) {
-            request.cells.push_back(one.scalar.cell);
+            cells.push_back(one.scalar.cell);
         }
     }
-    return request;
+    return questions::arraysHolding(cells, trail.end().moment);
 }
 
 /// Shrinking counts less: only a divisor does harm that way.
@@ -86,8 +86,7 @@ Task<Field> findField(Inquest& inquest, Trail& trail) {
         const OriginLink end = trail.end();
         if (end.kind >= seek::Link::Kind::Assigned && end.kind <= seek::Link::Kind::Computed &&
             (field.arrays.empty() || end.rank == field.rank)) {
-            const auto arrays =
-                co_await inquest.get<std::vector<growth::Array>>(end.rank, arraysQuery(trail));
+            const auto arrays = co_await inquest.ask(end.rank, arraysQuery(trail));
             field = field.arrays.empty() ? Field{end.rank, end.event} : field;
             links += arrays.empty() ? 0 : 1;
             for (const growth::Array& one : arrays) {

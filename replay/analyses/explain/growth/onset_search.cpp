@@ -84,15 +84,13 @@ class OnsetSearch {
     }
 
     Task<> survey(StepRange range) {
-        growth::Request request{m_arrays.empty() ? growth::Request::Kind::Messages
-                                                 : growth::Request::Kind::Survey};
-        request.arrays = m_arrays;
+        std::vector<std::uint64_t> events;
         m_stride = strideFor(range);
         m_steps.clear();
         for (std::uint32_t step = range.first; step < range.last + m_stride; step += m_stride) {
-            request.events.push_back(eventAfter(m_steps.emplace_back(std::min(step, range.last))));
+            events.push_back(eventAfter(m_steps.emplace_back(std::min(step, range.last))));
         }
-        m_survey = co_await m_inquest.get<growth::Survey>(steps().rank(), request);
+        m_survey = co_await m_inquest.ask(steps().rank(), questions::survey(m_arrays, events));
         co_return Unit{};
     }
 

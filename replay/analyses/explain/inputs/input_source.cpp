@@ -46,11 +46,10 @@ Step earliestStepOf(const Trail& trail) {
 Task<growth::Element> staticVariableOf(Inquest& inquest, const OriginChoice& choice) {
     const seek::Cell& cell = choice.query.cell;
     const double value = choice.scalar.text().toDouble();
-    const growth::Request request{
-        .kind = growth::Request::Kind::Element,
-        .arrays = {{cell.address, cell.bytes.size(), cell.bytes.size() == sizeof(float)}},
-        .sample = {.change = std::abs(value), .value = value, .call = choice.query.mark.calls + 1}};
-    return inquest.get<growth::Element>(choice.rank, request);
+    const growth::Array array{cell.address, cell.bytes.size(), cell.bytes.size() == sizeof(float)};
+    const growth::Sample sample{
+        .change = std::abs(value), .value = value, .call = choice.query.mark.calls + 1};
+    return inquest.ask(choice.rank, questions::elementOf(array, sample));
 }
 
 /// Searches breadth first from some operands to the inputs.

@@ -35,8 +35,7 @@ Task<const KeyCatalog*> JobInputs::keys(Inquest& inquest) {
     if (!m_keys) {
         seek::ProgramFiles program;
         if (std::ranges::any_of(m_files, &InputFile::hasSettings)) {
-            const seek::Query query = pathQuery({seek::PathRequest::Kind::Files});
-            program = co_await inquest.get<seek::ProgramFiles>(RankId(0), query);
+            program = co_await inquest.ask(RankId(0), questions::programFiles());
         }
         const std::function<KeyCatalog()> read = [inputs = m_files, program] {
             return KeyCatalog(inputs, program.sources);

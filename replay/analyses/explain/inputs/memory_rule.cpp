@@ -16,21 +16,19 @@ namespace {
 
 /// No rank of a killed job can go back, but its checkpoints still answer.
 template <typename T>
-Task<T> askAboutMemory(Inquest& inquest, RankId rank, inputs::Request::Kind kind) {
+Task<T> askAboutMemory(Inquest& inquest, RankId rank, PastQuery<T> question) {
     if (!inquest.session.run.hasAgent(rank)) {
         co_return failure(rankSentence(rank, "has left no checkpoints, so its memory was not examined"));
     }
     co_await attempt(inquest.beginQueries());
-    const seek::Query query = inputs::Request{kind};
-    const seek::Answer answer = co_await inquest.session.queries.ask(rank, query);
-    co_return answer.result.as<T>().value_or(T());
+    const Answered<T> answer = co_await inquest.session.queries.answer(rank, question);
+    co_return answer.value;
 }
 
 /// Adds a fact if the memory has grown, and returns the increase.
 Task<std::uint64_t> addFootprints(Inquest& inquest, RankId rank) {
     constexpr std::uint64_t kLeastGrowth = 16 << 20;
-    const auto footprints = co_await askAboutMemory<std::vector<inputs::Footprint>>(
-        inquest, rank, inputs::Request::Kind::Footprints);
+    const auto footprints = co_await askAboutMemory(inquest, rank, questions::footprints());
     if (footprints.empty() || footprints.back().allocated < kLeastGrowth) {
         co_return std::uint64_t{0};
     }
@@ -64,8 +62,7 @@ Task<> blameGrowingAllocation(Inquest& inquest, RankId rank, std::uint64_t growt
     if (found) {
         co_return Unit{};
     }
-    const auto kept =
-        co_await askAboutMemory<inputs::KeptBlocks>(inquest, rank, inputs::Request::Kind::KeptBlocks);
+    const auto kept = co_await askAboutMemory(inquest, rank, questions::keptBlocks());
     // At that rate, the blocks must account for much of the growth.
     if (kept.stack.empty() || kept.count < 2 || double(kept.bytes) / kept.share < double(growth) / 4) {
         inquest.note(u"No allocation was found whose blocks pile up"_s);
@@ -156,8 +153,7 @@ Task<> explainFailedAllocation(Inquest& inquest, RankId rank, const inputs::Fail
 }
 
 Task<> findAllocation(Inquest& inquest, RankId rank, inputs::FailedAllocation& failed) {
-    const seek::Query query = inputs::Request{inputs::Request::Kind::Allocation};
-    failed = co_await inquest.get<inputs::FailedAllocation>(rank, query);
+    failed = co_await inquest.ask(rank, questions::failedAllocation());
     co_return Unit{};
 }
 

@@ -46,9 +46,8 @@ Task<> examineLastRead(Inquest& inquest, const JobInputs& known) {
     using Kind = inputs::LastRead::Kind;
     static const QRegularExpression kFortranInput(uR"((^|[\d)])\s*(read|open)\s*[(*])"_s,
                                                   QRegularExpression::CaseInsensitiveOption);
-    const seek::Query query = inputs::Request{inputs::Request::Kind::LastRead};
     const RankId rank = inquest.ending.failed.value().rank;
-    inputs::LastRead read = co_await inquest.get<inputs::LastRead>(rank, query);
+    inputs::LastRead read = co_await inquest.ask(rank, questions::lastRead());
     if (read.kind == Kind::None) {
         co_return Unit{};
     }

@@ -14,7 +14,7 @@ namespace {
 
 Task<CallStack> stackOfStep(Inquest& inquest, const explain::Step& step) {
     if (step.moment) {
-        const seek::ExecutedPlace place = co_await placeAt(inquest, step.rank, *step.moment);
+        const seek::ExecutedPlace place = co_await inquest.ask(step.rank, questions::placeAt(*step.moment));
         CallStack stack;
         for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
             stack.push_back(
@@ -30,10 +30,9 @@ Task<CallStack> stackOfStep(Inquest& inquest, const explain::Step& step) {
     if (!call || !recorded.empty()) {
         co_return recorded;
     }
-    seek::CallStackRequest query;
-    query.event = timeline.call(*call).begin.value();
-    const seek::Answer answer = co_await inquest.ask(step.rank, query);
-    co_return inquest.session.findings->stackAt(step.rank, answer.stack);
+    const auto question = questions::callStack(timeline.call(*call).begin.value());
+    const std::vector<seek::Address> stack = co_await inquest.ask(step.rank, question);
+    co_return inquest.session.findings->stackAt(step.rank, stack);
 }
 
 Task<> readCallers(Inquest& inquest) {

@@ -40,9 +40,9 @@ Task<bool> isMultipliedByZero(Inquest& inquest, const OriginChoice& value, const
     if (user.pc == 0 || !value.scalar.isFinite() || value.query.kind != seek::OriginRequest::Kind::Operand) {
         co_return false;
     }
-    const seek::Query query = dependences::Request{.read = {user.moment}, .factor = value.scalar.cell.bytes};
-    const Result<seek::Answer> answer = co_await attempt(inquest.ask(value.rank, query));
-    co_return answer&& answer.value().result.as<bool>().value_or(false);
+    const auto question = questions::multipliesByZero(user.moment, value.scalar.cell.bytes);
+    const Result<bool> answer = co_await attempt(inquest.ask(value.rank, question));
+    co_return answer.ok() && answer.value();
 }
 
 QString dependenceRoleText(const dependences::Statement& statement) {
@@ -98,9 +98,8 @@ void DependenceGraph::openOperands(const End& end) {
 }
 
 Task<OriginChoice> DependenceGraph::choiceAt(RankId rank, dependences::Place place) {
-    const seek::Query query = dependences::Request{.read = place};
-    const seek::Answer answer = co_await m_inquest.ask(rank, query);
-    const seek::Cell cell{place.address, answer.result.as<std::string>().value_or(std::string())};
+    const std::string bytes = co_await m_inquest.ask(rank, questions::bytesAt(place));
+    const seek::Cell cell{place.address, bytes};
     co_return valueAt(rank, place.moment, cell, place.real, u"*"_s);
 }
 
@@ -164,16 +163,15 @@ Task<> DependenceGraph::follow(Open value) {
 }
 
 Task<> DependenceGraph::sweep(RankId rank, std::vector<End> ends) {
-    dependences::Request request;
+    std::vector<dependences::Seed> seeds;
     std::vector<std::uint32_t> numbers; // of the answer's statements
     for (const End& end : ends) {
-        request.seeds.push_back(seedOf(end.trail, end.path).value());
-        request.seeds.back().path.distance -=
-            end.path.distance > 0 ? 1 : 0; // the record has the link's line again
+        seeds.push_back(seedOf(end.trail, end.path).value());
+        seeds.back().path.distance -= end.path.distance > 0 ? 1 : 0; // the record has the link's line again
         numbers.push_back(end.path.reader);
     }
     const Result<dependences::Graph> answer =
-        co_await attempt(m_inquest.get<dependences::Graph>(rank, request));
+        co_await attempt(m_inquest.ask(rank, questions::dependenceGraph(seeds)));
     if (!answer || answer.value().unswept.size() == ends.size()) {
         m_unrecordable.insert(rank);
         std::ranges::for_each(ends, [this](const End& one) { openOperands(one); });

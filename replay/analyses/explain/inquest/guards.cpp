@@ -6,16 +6,6 @@
 
 namespace stopline::replay {
 
-seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark, EventIndex call) {
-    seek::PathRequest atCall = request;
-    atCall.call = call.value();
-    return {atCall, mark};
-}
-
-Task<seek::ExecutedPlace> placeAt(Inquest& inquest, RankId rank, const seek::Mark& moment) {
-    return inquest.get<seek::ExecutedPlace>(rank, pathQuery({seek::PathRequest::Kind::Place}, moment));
-}
-
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
                                   std::uint64_t event, bool eachOnce) {
     constexpr std::size_t kMostGuards = 16;
@@ -23,11 +13,10 @@ Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& p
     for (const seek::SourceFrame& frame : place.stack) {
         request.lines.push_back({frame.file, frame.line, frame.line});
     }
-    const seek::Path path = co_await inquest.get<seek::Path>(rank, request);
+    const seek::Path path = co_await inquest.ask(rank, questions::path(request));
     const std::vector<quint16> sequence = parting::sequenceOf(path);
     std::vector<Guard> guards;
     std::set<quint16> seen;
-    request.kind = seek::PathRequest::Kind::Branch;
     for (request.index = sequence.size(); request.index-- > 0 && (eachOnce || guards.size() < kMostGuards);) {
         if (eachOnce && !seen.insert(sequence[request.index]).second) {
             continue;
@@ -38,7 +27,7 @@ Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& p
 }
 
 Task<std::vector<Guard>> guardsBefore(Inquest& inquest, RankId rank, seek::Mark moment, std::size_t most) {
-    const seek::ExecutedPlace place = co_await placeAt(inquest, rank, moment);
+    const seek::ExecutedPlace place = co_await inquest.ask(rank, questions::placeAt(moment));
     std::vector<Guard> guards = co_await guardsOf(inquest, place, rank, place.stretch.event, true);
     guards.resize(std::min(guards.size(), most));
     co_return guards;
@@ -47,11 +36,11 @@ Task<std::vector<Guard>> guardsBefore(Inquest& inquest, RankId rank, seek::Mark 
 Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard) {
     const std::pair key(guard.rank, wire::encode(guard.request));
     if (!inquest.branchMoments.contains(key)) { // each search replays from a checkpoint
-        const seek::Answer answer = co_await inquest.ask(guard.rank, guard.request);
-        if (answer.spot.pc == 0) {
+        const seek::Spot branch = co_await inquest.ask(guard.rank, questions::branchOfPath(guard.request));
+        if (branch.pc == 0) {
             co_return failure(rankSentence(guard.rank, "takes other branches in each replay"));
         }
-        inquest.branchMoments[key] = answer.spot.moment;
+        inquest.branchMoments[key] = branch.moment;
     }
     co_return inquest.branchMoments.at(key);
 }

@@ -14,10 +14,6 @@ struct Guard {
     [[nodiscard]] bool leadsAway() const { return decision.way == 0; }
 };
 
-[[nodiscard]] seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark = {},
-                                    EventIndex call = EventIndex(0));
-/// The instruction at a moment, with its stack.
-Task<seek::ExecutedPlace> placeAt(Inquest& inquest, RankId rank, const seek::Mark& moment);
 /// The last ones between the rank's `event` and its next one, the latest first.
 /// `eachOnce` leaves out repetitions, so that a loop does not hide the branches around it.
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,

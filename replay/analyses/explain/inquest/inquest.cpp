@@ -187,16 +187,6 @@ Task<> Inquest::orNote(Task<> task, QStringView prefix) {
     co_return Unit{};
 }
 
-Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query, parting::Run run) {
-    co_await beginQueries();
-    if (run == parting::Run::Good) {
-        co_return co_await goodRun->ask(rank, query);
-    }
-    seek::Answer answer = co_await session.queries.ask(rank, query);
-    noteDoubts(rank, answer.doubts);
-    co_return std::move(answer);
-}
-
 Task<experiment::Trial> Inquest::test(RankId rank, const experiment::Request& experiment) {
     co_await beginQueries();
     co_return co_await session.queries.test(rank, experiment);

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/analyses/explain/explain_request.h"
+#include "replay/analyses/explain/inquest/analysis_questions.h"
 #include "replay/analyses/explain/inquest/ending.h"
 #include "replay/analyses/session/api/comparison_api.h"
 #include "replay/analyses/session/api/good_replays.h"
@@ -117,14 +118,19 @@ class Inquest {
     Task<> within(double share, Task<> task);
     /// The task's error becomes a note after this prefix, and the plan goes on.
     Task<> orNote(Task<> task, QStringView prefix = {});
-    /// The answer's error ends the task.
-    Task<seek::Answer> ask(RankId rank, seek::Query query, parting::Run run = parting::Run::Bad);
+    /// Puts one of the `questions` to a rank, and notes the doubts about the examined run. The rank's error
+    /// ends the task.
     template <typename T>
-    Task<T> get(RankId rank, seek::Query query, parting::Run run = parting::Run::Bad) {
-        const seek::Answer answer = co_await ask(rank, std::move(query), run);
-        std::optional<T> data = answer.result.as<T>();
-        co_return data ? Result<T>(*std::move(data))
-                       : failure(rankSentence(rank, "sent an answer that cannot be read"));
+    Task<T> ask(RankId rank, PastQuery<T> question, parting::Run run = parting::Run::Bad) {
+        co_await beginQueries();
+        Task<Answered<T>> asking = run == parting::Run::Good
+                                       ? askGoodRun(rank, std::move(question))
+                                       : session.queries.answer(rank, std::move(question));
+        Answered<T> answer = co_await asking;
+        if (run == parting::Run::Bad) {
+            noteDoubts(rank, answer.doubts);
+        }
+        co_return Result<T>(std::move(answer.value));
     }
     /// An experiment that cannot be made has lost outcomes.
     Task<experiment::Trial> test(RankId rank, const experiment::Request& experiment);
@@ -164,6 +170,11 @@ class Inquest {
     bool skipsScript(const SourceLocation& location);
 
   private:
+    template <typename T>
+    Task<Answered<T>> askGoodRun(RankId rank, PastQuery<T> question) {
+        const seek::Answer reply = co_await goodRun->ask(rank, question.query());
+        co_return question.read(rank, reply);
+    }
     Task<> holdOperation();
     void announceFacts() const;
 

@@ -1,6 +1,5 @@
 #include "replay/analyses/explain/inquest/reasons.h"
 
-#include "replay/analyses/explain/inquest/guards.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
 
@@ -17,8 +16,7 @@ Task<seek::LineReasons> askWhy(Inquest& inquest, RankId rank, seek::SourceFrame 
                                seek::Mark mark) {
     range.exited = range.to.before != 0;
     const seek::WhyRequest request{range, line.file, line.line};
-    const seek::Query query{request, mark};
-    seek::LineReasons reasons = co_await inquest.get<seek::LineReasons>(rank, query);
+    seek::LineReasons reasons = co_await inquest.ask(rank, questions::why(request, mark));
     std::erase_if(reasons.outcomes, [](const seek::BranchOutcome& one) { return one.spot.pc == 0; });
     co_return reasons;
 }
@@ -45,15 +43,13 @@ Task<seek::SourceStack> stackOfCall(Inquest& inquest, CallRef call) {
         const seek::ScanRange range{.from = previous ? borderAt(timeline, *previous) : seek::ScanBorder(),
                                     .to = borderAt(timeline, call),
                                     .exited = true};
-        const seek::Query query = seek::PythonStacksRequest{range};
-        const seek::CallList calls = co_await inquest.get<seek::CallList>(call.rank, query);
+        const seek::CallList calls = co_await inquest.ask(call.rank, questions::pythonCalls(range));
         if (calls.events.empty() || calls.events.back() != begin.value()) {
             co_return failure(rankSentence(call.rank, "has no Python stack at that call"));
         }
         co_return calls.stacks.at(calls.stackNumbers.back());
     }
-    const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, {}, begin);
-    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(call.rank, query);
+    const seek::ExecutedPlace place = co_await inquest.ask(call.rank, questions::placeOfCall(begin.value()));
     co_return place.stack;
 }
 

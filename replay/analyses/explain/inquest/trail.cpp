@@ -190,14 +190,10 @@ QStringList commandsForOutput(const QString& text, const QString& where) {
 
 Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequest line, QString number,
                                  parting::Run run) {
-    const seek::Answer statement = co_await inquest.ask(rank, line, run);
-    const seek::Query query = experiment::Request{experiment::Request::Kind::Printed,
-                                                  {.value = number.toStdString()},
-                                                  {statement.spot.moment},
-                                                  seek::Address(line.stream)};
-    const seek::Answer answer = co_await inquest.ask(rank, query, run);
-    PrintedValue printed =
-        PrintedValue::of(inquest, rank, answer.computation.operands.at(0), statement.spot, number);
+    const seek::Spot statement = co_await inquest.ask(rank, questions::printingStatement(line), run);
+    const auto question = questions::printedOperand(statement.moment, number.toStdString(), line.stream);
+    const seek::Operand operand = co_await inquest.ask(rank, question, run);
+    PrintedValue printed = PrintedValue::of(inquest, rank, operand, statement, number);
     const QString nth = line.occurrence != 0 ? u"%1 "_s.arg(line.occurrence) : QString();
     printed.commands =
         commandsForOutput(QString::fromStdString(line.text), nth + u"rank "_s + rankText(rank));

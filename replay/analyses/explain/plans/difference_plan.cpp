@@ -720,11 +720,12 @@ class DifferencePlan {
 
     Task<> showPrintingStatement() {
         const seek::OutputRequest query = co_await queryForSymptom();
-        const seek::Answer answer = co_await m_inquest.ask(m_symptom->rank, query);
+        const seek::Spot statement =
+            co_await m_inquest.ask(m_symptom->rank, questions::printingStatement(query));
         const QStringList commands =
             commandsForOutput(m_symptom->difference.line, u"rank "_s + rankText(m_symptom->rank));
         m_inquest.addLead(u"This statement prints the differing result."_s, commands.mid(0, 1))
-            .add(m_inquest.stepAt(m_symptom->rank, answer.spot, Step::Role::Effect,
+            .add(m_inquest.stepAt(m_symptom->rank, statement, Step::Role::Effect,
                                   m_symptom->difference.line.simplified()));
         co_return Unit{};
     }

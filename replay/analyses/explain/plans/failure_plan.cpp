@@ -214,8 +214,7 @@ Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const see
 
 /// Adds a caught exception as a fact, and returns its place.
 Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::ExecutedPlace& failed) {
-    const seek::Query query = pathQuery({seek::PathRequest::Kind::Throw}, failed.moment);
-    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(rank, query);
+    const seek::ExecutedPlace place = co_await inquest.ask(rank, questions::placeOfThrow(failed.moment));
     explain::Fact fact{explain::Fact::Kind::Throw,
                        u"Shortly before, rank %1 has thrown a C++ exception here:"_s.arg(rankText(rank))};
     for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
@@ -232,9 +231,8 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
     co_await inquest.beginQueries();
     if (view.phase == RankPhase::Stopped) {
         const Mark stop = co_await inquest.session.queries.presentMark(view.rank);
-        const seek::Query query = pathQuery({seek::PathRequest::Kind::Stop}, stop);
-        const Result<seek::ExecutedPlace> place =
-            co_await attempt(inquest.get<seek::ExecutedPlace>(view.rank, query));
+        const auto question = questions::placeOfStop(stop);
+        const Result<seek::ExecutedPlace> place = co_await attempt(inquest.ask(view.rank, question));
         if (place || view.why != StopWhy::ExitNoFinalize) {
             co_return place;
         }
@@ -242,22 +240,22 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
     // The last lines can be those of a runtime library, which a replay does not print.
     constexpr std::size_t kMostLines = 4;
     const OutputLog& output = inquest.session.queries.output();
-    std::vector<seek::Query> queries;
+    std::vector<PastQuery<seek::Spot>> queries;
     for (std::size_t i = output.lines().size(); i-- > 0 && queries.size() < kMostLines;) {
         const auto& printed = output.lines()[i];
         if (printed.rank == view.rank && !printed.text.trimmed().isEmpty() && !printed.text.startsWith('#') &&
             !printed.text.startsWith("\tat ")) {
             const seek::OutputRequest query = co_await output.queryFor(i);
-            queries.emplace_back(query);
+            queries.push_back(questions::printingStatement(query));
         }
     }
-    queries.emplace_back(seek::LastLineRequest());
-    Result<seek::Answer> found = failure(u"no place"_s);
+    queries.push_back(questions::lastLine());
+    Result<seek::Spot> found = failure(u"no place"_s);
     for (std::size_t i = 0; i < queries.size() && !found; ++i) {
         found = co_await attempt(inquest.ask(view.rank, queries[i]));
     }
-    const seek::Answer line = co_await found;
-    co_return co_await placeAt(inquest, view.rank, line.spot.moment);
+    const seek::Spot line = co_await found;
+    co_return co_await inquest.ask(view.rank, questions::placeAt(line.moment));
 }
 
 constexpr int kSearchesPerInput = 4;

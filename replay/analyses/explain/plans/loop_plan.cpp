@@ -18,7 +18,7 @@ struct RankLoop {
 /// A rank outside MPI is examined between its calls first.
 Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
     constexpr std::uint64_t kRecentEvents = 2000;
-    experiment::Request request{experiment::Request::Kind::Loop};
+    experiment::Request request;
     if (callsMpi) {
         const std::uint64_t last = inquest.timeline().lastEvent(rank).value();
         request.witness.sent.event = (last - std::min(last / 2, kRecentEvents)) | 1;
@@ -30,7 +30,7 @@ Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
         request.witness.moment = seek::Mark{stop.calls};
         request.until = stop.stops.back().pc;
     }
-    const experiment::Loop loop = co_await inquest.get<experiment::Loop>(rank, request);
+    const experiment::Loop loop = co_await inquest.ask(rank, questions::loop(request));
     co_return RankLoop{rank, loop, callsMpi};
 }
 
@@ -104,14 +104,13 @@ QString suspicionOf(const RankLoop& found, const LoopProgress& progress) {
 
 /// The branch that keeps the loop from changing the only variable of its condition.
 Task<> addSkippedUpdate(Inquest& inquest, explain::Verdict& verdict, OriginChoice variable, seek::Mark from) {
-    const experiment::Request request{experiment::Request::Kind::SkippedStores,
-                                      {experiment::Change::Kind::Store, from, variable.query.cell},
-                                      {variable.query.mark}};
-    const seek::Answer answer = co_await inquest.ask(variable.rank, request);
-    if (answer.links.size() == 2) {
+    const experiment::Change store{experiment::Change::Kind::Store, from, variable.query.cell};
+    const std::vector<SkippedStore> skipped =
+        co_await inquest.ask(variable.rank, questions::skippedStores(store, variable.query.mark));
+    if (skipped.size() == 1) {
         const Step branch =
-            inquest.stepAt(variable.rank, answer.links[0].spot, Step::Role::Input,
-                           u"skips the assignment in line %1"_s.arg(answer.links[1].spot.line));
+            inquest.stepAt(variable.rank, skipped.front().branch, Step::Role::Input,
+                           u"skips the assignment in line %1"_s.arg(skipped.front().store.line));
         verdict.claim += u" `%1` stays %2, because the branch at %3 skips its assignment."_s.arg(
             variable.scalar.expression, variable.scalar.text(), lineText(branch.location));
         verdict.add(branch);

@@ -60,12 +60,10 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
         std::ranges::count_if(trail.chain.links, isHere) < visits) {
         co_return false;
     }
-    const seek::Query query = experiment::Request{experiment::Request::Kind::FirstBadStore,
-                                                  trail.changeOfStore({}),
-                                                  {},
-                                                  trail.chain.answer.links.back().spot.pc};
-    const Result<seek::Answer> answer = co_await attempt(inquest.ask(end.rank, query));
-    const seek::Link first = answer ? answer.value().links.at(0) : seek::Link();
+    const auto question =
+        questions::firstBadStore(trail.changeOfStore({}), trail.chain.answer.links.back().spot.pc);
+    const Result<seek::Link> found = co_await attempt(inquest.ask(end.rank, question));
+    const seek::Link first = found ? found.value() : seek::Link();
     if (first.spot.pc == 0 || first.spot.event + kFewEvents / 4 > end.event.value()) {
         visits *= 2;
         co_return false;

@@ -117,13 +117,13 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
     co_await inquest.beginQueries();
     const OutputLog::Source source = co_await inquest.session.queries.output().sourceOf(line.line);
     line.rank = source.rank;
-    const seek::Answer printed = co_await inquest.ask(line.rank, source.query);
+    const seek::Spot printed = co_await inquest.ask(line.rank, questions::printingStatement(source.query));
     const Timeline& timeline = inquest.timeline();
     const std::uint64_t last = std::min<std::uint64_t>(timeline.lastEvent(line.rank).value(), kMostEvents);
     for (std::uint64_t event = timeline.firstEvent(line.rank).value(); event <= last; ++event) {
         const auto call = timeline.callAt(line.rank, EventIndex(event));
         if (call && movesResults(detailsOf(timeline, *call).function)) {
-            if (event > printed.spot.event) {
+            if (event > printed.event) {
                 co_return true;
             }
             break;
@@ -138,7 +138,7 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
             start = std::min(start, other.steps->bounds(1).first);
         }
     }
-    co_return printed.spot.event < start.value();
+    co_return printed.event < start.value();
 }
 
 Task<NanList> findFirstNans(Inquest& inquest) {

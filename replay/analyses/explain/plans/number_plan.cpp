@@ -31,15 +31,14 @@ Task<bool> stateAgeOfCopy(Inquest& inquest, const DependenceGraph::Bridge& bridg
         bridge.path.distance > kNear) {
         co_return false;
     }
-    experiment::Request request{
-        experiment::Request::Kind::NextStore, trail.changeOfStore({}), {}, bridge.user.pc};
-    request.change.event = sent->event.value() + 1 + bridge.user.event - sent[-1].event.value();
-    const Result<seek::Answer> answer = co_await attempt(inquest.ask(trail.end().rank, request));
-    if (!answer || answer.value().links.empty() ||
-        answer.value().links.front().spot.event <= sent->event.value()) {
+    experiment::Change change = trail.changeOfStore({});
+    change.event = sent->event.value() + 1 + bridge.user.event - sent[-1].event.value();
+    const Result<std::optional<seek::Link>> next =
+        co_await attempt(inquest.ask(trail.end().rank, questions::nextStore(change, bridge.user.pc)));
+    if (!next || !next.value() || next.value()->spot.event <= sent->event.value()) {
         co_return false;
     }
-    const seek::Link& store = answer.value().links.front();
+    const seek::Link& store = *next.value();
     explain::Verdict& verdict = inquest.addObservation(
         u"This statement reads a received copy whose owner has changed the value since the last exchange. The older value can be intended."_s,
         {u"origin EXPRESSION"_s, u"writes EXPRESSION"_s});

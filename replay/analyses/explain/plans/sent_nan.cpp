@@ -32,9 +32,9 @@ std::optional<seek::Cell> firstNanOfPart(const seek::PayloadPart& part) {
 
 Task<PrintedValue> locateSentNan(Inquest& inquest, CallRef call) {
     Sender sender{call.rank, {.event = inquest.timeline().call(call).begin.value()}};
-    const seek::Query query = seek::CallDataRequest{sender.element};
-    const seek::Answer answer = co_await inquest.ask(call.rank, query);
-    for (const seek::PayloadPart& part : answer.parts) {
+    const std::vector<seek::PayloadPart> parts =
+        co_await inquest.ask(call.rank, questions::callData(sender.element));
+    for (const seek::PayloadPart& part : parts) {
         if (const std::optional<seek::Cell> nan = firstNanOfPart(part)) {
             sender.element.offset = nan->address;
             const Scalar scalar{u"the sent number"_s, u"real"_s, {.bytes = nan->bytes}};

@@ -219,14 +219,13 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
         co_return Unit{};
     }
     inquest.setActivity(u"looking for a skipped assignment"_s);
-    const seek::Query query = experiment::Request{
-        experiment::Request::Kind::SkippedStores, trail.changeOfStore({}), {seek::Mark{trail.readIn}}};
-    const Result<seek::Answer> answer = co_await attempt(inquest.ask(end.rank, query));
-    const std::vector<seek::Link> links = answer ? answer.value().links : std::vector<seek::Link>();
+    const auto question = questions::skippedStores(trail.changeOfStore({}), seek::Mark{trail.readIn});
+    const Result<std::vector<SkippedStore>> found = co_await attempt(inquest.ask(end.rank, question));
+    const std::vector<SkippedStore> skipped = found ? found.value() : std::vector<SkippedStore>();
     std::vector<std::pair<std::size_t, QString>> cures;
-    for (std::size_t i = 0; i + 1 < links.size(); i += 2) {
+    for (std::size_t i = 0; i < skipped.size(); ++i) {
         experiment::Request request = cure.request;
-        request.change = {experiment::Change::Kind::Branch, links[i].spot.moment};
+        request.change = {experiment::Change::Kind::Branch, skipped[i].branch.moment};
         const experiment::Trial trial = co_await inquest.test(end.rank, request);
         if (const QString success = cure.judge(trial); !success.isEmpty()) {
             cures.emplace_back(i, success);
@@ -234,7 +233,7 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
     }
     cures.resize(std::min<std::size_t>(cures.size(), 2));
     for (const auto& [i, success] : cures) {
-        const QString store = lineText(sourceOfPlace(links[i + 1].spot));
+        const QString store = lineText(sourceOfPlace(skipped[i].store));
         // The experiment cannot tell whether the assignment or the use was meant to be skipped.
         explain::Verdict verdict{
             .claim =
@@ -244,7 +243,7 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
                 u"In a replay that makes the assignment, rank %1 %2."_s.arg(rankText(end.rank), success),
             .blame = Blame::Either,
             .commands = {u"why %1 rank %2"_s.arg(store, rankText(end.rank))}};
-        co_await blameBranch(inquest, verdict, end.rank, links[i].spot.moment, 1);
+        co_await blameBranch(inquest, verdict, end.rank, skipped[i].branch.moment, 1);
         verdict.add(use);
         inquest.verdicts.push_front(verdict);
     }

@@ -13,21 +13,23 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-experiment::Request requestForWrite(const explain::WrittenNumber& written, std::uint64_t event) {
+/// With `sameAs`, an element of a binary file counts only at the call and offset of that write.
+Task<std::optional<NumberWrite>> findWrite(Inquest& inquest, RankId rank,
+                                           const explain::WrittenNumber& written,
+                                           const std::optional<NumberWrite>& sameAs, parting::Run run) {
+    const std::uint64_t end = lastCallEvent(inquest, rank);
     if (written.isText()) {
-        return {experiment::Request::Kind::Formatted,
-                {.value = written.number.toStdString(), .event = event}};
+        return inquest.ask(rank, questions::formattedNumber(written.number.toStdString(), {}, end), run);
     }
     const data_files::Element& one = written.element;
     const experiment::WrittenElement wanted{one.value, one.before, one.after,
                                             one.type == data_files::Element::Type::Float, one.arrayLength};
-    return {experiment::Request::Kind::Written, {.value = wire::encode(wanted), .event = event}};
+    return inquest.ask(rank, questions::writtenElement(wanted, sameAs, end), run);
 }
 
-PrintedValue valueOfWrite(const Inquest& inquest, RankId rank, const seek::Answer& answer,
+PrintedValue valueOfWrite(const Inquest& inquest, RankId rank, const NumberWrite& write,
                           const explain::WrittenNumber& written) {
-    PrintedValue value =
-        PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot, written.number);
+    PrintedValue value = PrintedValue::of(inquest, rank, write.argument, write.statement, written.number);
     if (written.isText()) {
         value.commands = commandsForOutput(
             written.text, u"in %1 rank %2"_s.arg(QFileInfo(written.file).fileName(), rankText(rank)));
@@ -42,19 +44,14 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
                                                   const parting::Both<explain::WrittenNumber>& numbers,
                                                   parting::Run first) {
     parting::Both<OriginChoice> writes;
-    seek::Answer answer;
+    std::optional<NumberWrite> write;
     const std::array runs{first, parting::otherThan(first)};
     for (const parting::Run run : runs) {
-        experiment::Request request = requestForWrite(numbers[run], lastCallEvent(inquest, rank));
-        if (const auto fit = answer.result.as<experiment::WriteFit>()) {
-            request.until = answer.address;
-            request.witness.cell.address = fit->offset;
-        }
-        answer = co_await inquest.ask(rank, request, run);
-        if (answer.computation.operands.empty()) {
+        write = co_await findWrite(inquest, rank, numbers[run], write, run);
+        if (!write) {
             co_return failure(rankSentence(rank, "does not write that value"));
         }
-        writes[run] = valueOfWrite(inquest, rank, answer, numbers[run]).choice;
+        writes[run] = valueOfWrite(inquest, rank, *write, numbers[run]).choice;
     }
     co_return writes;
 }
@@ -62,16 +59,17 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
 /// Finds the statement as `goto-output` does, and then the number that it formats.
 Task<PrintedValue> locateInLine(Inquest& inquest, explain::WrittenNumber written) {
     co_await inquest.beginQueries();
-    const QueryApi::RankAnswer writer =
+    const QueryApi::Writer writer =
         co_await inquest.session.queries.writerOfLine(written.file, written.line, written.number);
-    experiment::Request request = requestForWrite(written, lastCallEvent(inquest, writer.rank));
-    request.witness.moment = writer.answer.spot.moment;
-    const seek::Answer answer = co_await inquest.ask(writer.rank, request);
-    if (answer.computation.operands.empty() || answer.spot.place() != writer.answer.spot.place()) {
+    const seek::Spot& statement = writer.statement.value;
+    const auto question = questions::formattedNumber(written.number.toStdString(), statement.moment,
+                                                     lastCallEvent(inquest, writer.rank));
+    const std::optional<NumberWrite> write = co_await inquest.ask(writer.rank, question);
+    if (!write || write->statement.place() != statement.place()) {
         co_return failure(u"the statement that writes the line does not format that number"_s);
     }
-    inquest.noteDoubts(writer.rank, writer.answer.doubts);
-    co_return valueOfWrite(inquest, writer.rank, answer, written);
+    inquest.noteDoubts(writer.rank, writer.statement.doubts);
+    co_return valueOfWrite(inquest, writer.rank, *write, written);
 }
 
 } // namespace
@@ -131,14 +129,14 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
     }
     std::optional<PrintedValue> best;
     experiment::WriteFit bestFit;
+    const std::optional<NumberWrite> anyCall;
     for (int number = 0; number < inquest.timeline().rankCount() && !(best && written.isText()); ++number) {
         const RankId rank(number);
-        const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank));
-        const seek::Answer answer = co_await inquest.ask(rank, query);
-        const auto fit = answer.result.as<experiment::WriteFit>().value_or(experiment::WriteFit());
-        if (!answer.computation.operands.empty() && (!best || fit < bestFit)) {
-            best = valueOfWrite(inquest, rank, answer, written);
-            bestFit = fit;
+        const std::optional<NumberWrite> write =
+            co_await findWrite(inquest, rank, written, anyCall, parting::Run::Bad);
+        if (write && (!best || write->fit < bestFit)) {
+            best = valueOfWrite(inquest, rank, *write, written);
+            bestFit = write->fit;
         }
     }
     if (!best) {

@@ -32,11 +32,10 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
     std::vector<InputFile> files = co_await Inquest::inBackground(read);
     for (InputFile& one : files) {
         if (one.hasChanged) {
-            const seek::Query query =
-                inputs::Request{.kind = inputs::Request::Kind::Contents, .text = toNative(one.path)};
-            const Result<seek::Answer> answer =
-                co_await attempt(inquest.ask(RankId(0), query, parting::Run::Good));
-            one.bytes = answer ? answer.value().result.as<std::string>().value_or("") : "";
+            const auto question = questions::readContents(toNative(one.path));
+            const Result<std::string> bytes =
+                co_await attempt(inquest.ask(RankId(0), question, parting::Run::Good));
+            one.bytes = bytes ? bytes.value() : "";
             one.isKnown = one.bytes.size() == one.size;
         }
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/debugger/chains/nan_list.h"
+#include "replay/debugger/queries/past_query.h"
 #include "replay/debugger/session/api/output_log.h"
 #include "replay/protocol/experiment_protocol.h"
 #include "replay/protocol/input_protocol.h"
@@ -19,9 +20,9 @@ class QueryApi : public QObject {
         OriginChain chain; ///< its operands have only the names that the seeker knows
         OriginChoice last; ///< whose search has given the last link
     };
-    struct RankAnswer {
+    struct Writer {
         RankId rank;
-        seek::Answer answer;
+        Answered<seek::Spot> statement;
     };
 
     /// Begins a search, as those of SearchApi do, which lasts until the task ends.
@@ -31,8 +32,12 @@ class QueryApi : public QObject {
     /// Fails the search under way.
     virtual void abortSearch(const QString& problem) = 0;
 
-    /// The answer's error ends the task.
-    virtual Task<seek::Answer> ask(RankId rank, seek::Query query) = 0;
+    /// Puts one of the `questions` to a rank. The rank's error ends the task.
+    template <typename T>
+    Task<Answered<T>> answer(RankId rank, PastQuery<T> question) {
+        const seek::Answer reply = co_await send(rank, question.query());
+        co_return question.read(rank, reply);
+    }
     /// As `origin` and `operand`: adds the links of one choice to a copy of the chain.
     virtual Task<Followed> follow(OriginChain chain, OriginChoice choice) = 0;
     /// As `origin` at its last link: tests whether that has its value from an input.
@@ -44,7 +49,7 @@ class QueryApi : public QObject {
     [[nodiscard]] virtual const NanList& nans() const = 0;
     [[nodiscard]] virtual const OutputLog& output() const = 0;
     /// As `goto-output ... in FILE`, for the statement that writes a text into the line with this number.
-    virtual Task<RankAnswer> writerOfLine(QString file, qsizetype number, QString text) = 0;
+    virtual Task<Writer> writerOfLine(QString file, qsizetype number, QString text) = 0;
     /// An experiment that cannot be made has lost outcomes.
     virtual Task<experiment::Trial> test(RankId rank, experiment::Request request) = 0;
 
@@ -64,6 +69,10 @@ class QueryApi : public QObject {
     void jobReplaced();
     /// The session is about to end, so all tasks must be destroyed.
     void closing();
+
+  private:
+    /// The transport of answer(). No client sends a query without its reader.
+    virtual Task<seek::Answer> send(RankId rank, seek::Query query) = 0;
 };
 
 } // namespace stopline::replay

@@ -36,7 +36,7 @@ void QueryService::setProgress(const QString& text) {
     }
 }
 
-Task<seek::Answer> QueryService::ask(RankId rank, seek::Query query) {
+Task<seek::Answer> QueryService::send(RankId rank, seek::Query query) {
     co_return co_await m_search.require(rank, query);
 }
 
@@ -61,15 +61,12 @@ Task<> QueryService::findNans() {
     co_return first || m_nans.list().complete ? Status(Unit{}) : first.error();
 }
 
-Task<QueryApi::RankAnswer> QueryService::writerOfLine(QString file, qsizetype number, QString text) {
+Task<QueryApi::Writer> QueryService::writerOfLine(QString file, qsizetype number, QString text) {
     QVector<RankId> ranks;
     std::ranges::transform(m_ranks.liveProcesses(), std::back_inserter(ranks), &RankProcess::rank);
     const LineOfFile line{.file = file, .text = text, .number = number};
     const LineWriter writer = co_await searchWriterOfLine(m_search, m_ranks, ranks, line);
-    RankAnswer found{writer.rank, {}};
-    found.answer.spot = writer.spot;
-    found.answer.doubts = writer.doubts;
-    co_return found;
+    co_return Writer{.rank = writer.rank, .statement = {.value = writer.spot, .doubts = writer.doubts}};
 }
 
 Task<experiment::Trial> QueryService::test(RankId rank, experiment::Request request) {

@@ -13,14 +13,13 @@ class QueryService final : public QueryApi {
     void setProgress(const QString& text) override;
     void abortSearch(const QString& problem) override { m_search.abort(problem); }
 
-    Task<seek::Answer> ask(RankId rank, seek::Query query) override;
     Task<Followed> follow(OriginChain chain, OriginChoice choice) override;
     Task<OriginChain> findInput(Followed followed) override;
     Task<inputs::Source> originalOf(inputs::Source source) override;
     Task<> findNans() override;
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] const OutputLog& output() const override { return m_searches.output(); }
-    Task<RankAnswer> writerOfLine(QString file, qsizetype number, QString text) override;
+    Task<Writer> writerOfLine(QString file, qsizetype number, QString text) override;
     Task<experiment::Trial> test(RankId rank, experiment::Request request) override;
 
     Task<Mark> presentMark(RankId rank) override;
@@ -31,6 +30,8 @@ class QueryService final : public QueryApi {
     Task<QJsonValue> callHelper(RankId rank, FrameId frame, const char* name, QJsonArray arguments) override;
 
   private:
+    Task<seek::Answer> send(RankId rank, seek::Query query) override;
+
     const RankTable& m_ranks;
     VariableInspector& m_inspector;
     SearchSystem& m_searches;
