@@ -294,9 +294,8 @@ void InputCall::reportMissing() const {
         replayer.end(PastEnd::Present, "calls %s", m_function);
     }
     if (impossible) {
-        replayer.end(PastEnd::Failed,
-                     "diverged after event %" PRIu64 ": it calls %s, which the log does not have",
-                     rank.header->eventCount.load(), m_function);
+        replayer.diverge(rank.header->eventCount.load(), "it calls %s, which the log does not have",
+                         m_function);
     }
     replayer.noteDifference("calls %s(%s), which it did not do live", m_function, m_name);
 }

@@ -156,6 +156,20 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     va_start(arguments, format);
     std::vsnprintf(m_control->reason, sizeof m_control->reason, format, arguments);
     va_end(arguments);
+    publishEnd(how, false);
+}
+
+void CallReplayer::diverge(std::uint64_t event, const char* format, ...) {
+    const auto used = std::size_t(std::snprintf(m_control->reason, sizeof m_control->reason,
+                                                "diverged after event %" PRIu64 ": ", event));
+    std::va_list arguments;
+    va_start(arguments, format);
+    std::vsnprintf(m_control->reason + used, sizeof m_control->reason - used, format, arguments);
+    va_end(arguments);
+    publishEnd(PastEnd::Failed, true);
+}
+
+void CallReplayer::publishEnd(PastEnd how, bool hasDiverged) {
     if (how == PastEnd::Failed && differs()) {
         const std::size_t used = std::strlen(m_control->reason);
         std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "; before that it %s",
@@ -164,8 +178,7 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
         const std::size_t used = std::strlen(m_control->reason);
         std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "%s", more);
     }
-    if (how == PastEnd::Failed && m_data->alone == 0 && std::strstr(format, "diverged after") == format &&
-        hasOtherThreads()) {
+    if (hasDiverged && m_data->alone == 0 && hasOtherThreads()) {
         const std::size_t used = std::strlen(m_control->reason);
         std::snprintf(
             m_control->reason + used, sizeof m_control->reason - used,
@@ -328,8 +341,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         m_next = nullptr;
         return effects;
     }
-    end(PastEnd::Failed, "diverged after event %" PRIu64 ": it calls %s, and the log has %s", m_state->event,
-        name, recorded);
+    diverge(m_state->event, "it calls %s, and the log has %s", name, recorded);
 }
 
 const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::uint64_t& cursor) {
@@ -509,8 +521,7 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
         } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
             std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
         } else {
-            end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
-                m_state->event);
+            diverge(m_state->event, "it asks for fewer random bytes");
         }
     });
     if (extra) {

@@ -54,6 +54,9 @@ class CallReplayer {
 
     /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
     [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
+    /// Ends the replay because the rank does something else than the log has. The text says what it does.
+    [[noreturn]] __attribute__((format(printf, 3, 4))) void diverge(std::uint64_t event, const char* format,
+                                                                    ...);
     [[noreturn]] void damaged();
     /// Marks this process as "may differ from the live run since the current event", and goes on. The text
     /// completes "rank N ...". The first serious doubt counts, and checkpoints inherit it. Any
@@ -81,6 +84,8 @@ class CallReplayer {
     [[nodiscard]] bool differs() const { return trace::isSerious(m_doubt.load()); }
 
   private:
+    /// Completes the reason that the control block has, and ends the replay.
+    [[noreturn]] void publishEnd(trace::PastEnd how, bool hasDiverged);
     __attribute__((format(printf, 4, 0))) void raiseDoubt(trace::Doubt doubt, Word site, const char* format,
                                                           std::va_list arguments);
     void publishDifference();
