@@ -215,7 +215,7 @@ void OriginDock::reload() {
     m_follow->setEnabled(likely.has_value());
     m_links->scrollToBottom();
     m_links->setCurrentItem(m_links->topLevelItem(int(origin.current().value_or(-1))));
-    QStringList notes = chain.notes + origin.nans().notes;
+    QStringList notes = chain.allNotes() + origin.nans().notes;
     if (!chain.summary.isEmpty()) {
         notes.prepend(tr("Link %1: %2").arg(chain.links.size()).arg(chain.summary));
     }

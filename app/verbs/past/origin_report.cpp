@@ -26,9 +26,15 @@ void printOriginChain(Context& c, qsizetype first) {
     QJsonArray& links = c.reply.list(u"links");
     for (qsizetype i = first; i < chain.links.size(); ++i) {
         const OriginLink& link = chain.links[i];
-        links << QJsonObject{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
-                             {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
-                             {u"value"_s, link.value},         {u"what"_s, link.what}};
+        QJsonObject object{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
+                           {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
+                           {u"value"_s, link.value},         {u"what"_s, link.what}};
+        if (!link.otherLines.empty()) {
+            QJsonArray lines;
+            std::ranges::copy(link.otherLines, std::back_inserter(lines));
+            object.insert(u"otherLines", lines);
+        }
+        links << object;
     }
     QJsonArray& operands = c.reply.list(u"operands");
     for (qsizetype i = 0; i < chain.choices.size(); ++i) {
@@ -59,7 +65,7 @@ void printOriginChain(Context& c, qsizetype first) {
                         {u"bad"_s, sourceJson(verdict->bad)},
                         {u"good"_s, sourceJson(verdict->good)}});
     }
-    c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
+    c.reply.set(u"notes", QJsonArray::fromStringList(chain.allNotes()));
 }
 
 } // namespace stopline::app

@@ -92,16 +92,6 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
         chain.notes << u"operands of link %1 may be missing: %2"_s.arg(
             QString::number(chain.links.size()), QString::fromStdString(computation.gap));
     }
-    if (!chain.compares && answer.links.back().kind == seek::Link::Kind::Assigned &&
-        !computation.statements.empty()) {
-        QStringList lines;
-        for (const seek::Spot& rival : computation.statements) {
-            lines << QString::number(rival.line);
-        }
-        chain.notes
-            << u"link %1 may be at line %2 instead: the compiler has merged the branches, and the line table cannot tell"_s
-                   .arg(QString::number(chain.links.size()), lines.join(u" or "));
-    }
     chain.isSelection = computation.isSelection || values.size() > kMostValues;
     if (values.size() > kMostValues) {
         chain.summary = u"%1 of %2 operands are listed"_s.arg(kMostValues).arg(values.size());

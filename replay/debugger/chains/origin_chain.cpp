@@ -129,6 +129,15 @@ OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& s
             {0, link.value}};
 }
 
+QString otherLinesText(const QString& subject, const std::vector<int>& lines) {
+    QStringList numbers;
+    for (const int line : lines) {
+        numbers << QString::number(line);
+    }
+    return u"%1 may be at line %2 instead: the compiler has merged the branches, and the line table cannot tell"_s
+        .arg(subject, numbers.join(u" or "));
+}
+
 QString FaultVerdict::headline() const {
     const QString where = function.isEmpty() ? QString() : u"in %1, "_s.arg(function);
     return (certain ? QString() : u"probably "_s) + where + reason;
@@ -192,7 +201,7 @@ void OriginChain::addDoubts(RankId rank, const seek::Doubts& doubts) {
     }
     hasMismatch = hasMismatch || doubts.contains(Kind::OtherData);
     for (const seek::Doubt& doubt : doubts.all()) {
-        if (doubt.kind == Kind::Threads || !notes.filter(QString::fromStdString(doubt.text)).isEmpty()) {
+        if (doubt.kind == Kind::Threads || !notedDoubts.insert(doubt.text).second) {
             continue;
         }
         if (doubt.kind == Kind::OtherValue) {
@@ -211,6 +220,16 @@ void OriginChain::addMismatch(const QString& note) {
                   ? noteOnDoubt(*threadedRank, "has several threads, whose races a replay does not repeat; "
                                                "here values differ between replays, as after a data race")
                   : note);
+}
+
+QStringList OriginChain::allNotes() const {
+    QStringList all = notes;
+    for (qsizetype i = 0; i < links.size(); ++i) {
+        if (!links[i].otherLines.empty()) {
+            all << otherLinesText(u"link %1"_s.arg(i + 1), links[i].otherLines);
+        }
+    }
+    return all;
 }
 
 QStringList OriginChain::lines(qsizetype first) const {
@@ -235,7 +254,7 @@ QStringList OriginChain::lines(qsizetype first) const {
             text << u"  "_s + line;
         }
     }
-    for (const QString& note : notes) {
+    for (const QString& note : allNotes()) {
         text << u"note: "_s + note;
     }
     return text;

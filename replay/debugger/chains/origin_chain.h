@@ -6,6 +6,8 @@
 
 #include <QJsonValue>
 
+#include <set>
+
 namespace stopline::replay {
 
 /// A number or pointer in memory.
@@ -35,6 +37,8 @@ struct OriginLink {
     seek::Cell cell = {};     ///< of the value; only the last link of a search has an address
     bool isReduction = false; ///< the next link is one contribution
     QString variable = {};    ///< that it assigns, if gdb has named it
+    /// The lines that may have made the assignment in place of `location`. Usually there are none.
+    std::vector<int> otherLines = {};
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
@@ -42,6 +46,9 @@ struct OriginLink {
     /// `what` without the source text or the details that follow its colon: "assigned to x".
     [[nodiscard]] QString deed() const;
 };
+
+/// Words the doubt of OriginLink::otherLines. `subject` names the link, as in "link 2".
+[[nodiscard]] QString otherLinesText(const QString& subject, const std::vector<int>& lines);
 
 /// A value that the last link was computed from: an operand, or a contribution to a reduction.
 struct OriginChoice {
@@ -131,6 +138,7 @@ struct OriginChain {
     std::optional<OriginChoice> unanswered;
     std::optional<RankId> threadedRank; ///< the first one of the chain that has threads
     bool hasMismatch = false;           ///< a note says that a replay has other values
+    std::set<std::string> notedDoubts;  ///< The texts of the seekers' doubts that `notes` covers.
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.
@@ -141,6 +149,8 @@ struct OriginChain {
     void addDoubts(RankId rank, const seek::Doubts& doubts);
     /// Adds a note that a value differs in a replay, unless a known cause explains that.
     void addMismatch(const QString& note);
+    /// The notes, followed by the doubts of the links. Each presentation of a chain shows these.
+    [[nodiscard]] QStringList allNotes() const;
     [[nodiscard]] QStringList lines(qsizetype first) const;
 };
 

@@ -18,7 +18,7 @@ if(FILES_HDF5_WORKS AND FILES_NETCDF_WORKS)
     stopline_case_tests(explain output_files openmpi ${MPIRUN_OPENMPI} . "wrong_only_in_file|folder")
     stopline_case_tests(explain file_reader openmpi ${MPIRUN_OPENMPI} . "given_types|bytes_without_a_type|nan_in_another_order_or_place|layouts|damage")
     stopline_case_tests(explain evidence openmpi ${MPIRUN_OPENMPI} .
-        "clean_summary|intended_infinity|every_symptom|equal_timer_is_no_restart|integers_stay_undecided")
+        "clean_summary|intended_infinity|every_symptom|equal_timer_is_no_restart|integers_stay_undecided|doubt_about_a_line")
     stopline_case_tests(explain file_changes openmpi ${MPIRUN_OPENMPI} . "one_changed_value|wrong_field|rounding")
     add_executable(compare_files compare_files.cpp)
     target_link_libraries(compare_files PRIVATE stopline_explain_results stopline_warnings stopline_sanitizers)

@@ -1,4 +1,6 @@
 """`explain` and `diff` guess nothing, and never rule out a file that differs."""
+import json
+import re
 import subprocess
 import unittest
 
@@ -154,6 +156,26 @@ class Tests(ExplainCase):
         self.assertIn(["bad.yaml:3: viscosity: 0.25 (has other indentation or spacing than in the good run)"],
                       [one["lines"] for one in self.reply["facts"]])
         self.expect_traced("viscosity")
+
+    def test_doubt_about_a_line(self):
+        """Each answer that shows the link has its doubt, with and without a comparison."""
+        program = self.case("merged_stores.c", options="-O2")
+        self.record(program)
+        run = *REFERENCE, *job(program, "other")
+        verbs = ("catch MPI_Finalize; run; wait; origin grid[1].x rank 0; chain; "
+                 "present; diff-origin; operand auto; chain")
+        doubt = r"link \d+ may be at line [\d or]+ instead"
+        self.assertEqual(len(re.findall(f"note: {doubt}", self.script(verbs, *run))), 4)
+        replies = map(json.loads, re.findall('^{".*', self.script(verbs, "--json", *run), re.M))
+        chains = [one["data"] for one in replies if one.get("verb") in ("origin", "operand", "chain")]
+        self.assertEqual(len(chains), 4)
+        assignment = 1 + next(i for i, text in enumerate((self.folder / "app.c").read_text().splitlines())
+                              if "c[i].x -=" in text)
+        for chain in chains:
+            self.assertRegex(str(chain["notes"]), doubt)
+            link, = (one for one in chain["links"] if "otherLines" in one)
+            self.assertIn(assignment, [link["location"]["line"], *link["otherLines"]])
+        self.assertRegex(str(self.explain(*run)["notes"]), r"The step at app.c:\d+ may be at line [\d or]+ instead")
 
     def test_big_endian_rounding(self):
         program = self.case("big_endian_false_difference.f90", options="-fconvert=big-endian")

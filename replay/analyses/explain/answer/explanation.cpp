@@ -17,6 +17,7 @@ Step Step::of(const replay::OriginLink& link, Role role) {
     if (link.target && link.kind > seek::Link::Kind::Sent) {
         step.moment = link.moment;
     }
+    step.otherLines = link.otherLines;
     return step;
 }
 

@@ -44,6 +44,7 @@ struct Step {
     int repeats = 1;                       ///< the links at this line that it stands for
     std::optional<seek::Mark> moment = {}; ///< nothing at an MPI call
     std::optional<QVector<replay::SourceLocation>> callers = {}; ///< innermost first; nothing: not looked up
+    std::vector<int> otherLines = {};                            ///< as in OriginLink
 
     [[nodiscard]] static Step of(const replay::OriginLink& link, Role role);
     [[nodiscard]] bool isReachable() const { return target || access; }

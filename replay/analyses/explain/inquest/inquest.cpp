@@ -127,6 +127,9 @@ explain::Explanation Inquest::conclude() {
         }
         for (Step& step : verdict.steps) {
             step.source = step.source.isEmpty() ? statementAt(step.location) : step.source;
+            if (!step.otherLines.empty()) {
+                note(otherLinesText(u"The step at "_s + lineText(step.location), step.otherLines));
+            }
         }
         if (!verdict.steps.isEmpty()) {
             result.verdicts.push_back(verdict);

@@ -231,6 +231,7 @@ void OriginSearch::followInWindow(const WindowElement& element, const std::strin
 
 void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
     m_answer.address = m_address;
+    m_answer.result = {};
     m_answer.links.push_back({kind, std::move(spot), m_value, std::move(by)});
 }
 
@@ -430,25 +431,41 @@ void OriginSearch::keepOtherBranches(const SharedStore& store, std::vector<int>&
     if (isMissing(spot.line)) {
         lines.insert(lines.begin(), spot.line);
     }
-    for (const Spot& rival : m_answer.computation.statements) {
-        if (rival.pc != 0 && isMissing(rival.line)) {
-            lines.push_back(rival.line);
+    if (const OtherLines others = otherLines(); !others.areUnlikely) {
+        for (const int line : others.lines) {
+            if (isMissing(line)) {
+                lines.push_back(line);
+            }
         }
     }
+}
+
+OtherLines OriginSearch::otherLines() const {
+    return m_answer.result.as<OtherLines>().value_or(OtherLines());
+}
+
+void OriginSearch::chooseLine(std::vector<int> lines, bool isCertain) {
+    Spot& spot = m_answer.links.back().spot;
+    if (isCertain || !m_compares) {
+        spot.line = lines.front();
+    }
+    std::erase(lines, spot.line);
+    m_answer.result = wire::Box::of(OtherLines{.lines = lines});
 }
 
 void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
     const process::ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     const SharedStore store(m_search.image(), unpatched, m_operands.code(), probe.registers().pc(),
                             m_value.size());
-    Spot& spot = m_answer.links.back().spot;
+    const Spot& spot = m_answer.links.back().spot;
     std::vector<int> lines = store.linesFor(cell, viewOfHit({}, probe));
-    if (!lines.empty() && !m_compares) {
+    const bool hasOneTarget = lines.size() == 1;
+    if (!lines.empty()) {
         keepOtherBranches(store, lines);
     }
     const auto lineAt = [this](Address code) { return m_search.image().files().innermostLineAt(code).line; };
     if (const int own = lineAt(probe.registers().pc() - 1);
-        store.isMisplaced() && spot.line == own && m_answer.computation.statements.empty()) {
+        store.isMisplaced() && spot.line == own && otherLines().lines.empty()) {
         lines = store.branches();
         const auto maker = std::ranges::find_if(m_makers, [&](Address code) {
             return lineAt(code) != own && std::ranges::count(lines, lineAt(code)) != 0;
@@ -459,21 +476,14 @@ void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
     }
     if (lines.empty() && !store.successive().empty()) {
         lines = store.branches();
-        std::ranges::transform(m_answer.computation.statements, std::back_inserter(lines), &Spot::line);
+        std::ranges::copy(otherLines().lines, std::back_inserter(lines));
         std::ranges::sort(lines);
         lines.erase(std::ranges::unique(lines).begin(), lines.end());
         std::erase(lines, spot.line);
         lines.insert(lines.begin(), spot.line);
     }
-    if (lines.empty() || (m_compares && lines.size() > 1)) {
-        return;
-    }
-    spot.line = lines.front();
-    if (!m_compares) {
-        m_answer.computation.statements.clear();
-    }
-    for (const int line : lines | std::views::drop(1)) {
-        m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, line});
+    if (!lines.empty()) {
+        chooseLine(lines, hasOneTarget || lines.size() == 1);
     }
 }
 
@@ -508,15 +518,10 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
         }
     }
     const std::vector<int> lines = possibleAssignments(store);
-    spot.line = m_compares && lines.size() > 1 ? spot.line : lines.front();
-    for (std::size_t i = 1; i < lines.size() && !m_compares; ++i) {
-        m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, lines[i]});
-    }
-    if (isOptimised && lines.size() == 1 &&
-        !m_compares) { // GCC 15 can give a whole branch the line of another
-        for (const int line : alternativeAssignments(spot.file, spot.line)) {
-            m_answer.computation.statements.push_back({spot.moment, spot.event, 0, spot.file, line});
-        }
+    chooseLine(lines, lines.size() == 1);
+    if (isOptimised && lines.size() == 1) { // GCC 15 can give a whole branch the line of another
+        m_answer.result = wire::Box::of(
+            OtherLines{.lines = alternativeAssignments(spot.file, spot.line), .areUnlikely = true});
     }
     return false;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/protocol/other_lines.h"
 #include "replay/protocol/pending_send_protocol.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
@@ -47,8 +48,6 @@ class OriginSearch {
     bool followOnlyCopy();
     /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
     /// link.
-    /// Outside a comparison, Computation::statements gets the other lines that may share the store.
-    /// They have no pc if the line table speaks against them.
     bool settleStore(const StackFrame& frame, Address code);
     /// Gives the last link the statement that has assigned its cell, if several share the store. The probe
     /// stands after that store.
@@ -56,6 +55,10 @@ class OriginSearch {
     /// Adds the last link's lines in other branches to the candidates. Their targets have the same addresses,
     /// so an address cannot rule them out.
     void keepOtherBranches(const SharedStore& store, std::vector<int>& lines) const;
+    /// Gives the last link the first of these lines, and makes the others its doubt. In a comparison the link
+    /// keeps the line that the line table has, unless `isCertain`.
+    void chooseLine(std::vector<int> lines, bool isCertain);
+    [[nodiscard]] OtherLines otherLines() const;
 
     [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
     /// Replaces the operands that a library has written during the call in this line by their own operands.

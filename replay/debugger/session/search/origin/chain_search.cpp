@@ -7,6 +7,7 @@
 #include "replay/debugger/session/search/origin/pending_send.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/stored_contributions.h"
+#include "replay/protocol/other_lines.h"
 
 namespace stopline::replay {
 
@@ -187,6 +188,11 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
         }
     }
     draft.chain.links.last().cell.address = answer.address;
+    // Unlikely lines become a doubt only if gdb cannot rule them out either.
+    if (const auto others = answer.result.as<seek::OtherLines>();
+        others && !others->areUnlikely && links.back().kind == LinkKind::Assigned) {
+        draft.chain.links.last().otherLines = others->lines;
+    }
 }
 
 Task<bool> ChainSearch::followMessage(Draft& draft) const {
