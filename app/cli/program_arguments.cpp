@@ -1,6 +1,7 @@
 #include "app/cli/program_arguments.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/tasks/task.h"
 
 #include <filesystem>
 #include <vector>

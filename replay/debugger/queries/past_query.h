@@ -1,7 +1,7 @@
 // A question about one rank's past, together with the type of its result.
 #pragma once
 
-#include "gdbmi/base/tasks/result.h"
+#include "gdbmi/base/tasks/task.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/protocol/seek_protocol.h"
 
