@@ -31,7 +31,7 @@
 #include "replay/debugger/job/launch/run_consent.h"
 #include "replay/model/timeline/background.h"
 #include "app/prompt/prompt.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QCoreApplication>

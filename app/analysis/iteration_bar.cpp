@@ -56,7 +56,7 @@ IterationBar::IterationBar(Access session, Look* look, viewer::DiagramWidget* di
             restart();
         }
     });
-    connect(&TimeSteps::of(session), &TimeSteps::changed, this, [this] {
+    connect(&session.timeSteps(), &TimeSteps::changed, this, [this] {
         if (!isVisible()) {
             restart();
         }
@@ -90,7 +90,7 @@ void IterationBar::noteGrowth() {
 
 bool IterationBar::find(Deadline deadline) {
     if (!isVisible()) {
-        const StepLoop* loop = TimeSteps::of(m_session).chosen(m_rank);
+        const StepLoop* loop = m_session.timeSteps().chosen(m_rank);
         present(loop != nullptr ? loop->steps : nullptr, {});
         return true;
     }
@@ -118,7 +118,7 @@ bool IterationBar::find(Deadline deadline) {
 
 void IterationBar::present(std::shared_ptr<const Iterations> iterations, const std::vector<Loop>& loops) {
     m_iterations = std::move(iterations);
-    m_diagram->setIterations(m_iterations, !isVisible() && !TimeSteps::of(m_session).isGuess(m_rank));
+    m_diagram->setIterations(m_iterations, !isVisible() && !m_session.timeSteps().isGuess(m_rank));
     m_loops->clear();
     for (const Loop& loop : loops) {
         m_loops->addItem(tr("of %L1").arg(loop.iterations));

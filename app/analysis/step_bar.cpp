@@ -57,7 +57,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
         m_number->setValue(number);
     });
     connect(m_loops->menu(), &QMenu::aboutToShow, this, &StepBar::fillMenu);
-    connect(&TimeSteps::of(session), &TimeSteps::changed, this, &StepBar::present);
+    connect(&session.timeSteps(), &TimeSteps::changed, this, &StepBar::present);
     connect(look, &Look::stackChanged, this, &StepBar::present);
     connect(look, &Look::mainThreadChanged, this, &StepBar::present);
     for (const auto signal :
@@ -95,8 +95,8 @@ bool StepBar::eventFilter(QObject* /*watched*/, QEvent* event) {
 
 std::pair<int, int> StepBar::reachableSteps(int count) const {
     const RankId rank = m_look->rank();
-    const TimeSteps& steps = TimeSteps::of(m_session);
-    const SavedRankApi* ranks = SavedRankApi::of(*m_session.events());
+    const TimeSteps& steps = m_session.timeSteps();
+    const SavedRankApi* ranks = m_session.savedRanks();
     const std::optional<LoneRank> saved = ranks != nullptr ? ranks->savedEvents(rank) : std::nullopt;
     const StepLoop* loop = steps.chosen(rank);
     if (!saved || loop == nullptr || count == 0) {
@@ -125,7 +125,7 @@ void StepBar::refresh() {
         return;
     }
     if (const int number = std::exchange(m_wanted, 0); number > 0) {
-        const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
+        const StepLoop* loop = m_session.timeSteps().chosen(m_look->rank());
         const auto [first, last] = reachableSteps(m_number->maximum());
         if (loop != nullptr && (number < first || number > last)) {
             emit m_session.events()->message(
@@ -134,7 +134,7 @@ void StepBar::refresh() {
                     .arg(first)
                     .arg(last)
                     .arg(rankText(m_look->rank())),
-                SavedRankApi::of(*m_session.events())->history()
+                m_session.savedRanks()->history()
                     ? tr("The history has the others. In Commands, `extract step %1` replays that one.")
                           .arg(number)
                     : tr("Record with a larger --last to keep more."));
@@ -147,20 +147,20 @@ void StepBar::refresh() {
         }
         return;
     }
-    TimeSteps::of(m_session).update(m_look->rank());
+    m_session.timeSteps().update(m_look->rank());
     // The banner and the chains show the steps of other ranks.
     constexpr int kMostRanks = 8;
     for (int rank = 0; m_session.ranks().rankCount() <= kMostRanks && rank < m_session.ranks().rankCount();
          ++rank) {
         if (m_session.ranks().rank(m_look->rank()).past) {
-            TimeSteps::of(m_session).update(RankId(rank));
+            m_session.timeSteps().update(RankId(rank));
         }
     }
     present();
 }
 
 void StepBar::announceLoop() {
-    const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
+    const StepLoop* loop = m_session.timeSteps().chosen(m_look->rank());
     if (loop == nullptr || !loop->place.known() ||
         m_session.ranks().rank(m_look->rank()).phase == RankPhase::Running) {
         return;
@@ -175,7 +175,7 @@ void StepBar::announceLoop() {
 }
 
 void StepBar::present() {
-    const TimeSteps& steps = TimeSteps::of(m_session);
+    const TimeSteps& steps = m_session.timeSteps();
     const StepLoop* loop = steps.chosen(m_look->rank());
     if (m_slider->isSliderDown() || m_wanted != 0 || !m_session.control().operation().isEmpty()) {
         return;
@@ -218,7 +218,7 @@ void StepBar::present() {
 }
 
 void StepBar::fillMenu() {
-    const TimeSteps& steps = TimeSteps::of(m_session);
+    const TimeSteps& steps = m_session.timeSteps();
     QMenu* menu = m_loops->menu();
     const auto add = [&](QString text, const QString& word) {
         return menu->addAction(text.replace(u'&', u"&&"_s), this,

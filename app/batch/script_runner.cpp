@@ -3,8 +3,8 @@
 #include "app/batch/json_lines.h"
 #include "app/batch/next_step.h"
 #include "app/batch/undo_guard.h"
+#include "app/dispatch/front_end_state.h"
 #include "app/dispatch/gdb_words.h"
-#include "app/script/build_sources.h"
 
 #include <QAbstractEventDispatcher>
 #include <QEventLoop>
@@ -40,13 +40,14 @@ ScriptRunner::ScriptRunner(replay::UsesAll session, const Registry& registry, Sc
                                                    .actsAtStops = true,
                                                    .wait = m_options.wait,
                                                    .warn = m_options.err,
-                                                   .window = m_options.window}),
+                                                   .window = m_options.window,
+                                                   .frontEnd = m_options.frontEnd}),
       m_actor(m_dispatcher, std::bind_front(&ScriptRunner::reportAction, this), [this] {
           if (m_options.announceStops) {
               m_options.announceStops();
           }
       }) {
-    BuildSources::of(session);
+    m_dispatcher.frontEnd().rememberSources(session);
 }
 
 Script ScriptRunner::parse(const QString& text) const {

@@ -22,6 +22,7 @@ struct ScriptOptions {
     std::function<void(const QString& text)> progress; ///< optional; an empty text ends the display
     std::function<void()> announceStops;               ///< optional; precedes the actions of a stop
     WindowLink* window = nullptr;
+    std::shared_ptr<FrontEndState> frontEnd; ///< As in DispatchOptions.
 };
 
 /// Starts a command and runs the event loop until it has finished. No handler may call this.

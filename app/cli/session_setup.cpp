@@ -17,7 +17,7 @@ void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> ses
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
     session.comparison().setOptions(line.comparison);
-    session.client<replay::Explainer>().allowSecondJobs(line.secondJobs);
+    session.explainer().allowSecondJobs(line.secondJobs);
 }
 
 void setUsersAsker(replay::Uses<replay::NoticeApi> session, const replay::NoticeApi::Asker& asker) {

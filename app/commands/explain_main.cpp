@@ -45,8 +45,7 @@ bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run, std::chrono::sec
             return false;
         }
     }
-    const auto found =
-        explainJob(session.client<replay::Explainer>(), run, {.budget = budget, .onlyEndless = true});
+    const auto found = explainJob(session.explainer(), run, {.budget = budget, .onlyEndless = true});
     if (found && !found.value().verdicts.empty() && !found.value().isConfirmed()) {
         const explain::Verdict& lead = found.value().verdicts.front();
         say(u"%1: %2 Ctrl+C stops the job and explains the loop."_s.arg(
@@ -85,8 +84,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     // The run passes only warnings on, but the search also announces its second jobs.
     QObject::connect(session.events(), &replay::SessionEvents::message, &run,
                      [session](replay::Severity severity, const QString& notice, const QString& remedy) {
-                         if (severity == replay::Severity::Info &&
-                             session.client<replay::Explainer>().explaining()) {
+                         if (severity == replay::Severity::Info && session.explainer().explaining()) {
                              std::fputs(::isatty(STDERR_FILENO) != 0 ? "\r\033[K" : "", stderr);
                              say((notice + u' ' + remedy).trimmed());
                          }
@@ -96,8 +94,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     if (request.budget.count() == 0) {
         request.budget = replay::defaultExplainBudget(session.recording().timeline());
     }
-    const auto found =
-        explainJob(session.client<replay::Explainer>(), run, request, line.json ? nullptr : &text);
+    const auto found = explainJob(session.explainer(), run, request, line.json ? nullptr : &text);
     if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {
         say(u"The run cannot be explained, because it has left no history. If no cause is given above, `stopline doctor` examines the job."_s);
         return kScriptWrong;

@@ -20,7 +20,7 @@ void RequestRunner::add(RequestType type) {
 
 void RequestRunner::abandonAll() {
     m_byRequest.clear();
-    qDeleteAll(findChildren<Invocation*>(Qt::FindDirectChildrenOnly));
+    m_invocations.deleteAll();
 }
 
 Status RequestRunner::admit(const Incoming& incoming) const {
@@ -84,6 +84,7 @@ QPointer<Invocation> RequestRunner::startVerb(const QString& verb,
 
 Invocation* RequestRunner::create(const ScriptLine& line) {
     auto* invocation = new Invocation(m_dispatcher, line, this);
+    m_invocations.add(invocation);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
     if (m_client.supports(u"supportsProgressReporting")) {
         reportProgress(invocation);

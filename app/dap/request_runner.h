@@ -3,6 +3,7 @@
 #include "app/dap/client.h"
 #include "app/dap/request.h"
 #include "app/dispatch/invocation.h"
+#include "gdbmi/base/tasks/object_list.h"
 
 namespace stopline::app::dap {
 
@@ -28,6 +29,7 @@ class RequestRunner : public QObject {
     Client& m_client;
     Dispatcher& m_dispatcher;
     std::map<QString, RequestType> m_types;
+    ObjectList<Invocation> m_invocations;
     std::map<qint64, Invocation*> m_byRequest;
     std::map<QString, Invocation*> m_byProgress;
     qint64 m_progressCount = 0;

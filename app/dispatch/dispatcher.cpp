@@ -1,11 +1,15 @@
 #include "app/dispatch/dispatcher.h"
 
 #include "app/dispatch/context.h"
+#include "app/dispatch/front_end_state.h"
 
 namespace stopline::app {
 
 Dispatcher::Dispatcher(replay::UsesAll session, Registry registry, DispatchOptions options)
     : m_session(session), m_registry(std::move(registry)), m_options(std::move(options)), m_tracker(session) {
+    if (!m_options.frontEnd) {
+        m_options.frontEnd = std::make_shared<FrontEndState>(*session.events());
+    }
 }
 
 Result<ScriptLine> Dispatcher::parse(const QString& text) const {

@@ -8,6 +8,7 @@
 
 namespace stopline::app {
 
+class FrontEndState;
 class WindowLink;
 
 /// What differs between front ends.
@@ -22,6 +23,8 @@ struct DispatchOptions {
     std::optional<std::chrono::milliseconds> wait{};
     std::function<void(const QString&)> warn{};
     WindowLink* window = nullptr;
+    /// That of the window. If it is null, the dispatcher creates its own.
+    std::shared_ptr<FrontEndState> frontEnd{};
 };
 
 /// Joins a registry to a session for one front end, and keeps the state that lasts from command to command.
@@ -33,6 +36,7 @@ class Dispatcher {
     [[nodiscard]] replay::UsesAll session() const { return m_session; }
     [[nodiscard]] const Registry& registry() const { return m_registry; }
     [[nodiscard]] const DispatchOptions& options() const { return m_options; }
+    [[nodiscard]] FrontEndState& frontEnd() const { return *m_options.frontEnd; }
     [[nodiscard]] RunTracker& tracker() { return m_tracker; }
 
     [[nodiscard]] Result<ScriptLine> parse(const QString& text) const;

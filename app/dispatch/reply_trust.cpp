@@ -44,7 +44,7 @@ QJsonObject trustObject(const replay::Trust& found) {
 } // namespace
 
 ReplyTrust::ReplyTrust(Context& context)
-    : QObject(&context), m_context(context), m_ledger(replay::TrustLedger::of(*context.session.events())) {
+    : QObject(&context), m_context(context), m_ledger(context.session.trust()) {
     if (m_ledger == nullptr) {
         return;
     }

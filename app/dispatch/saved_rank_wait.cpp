@@ -11,7 +11,7 @@ using replay::SessionEvents;
 
 Task<> restoreIfSaved(Context& c, RankId rank) {
     const SessionEvents* events = c.session.events();
-    replay::SavedRankApi* saved = replay::SavedRankApi::of(*events);
+    replay::SavedRankApi* saved = c.session.savedRanks();
     if (saved == nullptr || !saved->canRestore(rank)) {
         co_return Unit{};
     }

@@ -15,20 +15,13 @@ namespace stopline::app {
 
 using namespace replay;
 
-BuildSources& BuildSources::of(Access session) {
-    auto* known = session.events()->findChild<BuildSources*>();
-    return known != nullptr ? *known : *new BuildSources(session);
-}
-
-void BuildSources::refresh(Access session) {
-    if (auto* known = session.events()->findChild<BuildSources*>()) {
-        for (const QString& file : known->m_texts.keys()) {
-            known->check(file);
-        }
+void BuildSources::refresh() {
+    for (const QString& file : m_texts.keys()) {
+        check(file);
     }
 }
 
-BuildSources::BuildSources(Access session) : QObject(session.events()) {
+BuildSources::BuildSources(Access session) {
     connect(session.events(), &SessionEvents::timelineReplaced, this, &BuildSources::forget);
     connect(session.events(), &SessionEvents::verbsChanged, this, [this, session] {
         if (session.ranks().jobExists() && m_binaries.isEmpty()) {

@@ -14,19 +14,18 @@
 namespace stopline::app {
 
 /// Remembers the sources of the program that runs. After an edit, source::keptPathOf() leads to the text as
-/// it was built, until the next run begins.
+/// it was built, until the next run begins. FrontEndState owns it.
 class BuildSources : public QObject {
     Q_OBJECT
 
   public:
     using Access = replay::Uses<replay::RankApi, replay::InspectorApi, replay::JobApi>;
 
-    /// The session's one instance, which begins to remember at the first call.
-    static BuildSources& of(Access session);
-    /// Checks all files at once, if the session has an instance.
-    static void refresh(Access session);
+    explicit BuildSources(Access session);
     ~BuildSources() override;
 
+    /// Checks all files at once.
+    void refresh();
     /// Puts the copy in place if the file has changed.
     void check(const QString& file);
     /// The path of the user's file, also if `path` is a copy.
@@ -38,7 +37,6 @@ class BuildSources : public QObject {
         QDateTime modified;
     };
 
-    explicit BuildSources(Access session);
     void read(const QStringList& binaries);
     void checkAll();
     void forget();

@@ -50,7 +50,7 @@ RequestPerformer::RequestPerformer(Dispatcher& dispatcher)
       m_actor(dispatcher, std::bind_front(&RequestPerformer::acted, this), [] {}) {}
 
 RequestPerformer::~RequestPerformer() {
-    qDeleteAll(findChildren<Invocation*>()); // their frames use the members
+    m_requests.deleteAll(); // their frames use the members
 }
 
 void RequestPerformer::start(ServedRequest& request, const Script& script) {
@@ -60,6 +60,7 @@ void RequestPerformer::start(ServedRequest& request, const Script& script) {
     const auto command =
         std::make_shared<const Command>(Command{.usage = u"request", .help = {}, .handler = handler});
     auto* invocation = new Invocation(m_dispatcher, makeScriptLine(command), this);
+    m_requests.add(invocation);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
     connect(invocation, &QObject::destroyed, this, &RequestPerformer::turnsChanged);
     invocation->start();
@@ -254,8 +255,7 @@ Task<> RequestPerformer::endRun(Context& c, int code) {
     constexpr std::chrono::seconds kPatience(20);
     m_quitting = true;
     emit turnsChanged(); // the other requests now answer their clients
-    co_await c.untilAtMost([this] { return findChildren<Invocation*>().size() == 1; },
-                           std::chrono::seconds(1));
+    co_await c.untilAtMost([this] { return m_requests.size() == 1; }, std::chrono::seconds(1));
     // After the ranks have exited, a launcher waits for the program's background processes.
     const RankApi& ranks = m_session.ranks();
     co_await c.untilAtMost([&] { return !ranks.jobExists() || ranks.anyoneLives(); }, kPatience);

@@ -1,8 +1,10 @@
 #pragma once
 
 #include "app/batch/stop_actor.h"
+#include "app/dispatch/invocation.h"
 #include "app/dispatch/script_text.h"
 #include "app/serve/served_request.h"
+#include "gdbmi/base/tasks/object_list.h"
 
 namespace stopline::app {
 
@@ -48,6 +50,7 @@ class RequestPerformer : public QObject {
     Dispatcher& m_dispatcher;
     replay::UsesAll m_session;
     StopActor m_actor;
+    ObjectList<Invocation> m_requests;
     QList<ServedRequest*> m_turns;
     bool m_quitting = false;
 };

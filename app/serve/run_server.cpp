@@ -1,8 +1,8 @@
 #include "app/serve/run_server.h"
 
 #include "app/batch/json_lines.h"
+#include "app/dispatch/front_end_state.h"
 #include "app/prompt/pdb_words.h"
-#include "app/script/build_sources.h"
 #include "app/script/selected_frame.h"
 #include "app/serve/run_state.h"
 
@@ -22,7 +22,7 @@ RunServer::RunServer(UsesAll session, const Registry& registry, DispatchOptions 
       m_dispatcher(session, registry, completed(std::move(options))),
       m_watchers(m_dispatcher, [this] { m_performer.showDisplays(); }) {
     m_dispatcher.state<RecordingUse>();
-    BuildSources::of(session);
+    m_dispatcher.frontEnd().rememberSources(session);
     connect(&m_listener, &QSocketNotifier::activated, this, &RunServer::accept);
     m_renewal.callOnTimeout(this, [this] {
         if (m_claim->renew()) {

@@ -61,7 +61,7 @@ Task<> findTimeSteps(TimeSteps& steps, QVector<RankId> ranks) {
 
 /// Empty unless all ranks count the same loop of the source, since only then do their numbers correspond.
 StepSpan sharedStepsOf(const LineCounter& counter, const SavedRankApi& saved, const QVector<RankId>& ranks) {
-    const TimeSteps& steps = TimeSteps::of(counter.session);
+    const TimeSteps& steps = counter.session.timeSteps();
     const StepLoop* own = steps.chosen(counter.shown);
     StepSpan shared{.first = 1, .last = UINT32_MAX};
     for (const RankId rank : ranks) {
@@ -84,7 +84,7 @@ Task<> compareSavedRanks(const LineCounter& counter, const SavedRankApi& saved, 
         counts.visits.doubts << QObject::tr("the ranks are not compared, because only one is restored");
         co_return Unit{};
     }
-    TimeSteps& steps = TimeSteps::of(counter.session);
+    TimeSteps& steps = counter.session.timeSteps();
     co_await findTimeSteps(steps, ranks);
     const StepSpan shared = sharedStepsOf(counter, saved, ranks);
     if (shared.last < shared.first) {
@@ -128,7 +128,7 @@ bool LineCounts::ranksDiffer(int line) const {
 
 Task<LineCounts> LineCounter::run() const {
     const int all = session.ranks().rankCount();
-    const SavedRankApi* saved = SavedRankApi::of(*session.events());
+    const SavedRankApi* saved = session.savedRanks();
     LineCounts counts;
     counts.rank = shown;
     counts.isPartial = saved != nullptr && saved->savedEvents(shown).has_value();

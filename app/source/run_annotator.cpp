@@ -112,8 +112,8 @@ void RunAnnotator::keepSettings() {
 void RunAnnotator::restart() {
     m_search.cancel();
     if (m_editor) {
-        RunOverlay::of(*m_editor).setNotes({});
-        RunOverlay::of(*m_editor).setCounts({});
+        m_editor->overlay().setNotes({});
+        m_editor->overlay().setCounts({});
         if (m_whyLine != 0) {
             m_editor->setRemark(0, {});
         }
@@ -125,7 +125,7 @@ void RunAnnotator::restart() {
     m_hasCall = false;
     m_whyLine = 0;
     if (m_editor) {
-        RunOverlay& overlay = RunOverlay::of(*m_editor);
+        RunOverlay& overlay = m_editor->overlay();
         overlay.showMargin(m_enabled->isChecked() && m_counts->isChecked());
         connect(&overlay, &RunOverlay::iterationChosen, this, &RunAnnotator::chooseIteration,
                 Qt::UniqueConnection);
@@ -180,7 +180,7 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
     }
     CallNotes notes = co_await m_reader->readCall(question);
     co_await addValuesOfStop(m_session, question, notes);
-    RunOverlay::of(*m_editor).setNotes(notes);
+    m_editor->overlay().setNotes(notes);
     m_hasCall = !notes.isPartial;
     Remark& remark = m_remarks[Part::Recent] = {tr("Note on the values"), notes.doubts};
     if (!notes.doubts.isEmpty()) { // a doubt about the replay comes last
@@ -208,7 +208,7 @@ Task<> RunAnnotator::read(Part part) {
         CallNotes notes = co_await m_reader->compareCall();
         const CallQuestion question = callQuestion(false);
         co_await addValuesOfStop(m_session, question, notes);
-        RunOverlay::of(*m_editor).setNotes(notes);
+        m_editor->overlay().setNotes(notes);
         m_remarks[part] = {tr("Compared with the good run"),
                            {tr("a value that differs in the good run is followed by the good one")}};
     }
@@ -227,7 +227,7 @@ Task<> RunAnnotator::readCounts() {
         m_remarks[Part::Counts].headline =
             tr("Counts of the saved time of rank %1").arg(rankText(counts.rank));
     }
-    RunOverlay::of(*m_editor).setCounts(std::move(counts));
+    m_editor->overlay().setCounts(std::move(counts));
     co_return Unit{};
 }
 
@@ -251,7 +251,7 @@ void RunAnnotator::finish(Part part, const Status& status) {
 void RunAnnotator::showRemarks() {
     QStringList headlines;
     QStringList details;
-    if (m_editor && RunOverlay::of(*m_editor).showsEarlierIteration()) {
+    if (m_editor && m_editor->overlay().showsEarlierIteration()) {
         headlines << tr("Earlier iteration; Variables show the stop");
         details << tr("click a value to take the rank to its assignment");
     }

@@ -96,11 +96,6 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
 
 } // namespace
 
-RunOverlay& RunOverlay::of(SourceEditor& editor) {
-    auto* overlay = editor.findChild<RunOverlay*>();
-    return overlay != nullptr ? *overlay : *new RunOverlay(editor);
-}
-
 RunOverlay::RunOverlay(SourceEditor& editor) : QWidget(editor.viewport()), m_editor(editor) {
     setAttribute(Qt::WA_TransparentForMouseEvents);
     QFont small = fixedFont();

@@ -28,8 +28,8 @@ class RunOverlay : public QWidget {
         replay::NotedValue value;
     };
 
-    /// The editor owns it.
-    static RunOverlay& of(SourceEditor& editor);
+    /// SourceEditor::overlay() creates it, and the editor owns it.
+    explicit RunOverlay(SourceEditor& editor);
 
     void setNotes(replay::CallNotes notes);
     void setCounts(LineCounts counts);
@@ -62,7 +62,6 @@ class RunOverlay : public QWidget {
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
-    explicit RunOverlay(SourceEditor& editor);
     void paintPiece(QPainter& painter, int line, const Piece& piece) const;
     [[nodiscard]] std::optional<Piece> pieceAt(const QPoint& point) const;
     [[nodiscard]] QString tipOfCount(int line) const;

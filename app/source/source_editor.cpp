@@ -1,5 +1,6 @@
 #include "app/source/source_editor.h"
 
+#include "app/source/run_overlay.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
 #include "gdbmi/base/native/native_text.h"
@@ -450,6 +451,13 @@ void SourceEditor::showMenu(const QPoint& point, const QString& expression) {
     }
     menu.addAction(tr("Copy"), this, [this] { copy(); })->setEnabled(hasSelectedText());
     menu.exec(viewport()->mapToGlobal(point));
+}
+
+RunOverlay& SourceEditor::overlay() {
+    if (m_overlay == nullptr) {
+        m_overlay = new RunOverlay(*this);
+    }
+    return *m_overlay;
 }
 
 } // namespace stopline::app

@@ -10,6 +10,8 @@
 
 namespace stopline::app {
 
+class RunOverlay;
+
 /// Lines are 1-based in this interface (Scintilla's own are 0-based).
 class SourceEditor : public QsciScintilla {
     Q_OBJECT
@@ -69,6 +71,8 @@ class SourceEditor : public QsciScintilla {
     static constexpr int kSymbolMargin = 1;
     static constexpr int kRankMargin = 2;
     static constexpr int kCountMargin = 3;
+    /// It is created at its first use.
+    [[nodiscard]] RunOverlay& overlay();
 
   signals:
     void breakpointToggled(int line);
@@ -92,6 +96,7 @@ class SourceEditor : public QsciScintilla {
     QMap<int, QString> m_marks;
     QSet<int> m_strong;
     qsizetype m_rankMarginRoom; ///< characters; never less than what has been needed once: the text would jump
+    RunOverlay* m_overlay = nullptr;
     bool m_styling = false;
     bool m_showsCopy = false;
 };

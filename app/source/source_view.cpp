@@ -1,6 +1,6 @@
 #include "app/source/source_view.h"
 
-#include "app/script/build_sources.h"
+#include "app/dispatch/front_end_state.h"
 #include "app/source/external_tools.h"
 #include "app/source/find_bar.h"
 #include "app/source/print_line.h"
@@ -47,7 +47,7 @@ QLabel* notePage(QWidget* parent) {
 SourceView::SourceView(Access session, Look* look, QWidget* parent)
     : QWidget(parent), m_look(look), m_session(session), m_stack(new QStackedWidget(this)),
       m_tabs(new QTabWidget(this)), m_notice(notePage(this)), m_find(new FindBar(this)),
-      m_watch(new SourceWatch(m_session, this)), m_build(&BuildSources::of(m_session)) {
+      m_watch(new SourceWatch(m_session, this)), m_build(&look->frontEnd()->rememberSources(m_session)) {
     auto* layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
@@ -281,7 +281,7 @@ void SourceView::connectEditor(SourceEditor* editor) {
                         [this, editor, line] { openInEditor(editor->file(), line, this); });
         menu->addAction(tr("Use this loop for time steps"), this,
                         [this, place] { emit m_look->commandWanted(QStringLiteral("time-steps"), {place}); });
-        if (RunOverlay& overlay = RunOverlay::of(*editor); overlay.momentOf(line).isEmpty()) {
+        if (RunOverlay& overlay = editor->overlay(); overlay.momentOf(line).isEmpty()) {
             if (!expression.isEmpty() && !overlay.stopLabelOf(line).isEmpty()) {
                 menu->addSection(overlay.stopLabelOf(line));
             }

@@ -30,7 +30,7 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
         const QString element = elementAt(help->pos());
         const QString variable = m_editor->variableAt(help->pos());
         if (!showEarlierValue(line, element.isEmpty() ? variable : element, help->globalPos())) {
-            showValue({element, variable}, RunOverlay::of(*m_editor).stopLabelOf(line), help->globalPos());
+            showValue({element, variable}, m_editor->overlay().stopLabelOf(line), help->globalPos());
         }
         return true;
     }
@@ -73,7 +73,7 @@ void ValueHover::read(const QString& expression, const ResultHandler<QString>& h
 }
 
 bool ValueHover::showEarlierValue(int line, const QString& expression, const QPoint& globalPoint) {
-    RunOverlay& overlay = RunOverlay::of(*m_editor);
+    RunOverlay& overlay = m_editor->overlay();
     const auto assignment = overlay.assignmentBefore(line, expression);
     if (!assignment) {
         return false;

@@ -98,7 +98,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
         connect(m_session.events(), signal, this, [this] { isVisible() ? m_due.start() : void(); });
     }
     // `explain` compares with options of its own, and leaves no report.
-    connect(&m_session.client<Explainer>(), &Explainer::changed, this,
+    connect(&m_session.explainer(), &Explainer::changed, this,
             [this] { isVisible() ? m_due.start() : void(); });
     connect(m_session.events(), &SessionEvents::comparisonChanged, this, &ComparisonDock::reload);
     connect(m_compare, &QPushButton::clicked, this,
@@ -174,7 +174,7 @@ void ComparisonDock::compare() {
 void ComparisonDock::compareIfDue() {
     ComparisonApi& comparison = m_session.comparison();
     const compare::Report* report = comparison.report();
-    if (!comparison.percent() && !m_session.client<Explainer>().explaining() &&
+    if (!comparison.percent() && !m_session.explainer().explaining() &&
         (report == nullptr || (comparison.outdated() && report->differences.empty()))) {
         std::ignore = comparison.start(); // the next stop tries again
     }

@@ -44,7 +44,7 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
                 emit look->callSourceWanted({place.file, place.line, place.function, {}});
             }
         }
-        if (deadlock != nullptr && isHidden() && !m_session.client<Explainer>().explaining()) {
+        if (deadlock != nullptr && isHidden() && !m_session.explainer().explaining()) {
             emit look->viewWanted(u"findings"_s, u""_s);
         }
         setVisible(deadlock != nullptr);

@@ -109,7 +109,7 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
                                                    : QStringList{u"number"_s, number->text()});
     });
     connect(m_view, &QTextBrowser::highlighted, this, [this](const QUrl& link) {
-        const explain::Explanation* result = m_session.client<Explainer>().explanation();
+        const explain::Explanation* result = m_session.explainer().explanation();
         m_view->setToolTip(
             result != nullptr && link.hasFragment()
                 ? Qt::convertFromPlainText(result->steps().value(link.fragment().toInt() - 1).text)
@@ -121,10 +121,9 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
           &SessionEvents::timelineReplaced, &SessionEvents::verbsChanged}) {
         connect(session.events(), signal, this, &ExplanationDock::reload);
     }
-    connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
+    connect(&session.explainer(), &Explainer::changed, this, [this] {
         reload();
-        if (m_session.client<Explainer>().explanation() != nullptr ||
-            m_session.client<Explainer>().explaining()) {
+        if (m_session.explainer().explanation() != nullptr || m_session.explainer().explaining()) {
             emit m_look->viewWanted(objectName(), u""_s);
         }
     });
@@ -181,7 +180,7 @@ QString ExplanationDock::overview() const {
 }
 
 void ExplanationDock::reload() {
-    const Explainer& explainer = m_session.client<Explainer>();
+    const Explainer& explainer = m_session.explainer();
     const explain::Explanation* result = explainer.explanation();
     m_showsAllFacts = m_showsAllFacts && !explainer.explaining();
     QString html;
@@ -213,7 +212,7 @@ void ExplanationDock::reload() {
 }
 
 bool ExplanationDock::showsEdit() const {
-    const explain::Explanation* result = m_session.client<Explainer>().explanation();
+    const explain::Explanation* result = m_session.explainer().explanation();
     const QVector<explain::Step> steps = result != nullptr ? result->steps() : QVector<explain::Step>();
     return steps.size() > 1 && steps[1].role == explain::Step::Role::Input && !steps[1].isReachable() &&
            !m_session.comparison().options().reference.isEmpty();
@@ -250,7 +249,7 @@ void ExplanationDock::follow(const QUrl& link) {
     if (link.scheme() == u"page") {
         emit m_look->viewWanted(link.path(), {});
     } else if (link.scheme() == u"growth") {
-        emit growthWanted(*plotIn(m_session.client<Explainer>().explanation()));
+        emit growthWanted(*plotIn(m_session.explainer().explanation()));
     } else if (link.scheme() == u"facts") {
         m_showsAllFacts = true;
         reload();
@@ -261,7 +260,7 @@ void ExplanationDock::follow(const QUrl& link) {
         emit m_look->commandWanted(link.path());
     } else {
         const int number = link.fragment() == u"2" && showsEdit() ? 1 : link.fragment().toInt();
-        const explain::Step step = m_session.client<Explainer>().explanation()->steps().at(number - 1);
+        const explain::Step step = m_session.explainer().explanation()->steps().at(number - 1);
         if (step.location.known()) {
             emit m_look->callSourceWanted(step.location);
         }

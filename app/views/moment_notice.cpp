@@ -17,18 +17,17 @@ MomentNotice::MomentNotice(Access session, Look* look, QDockWidget* panel)
     setObjectName(u"momentNotice"_s);
     m_text->setTextFormat(Qt::PlainText);
     m_text->setWordWrap(true);
-    auto* align = new QPushButton(tr("Bring them here"), this);
-    align->setToolTip(tr("Bring the other ranks to the shown rank's collective or iteration"));
+    m_align->setToolTip(tr("Bring the other ranks to the shown rank's collective or iteration"));
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(10, 2, 4, 2);
     row->addWidget(m_text, 1);
-    row->addWidget(align);
+    row->addWidget(m_align);
     qobject_cast<QBoxLayout*>(panel->widget()->layout())->insertWidget(0, this);
     hide();
 
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &MomentNotice::work);
-    connect(align, &QPushButton::clicked, look, [look] { emit look->commandWanted(u"align"_s); });
+    connect(m_align, &QPushButton::clicked, look, [look] { emit look->commandWanted(u"align"_s); });
     for (const auto signal :
          {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::ranksChanged,
           &SessionEvents::operationChanged, &SessionEvents::timelineReplaced}) {
@@ -73,7 +72,7 @@ void MomentNotice::work() {
     m_alignment.reset();
     m_text->setText(drift.left(1).toUpper() + drift.mid(1) + u'.' +
                     (helps ? QString() : tr(" The recorded calls allow no nearer places.")));
-    findChild<QPushButton*>()->setVisible(helps);
+    m_align->setVisible(helps);
     setVisible(!drift.isEmpty());
 }
 

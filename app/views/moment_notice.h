@@ -5,6 +5,7 @@
 
 #include <QDockWidget>
 #include <QLabel>
+#include <QPushButton>
 #include <QTimer>
 
 namespace stopline::app {
@@ -27,6 +28,7 @@ class MomentNotice : public Banner {
 
     Access m_session;
     QLabel* m_text = new QLabel(this);
+    QPushButton* m_align = new QPushButton(tr("Bring them here"), this);
     QTimer m_due;
     bool m_onScreen = false;
     std::optional<QVector<RankId>> m_ranks;

@@ -36,7 +36,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
         {tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened"), tr("Step")});
     m_links->header()->moveSection(kStepColumn, 2);
     m_links->setItemDelegateForColumn(2, new PlaceDelegate(this));
-    connect(&TimeSteps::of(session), &TimeSteps::changed, this, &OriginDock::showSteps);
+    connect(&session.timeSteps(), &TimeSteps::changed, this, &OriginDock::showSteps);
     m_operands->setObjectName(u"originOperands"_s);
     m_operands->setHeaderLabels({tr("Follow next"), tr("Value"), QString()});
     m_nans->setObjectName(u"nanOperations"_s);
@@ -78,7 +78,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     column->addWidget(lists, 1);
     column->addWidget(m_verdict);
     column->addWidget(m_notes);
-    column->addWidget(new PieceOfferBar(*session.events(), look, this));
+    column->addWidget(new PieceOfferBar(look, this));
     setFocusProxy(m_entry);
 
     m_session.origin().setSourceFinder([](const QString& path) { return SourceFinder().find(path); });
@@ -239,8 +239,8 @@ void OriginDock::showSteps() {
     bool hasSteps = false;
     for (int row = 0; row < std::min(int(links.size()), m_links->topLevelItemCount()); ++row) {
         const QString step =
-            TimeSteps::of(m_session).numberText(links[row].rank, links[row].event, links[row].location);
-        const bool isGuess = !step.isEmpty() && TimeSteps::of(m_session).isGuess(links[row].rank);
+            m_session.timeSteps().numberText(links[row].rank, links[row].event, links[row].location);
+        const bool isGuess = !step.isEmpty() && m_session.timeSteps().isGuess(links[row].rank);
         m_links->topLevelItem(row)->setText(kStepColumn, isGuess ? step + u'?' : step);
         m_links->topLevelItem(row)->setToolTip(kStepColumn,
                                                isGuess ? tr("A guess from repeating MPI calls") : QString());

@@ -22,7 +22,7 @@ using namespace replay;
 PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     : QDockWidget(tr("Past values"), parent), m_session(session),
       m_plot(new VisitPlot(session.pastValues().values(), this)),
-      m_table(session.pastValues().values(), TimeSteps::of(session)) {
+      m_table(session.pastValues().values(), session.timeSteps()) {
     setObjectName(u"values"_s);
     m_expression->setObjectName(u"valuesExpression"_s);
     m_expression->setPlaceholderText(tr("Expressions, or a condition"));
@@ -71,7 +71,7 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     connect(m_session.events(), &SessionEvents::pastValuesChanged, this, &PastValuesDock::reload);
     connect(m_session.events(), &SessionEvents::operationChanged, this, &PastValuesDock::updateButtons,
             Qt::QueuedConnection);
-    connect(&TimeSteps::of(session), &TimeSteps::changed, this, [this] {
+    connect(&session.timeSteps(), &TimeSteps::changed, this, [this] {
         const int chosen = m_rows->currentIndex().row();
         m_table.reload();
         if (chosen >= 0 && !m_rows->currentIndex().isValid()) {
@@ -214,7 +214,7 @@ void PastValuesDock::showResult() {
     const std::vector<RankVisits>& ranks = m_session.pastValues().values().ranks;
     if (ranks.size() <= kMostRanks && m_page->currentIndex() == Table) {
         for (const RankVisits& one : ranks) {
-            TimeSteps::of(m_session).update(one.rank);
+            m_session.timeSteps().update(one.rank);
         }
     }
 }

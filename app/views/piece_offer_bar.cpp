@@ -1,6 +1,6 @@
 #include "app/views/piece_offer_bar.h"
 
-#include "app/verbs/past/piece_offer.h"
+#include "app/dispatch/front_end_state.h"
 #include "replay/debugger/launcher/launcher.h"
 
 #include <QBoxLayout>
@@ -11,8 +11,8 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 
-PieceOfferBar::PieceOfferBar(replay::SessionEvents& events, Look* look, QWidget* parent)
-    : QWidget(parent), m_offer(PieceOffer::of(events)), m_text(new QLabel(this)),
+PieceOfferBar::PieceOfferBar(Look* look, QWidget* parent)
+    : QWidget(parent), m_offer(look->frontEnd()->pieceOffer()), m_text(new QLabel(this)),
       m_extract(new QPushButton(tr("Go on in the history"), this)) {
     m_text->setObjectName(u"pieceOffer"_s);
     m_text->setTextFormat(Qt::PlainText);

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "app/widgets/look.h"
-#include "replay/debugger/session/api/session_events.h"
 
 #include <QWidget>
 
@@ -15,7 +14,7 @@ class PieceOffer;
 /// Offers the part of a long history in which the last search can go on. It is hidden while there is none.
 class PieceOfferBar : public QWidget {
   public:
-    PieceOfferBar(replay::SessionEvents& events, Look* look, QWidget* parent);
+    PieceOfferBar(Look* look, QWidget* parent);
 
   private:
     void reload();

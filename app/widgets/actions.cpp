@@ -24,9 +24,9 @@ constexpr const char* kWhyNot = "stoplineWhyNot";
 
 } // namespace
 
-Actions::Actions(replay::UsesAll session, QWidget* window)
+Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& frontEnd, QWidget* window)
     : QObject(window), m_session(session), m_window(window),
-      m_commands(new CommandLauncher(session, new DiscardGuard(session, window), this)),
+      m_commands(new CommandLauncher(session, frontEnd, new DiscardGuard(session, window), this)),
       m_moves(new MoveQueue(m_commands)) {
     const auto key = [](const char* text) { return QKeySequence(QString::fromLatin1(text)); };
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),

@@ -13,6 +13,7 @@ class QWidget;
 namespace stopline::app {
 
 class CommandLauncher;
+class FrontEndState;
 class KeyBindings;
 class MoveQueue;
 
@@ -23,7 +24,7 @@ class Actions : public QObject {
     Q_OBJECT
   public:
     /// The actions become children of `window`, which shortcuts refer to.
-    Actions(replay::UsesAll session, QWidget* window);
+    Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& frontEnd, QWidget* window);
 
     // Session
     QAction* launch;

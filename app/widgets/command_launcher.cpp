@@ -5,9 +5,10 @@
 
 namespace stopline::app {
 
-CommandLauncher::CommandLauncher(replay::UsesAll session, DiscardGuard* guard, QObject* parent)
-    : QObject(parent),
-      m_dispatcher(session, standardCommands(), {.interactive = true, .keepsStopAtStart = true}),
+CommandLauncher::CommandLauncher(replay::UsesAll session, const std::shared_ptr<FrontEndState>& frontEnd,
+                                 DiscardGuard* guard, QObject* parent)
+    : QObject(parent), m_dispatcher(session, standardCommands(),
+                                    {.interactive = true, .keepsStopAtStart = true, .frontEnd = frontEnd}),
       m_guard(guard) {}
 
 ScriptLine CommandLauncher::lineOf(const QString& command) const {

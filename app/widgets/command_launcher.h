@@ -12,7 +12,8 @@ class DiscardGuard;
 class CommandLauncher : public QObject {
     Q_OBJECT
   public:
-    CommandLauncher(replay::UsesAll session, DiscardGuard* guard, QObject* parent);
+    CommandLauncher(replay::UsesAll session, const std::shared_ptr<FrontEndState>& frontEnd,
+                    DiscardGuard* guard, QObject* parent);
 
     [[nodiscard]] DiscardGuard* guard() const { return m_guard; }
 

@@ -1,5 +1,6 @@
 #include "app/widgets/look.h"
 
+#include "app/dispatch/front_end_state.h"
 #include "replay/debugger/job/frames/user_frames.h"
 
 #include <algorithm>
@@ -30,7 +31,7 @@ bool isOwnStop(StopWhy why) {
            why == StopWhy::Step;
 }
 
-Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session) {
+Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session), m_frontEnd(std::make_shared<FrontEndState>(*session.events())) {
     m_decision.setParent(this);
     m_decision.setSingleShot(true);
     m_decision.setInterval(kDecisionMs);

@@ -14,6 +14,8 @@
 
 namespace stopline::app {
 
+class FrontEndState;
+
 /// Loads the stack of the shown rank whenever that rank stands somewhere new, and tells the docks. Answers
 /// that come after the user has moved on are dropped.
 class Look : public QObject {
@@ -24,6 +26,8 @@ class Look : public QObject {
     /// Does not own the session, which must outlive it.
     explicit Look(Access session, QObject* parent = nullptr);
 
+    /// The panels share it with the dispatchers of the window.
+    [[nodiscard]] const std::shared_ptr<FrontEndState>& frontEnd() const { return m_frontEnd; }
     [[nodiscard]] RankId rank() const { return m_session.ranks().shownRank(); }
     /// Innermost first; of the last stop while the rank runs (then stale() is true).
     [[nodiscard]] const QVector<mi::Frame>& frames() const { return m_frames; }
@@ -82,6 +86,7 @@ class Look : public QObject {
     [[nodiscard]] int indexOf(replay::FrameId frame) const; ///< the size of the stack if it is not there
 
     Access m_session;
+    std::shared_ptr<FrontEndState> m_frontEnd;
     QVector<mi::Frame> m_frames;
     QVector<mi::Frame> m_mainFrames;
     QString m_problem;

@@ -41,7 +41,7 @@ void AutomaticView::pauseAtDeadlock() {
     const UsesAll session = m_window->session();
     const Finding* deadlock = session.findings().deadlock();
     if (std::exchange(m_knowsDeadlock, deadlock != nullptr) || deadlock == nullptr ||
-        !session.control().operation().isEmpty() || session.client<Explainer>().explaining() ||
+        !session.control().operation().isEmpty() || session.explainer().explaining() ||
         !session.control().whyNot(Verb::Pause).isEmpty()) {
         return;
     }

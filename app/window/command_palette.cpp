@@ -2,6 +2,7 @@
 
 #include "app/panels/status/message_bar.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/look.h"
 #include "app/widgets/theme.h"
 #include "app/window/main_window.h"
 
@@ -26,7 +27,8 @@ CommandPalette::CommandPalette(MainWindow* window)
                         [window](const QString& text) {
                             window->messageBar()->show(replay::Severity::Warning, text, {});
                         },
-                    .window = &m_link}) {
+                    .window = &m_link,
+                    .frontEnd = window->look()->frontEnd()}) {
     setFrameStyle(QFrame::Box | QFrame::Plain);
     setAutoFillBackground(true);
     setAccessibleName(tr("Command palette"));

@@ -118,7 +118,7 @@ RunRange DiagramTools::range() const {
 
 bool DiagramTools::busy() const {
     return m_diagram->busy() || m_iterations->busy() ||
-           TimeSteps::of(m_window->session()).busy(m_window->look()->rank()) ||
+           m_window->session().timeSteps().busy(m_window->look()->rank()) ||
            std::ranges::any_of(m_docks, &RangeDock::busy);
 }
 

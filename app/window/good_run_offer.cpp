@@ -30,8 +30,8 @@ GoodRunOffer::GoodRunOffer(Access session, Actions* actions, bool remembers, QWi
     connect(session.events(), &SessionEvents::verbsChanged, this, &GoodRunOffer::offerIfDue,
             Qt::QueuedConnection);
     connect(session.events(), &SessionEvents::timelineReplaced, this, &MessageBar::clear);
-    connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
-        if (m_session.client<Explainer>().explaining()) {
+    connect(&session.explainer(), &Explainer::changed, this, [this] {
+        if (m_session.explainer().explaining()) {
             clear();
         }
     });

@@ -78,7 +78,7 @@ constexpr int kEndPatienceMs = 10'000; ///< then the window closes anyway; the a
 
 MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     : QMainWindow(parent), m_session(session), m_look(new Look(session, this)),
-      m_actions(new Actions(session, this)), m_programSource(new ProgramSource(this)), m_memory(memory) {
+      m_actions(new Actions(session, m_look->frontEnd(), this)), m_programSource(new ProgramSource(this)), m_memory(memory) {
     setWindowIcon(programIcon());
     setDockOptions(AllowTabbedDocks | AllowNestedDocks);
     setCorner(Qt::BottomRightCorner, Qt::RightDockWidgetArea);

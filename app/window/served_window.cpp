@@ -2,6 +2,7 @@
 
 #include "app/cli/quit_on_signal.h"
 #include "app/serve/run_server.h"
+#include "app/widgets/look.h"
 #include "app/window/main_window.h"
 #include "app/window/window_script.h"
 #include "gdbmi/gdb/effect_ban.h"
@@ -17,7 +18,8 @@ class ServedWindow : public WindowScript {
   public:
     ServedWindow(MainWindow& shown, const CommandLine& line, const std::shared_ptr<RunClaim>& claim)
         : WindowScript(&shown, line.screenshotDirectory),
-          m_server(shown.session(), commandsWithWindow(), {.verbose = line.verbose, .window = this}, claim) {
+          m_server(shown.session(), commandsWithWindow(),
+                   {.verbose = line.verbose, .window = this, .frontEnd = shown.look()->frontEnd()}, claim) {
         constexpr int kMostPixels = 360;
         const QString title = QObject::tr("Served as %1").arg(line.serve.name);
         auto* label = new QLabel(title);

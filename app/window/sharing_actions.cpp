@@ -67,8 +67,7 @@ SharingActions::SharingActions(Access session, CommandLauncher* commands, QMenu*
     share->addAction(add(
         u"exportExplanation"_s, tr("Export ex&planation…"), tr("Write the explanation as a page or as text"),
         [this] {
-            return m_session.client<Explainer>().explanation() == nullptr ? tr("there is no explanation")
-                                                                          : QString();
+            return m_session.explainer().explanation() == nullptr ? tr("there is no explanation") : QString();
         },
         [this, text, page] {
             askForFile(tr("Export explanation"), {u"export"_s, u"explanation"_s}, {page, text},

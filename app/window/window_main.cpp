@@ -1,5 +1,6 @@
 #include "app/window/window_main.h"
 
+#include "app/widgets/look.h"
 #include "app/window/automatic_view.h"
 #include "app/window/lost_connection.h"
 #include "app/window/question_dialog.h"
@@ -13,7 +14,7 @@
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
 #include "replay/model/output/output_file.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QApplication>
@@ -81,6 +82,7 @@ int performScript(MainWindow& window, replay::UsesAll session, const CommandLine
     options.err = [&sink](const QString& one) { sink.write(stderr, one); };
     WindowScript verbs(&window, line.screenshotDirectory);
     options.window = &verbs;
+    options.frontEnd = window.look()->frontEnd();
     ScriptRunner runner(session, commandsWithWindow(), options);
     QObject::connect(&window, &MainWindow::closing, &runner, &ScriptRunner::abort);
     if (!line.openFile.isEmpty() && !runner.openRecording(line.openFile)) {

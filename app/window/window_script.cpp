@@ -184,7 +184,7 @@ void settleWindow(MainWindow* window) {
     registry.add({.usage = u"settle", .help = {}, .handler = [window](Context& c) {
                       return awaitSettled(c, *window);
                   }});
-    Dispatcher dispatcher(window->session(), registry);
+    Dispatcher dispatcher(window->session(), registry, {.frontEnd = window->look()->frontEnd()});
     Invocation settling(dispatcher, dispatcher.line(u"settle"_s));
     runToEnd(settling);
 }

@@ -101,7 +101,7 @@ void insertWatchpoint(GdbSession& gdb, std::optional<Scope> scope, const QString
 
 void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QString& condition,
                            GdbSession::Handler<Breakpoint> handler) {
-    if (RankConditions* conditions = condition.isEmpty() ? nullptr : RankConditions::of(gdb)) {
+    if (RankConditions* conditions = condition.isEmpty() ? nullptr : gdb.conditions()) {
         conditions->noteCandidate();
     }
     const QByteArray option = condition.isEmpty() ? QByteArray() : " -c" + argument(condition);

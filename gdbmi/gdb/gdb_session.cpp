@@ -2,6 +2,8 @@
 #include "gdbmi/gdb/effect_ban.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
+#include "gdbmi/gdb/rank_conditions.h"
+#include "gdbmi/gdb/resume_gate.h"
 
 #include <QLoggingCategory>
 
@@ -211,11 +213,18 @@ QByteArray GdbSession::Impl::context(int threadId, int frame) {
 // ---------------------------------------------------------------------------------------------------------------
 
 GdbSession::GdbSession(MiTransport* transport, QObject* parent)
-    : QObject(parent), m_impl(std::make_unique<Impl>(this, transport)) {}
+    : QObject(parent), m_impl(std::make_unique<Impl>(this, transport)), m_resumeGate(new ResumeGate(*this)) {}
 
 GdbSession::~GdbSession() {
     m_impl->transport->disconnect(this);
     m_impl->queue.disconnect(this);
+}
+
+RankConditions& GdbSession::enableConditions(bool patches) {
+    if (m_conditions == nullptr) {
+        m_conditions = new RankConditions(*this, patches);
+    }
+    return *m_conditions;
 }
 
 GdbState GdbSession::state() const {

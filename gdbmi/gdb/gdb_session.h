@@ -29,6 +29,8 @@ class MiTransport : public QObject {
 };
 
 struct Command;
+class RankConditions;
+class ResumeGate;
 
 struct Frame {
     int level = 0;
@@ -233,6 +235,15 @@ class GdbSession : public QObject {
     /// Calls `post`, whose requests are treated in this way during a deferral.
     void postAs(Deferred how, const std::function<void()>& post);
 
+    [[nodiscard]] ResumeGate& resumeGate() const { return *m_resumeGate; }
+    /// Lets the rank evaluate conditions itself if `patches` is true. Only the first call creates the object.
+    RankConditions& enableConditions(bool patches);
+    /// Null before enableConditions().
+    [[nodiscard]] RankConditions* conditions() const { return m_conditions; }
+    /// The program is known to run a Python script, whatever its libraries suggest.
+    [[nodiscard]] bool isKnownToRunPython() const { return m_runsPython; }
+    void setRunsPython(bool runsPython) { m_runsPython = runsPython; }
+
   signals:
     void stateChanged(stopline::mi::GdbState state);
     void stopped(const stopline::mi::StopEvent& event);
@@ -261,6 +272,10 @@ class GdbSession : public QObject {
   private:
     struct Impl;
     std::unique_ptr<Impl> m_impl;
+    // These two are children, so they outlive the handlers that are dropped with m_impl.
+    ResumeGate* m_resumeGate;
+    RankConditions* m_conditions = nullptr;
+    bool m_runsPython = false;
 };
 
 } // namespace stopline::mi

@@ -69,7 +69,7 @@ std::optional<Error> locationError(const QString& location) {
 }
 
 void noteCandidate(const GdbSession& gdb) {
-    if (RankConditions* conditions = RankConditions::of(gdb)) {
+    if (RankConditions* conditions = gdb.conditions()) {
         conditions->noteCandidate();
     }
 }
@@ -238,13 +238,13 @@ void GdbSession::resume(Resume how, int threadId, int frame, Handler<Unit> handl
         text = "-exec-step-instruction" + Impl::context(threadId, -1);
         break;
     }
-    ResumeGate::of(*this).pass([this, text, how, then = std::move(handler)] { m_impl->sendResume(text, how, then); });
+    resumeGate().pass([this, text, how, then = std::move(handler)] { m_impl->sendResume(text, how, then); });
 }
 
 void GdbSession::Impl::sendResume(QByteArray text, Resume how, GdbSession::Handler<Unit> handler) {
     ++resumes;
     queue.dropRefreshes();
-    if (RankConditions* conditions = RankConditions::of(*q)) {
+    if (RankConditions* conditions = q->conditions()) {
         conditions->beforeResume(how);
     }
     // A stop at the catchpoint would end a step, and continuing after it would not complete the step.

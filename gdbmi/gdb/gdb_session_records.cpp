@@ -104,7 +104,7 @@ void GdbSession::Impl::handle(Record&& record) {
             emit q->hitIgnored(QByteArray(record.text.c_str() + mark.size()).trimmed().toInt());
             break;
         }
-        if (RankConditions* conditions = RankConditions::of(*q); conditions != nullptr && conditions->takeMessage(record.text)) {
+        if (RankConditions* conditions = q->conditions(); conditions != nullptr && conditions->takeMessage(record.text)) {
             break;
         }
         if (record.text.starts_with("stopline-condition-call")) {
@@ -164,7 +164,7 @@ void GdbSession::Impl::handleExec(const Record& record) {
 
 void GdbSession::Impl::handleStop(const Record& record) {
     StopEvent event = toStopEvent(record);
-    RankConditions* conditions = RankConditions::of(*q);
+    RankConditions* conditions = q->conditions();
     if (conditions == nullptr || !conditions->examinesStops() || state != GdbState::Running || isExit(event.cause)) {
         announceStop(std::move(event));
         return;

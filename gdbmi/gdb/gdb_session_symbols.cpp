@@ -237,7 +237,7 @@ void GdbSession::Impl::continueUnseen(const StopEvent& event) {
         }
     };
     queue.postFirst(std::move(command));
-    if (const RankConditions* conditions = RankConditions::of(*q)) {
+    if (const RankConditions* conditions = q->conditions()) {
         conditions->beforeUnseenResume([this](Command first) { queue.postFirst(std::move(first)); });
     }
 }

@@ -24,10 +24,6 @@ Command patchesCommand(const char* function, const QJsonArray& arguments) {
 
 } // namespace
 
-RankConditions* RankConditions::of(const GdbSession& gdb) {
-    return gdb.findChild<RankConditions*>(QString(), Qt::FindDirectChildrenOnly);
-}
-
 bool RankConditions::stopAtNextHit() {
     if (!m_hasCandidates || m_gdb.state() != GdbState::Running) {
         return false;

@@ -20,10 +20,8 @@ class RankConditions : public QObject {
         bool resumes = false; ///< it was only for the patches, and the rank is to continue unseen
     };
 
-    /// It ends with this gdb. Without `patches`, it only serves stopAtNextHit().
+    /// GdbSession::enableConditions() creates it. Without `patches`, it only serves stopAtNextHit().
     RankConditions(GdbSession& gdb, bool patches) : QObject(&gdb), m_gdb(gdb), m_patches(patches) {}
-    /// Null if there is none.
-    [[nodiscard]] static RankConditions* of(const GdbSession& gdb);
 
     /// At each hit of a condition, gdb stops the other threads with SIGSTOP, and the kernel merges a Pause's
     /// SIGSTOP with those. This makes the next hit a stop by that signal. False if no condition can be busy.

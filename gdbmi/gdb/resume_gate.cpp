@@ -4,11 +4,6 @@
 
 namespace stopline::mi {
 
-ResumeGate& ResumeGate::of(GdbSession& gdb) {
-    auto* gate = gdb.findChild<ResumeGate*>();
-    return gate != nullptr ? *gate : *new ResumeGate(gdb);
-}
-
 void ResumeGate::release() {
     if (--m_holds == 0) {
         for (const auto& resume : std::exchange(m_waiting, {})) {

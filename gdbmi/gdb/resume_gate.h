@@ -5,11 +5,12 @@
 namespace stopline::mi {
 
 /// Makes GdbSession::resume() wait for work that takes several requests, such as setting a watchpoint.
+/// Each GdbSession owns one. Every hold() needs one release().
 class ResumeGate : public QObject {
     Q_OBJECT
   public:
-    /// The gate that belongs to this gdb and ends with it.
-    static ResumeGate& of(GdbSession& gdb);
+    explicit ResumeGate(GdbSession& gdb) : QObject(&gdb) {}
+
     void hold() { ++m_holds; }
     void release();
     [[nodiscard]] bool held() const { return m_holds != 0; }
@@ -17,7 +18,6 @@ class ResumeGate : public QObject {
     void pass(std::function<void()> resume);
 
   private:
-    explicit ResumeGate(GdbSession& gdb) : QObject(&gdb) {}
     int m_holds = 0;
     std::vector<std::function<void()>> m_waiting;
 };

@@ -22,7 +22,7 @@ Result<QString> withoutHelper(const QString& text, const QRegularExpression& dou
 
 void askToRewrite(GdbSession& gdb, Scope scope, const char* helper, const QStringList& arguments,
                   const QRegularExpression& doubtful, const GdbSession::Handler<QString>& handler) {
-    const QPointer gate(&ResumeGate::of(gdb));
+    const QPointer gate(&gdb.resumeGate());
     gate->hold();
     callHelper(gdb, scope, helper, QJsonArray::fromStringList(arguments),
                [=](const Result<QJsonValue>& found) {

@@ -7,11 +7,13 @@ stopline_component(stopline_differences comparison/differences QT core USES stop
 add_subdirectory(comparison/data_files)
 
 stopline_component(stopline_analyses_api session/api QT core USES stopline_session_api stopline_compare stopline_findings)
-stopline_component(stopline_session session GROUPED EXCEPT api QT core USES stopline_debugger stopline_analyses_api stopline_differences)
+stopline_component(stopline_analysis_system session GROUPED EXCEPT api QT core USES stopline_debugger stopline_analyses_api stopline_differences)
 
 stopline_component(stopline_explain_results explain/results QT core USES stopline_differences PRIVATE ZLIB::ZLIB)
 stopline_component(stopline_explain explain GROUPED APART "growth|inputs|reruns" "plans|comparison" EXCEPT results QT core
     USES stopline_analyses_api stopline_explain_results stopline_report stopline_inspect stopline_steps)
+
+stopline_component(stopline_session assembly QT core USES stopline_analysis_system stopline_explain)
 
 stopline_join_units(stopline_findings)
 stopline_join_units(stopline_compare)

@@ -86,7 +86,7 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|base/tasks)|replay/(debugger|model/(coverage|describe|output|recording/export|source_versions)|analyses/(checks|comparison/differences|explain|session)))(/|$)"
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|base/tasks)|replay/(debugger|model/(coverage|describe|output|recording/export|source_versions)|analyses/(assembly|checks|comparison/differences|explain|session)))(/|$)"
         AND NOT path MATCHES "^replay/(debugger/(link|session/inspect)|analyses/explain/results)$")
         string(APPEND arg_QT _light)
     elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(base/process$|debuginfo)|replay/(protocol|agent)|replay/seeker/[a-z]+/(bounds|debug_build|description|dispatch|experiment|expression|flow|lines|names|origins|path|peek|probe|process_state|registers|search))")

@@ -1,7 +1,7 @@
 // For tests that drive a session themselves: waiting, and telling where the ranks are.
 #pragma once
 
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QDeadlineTimer>
 #include <QEventLoop>

@@ -1,7 +1,7 @@
 // Commands that come before the last one has begun, as a double click gives them.
 //
 // usage: session_test LONGRUN
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>

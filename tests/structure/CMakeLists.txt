@@ -9,7 +9,8 @@ add_test(NAME structure.machine COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_
 set_tests_properties(structure.layering structure.machine PROPERTIES LABELS structure)
 add_test(NAME structure.processor COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/processor_test.py ${PROJECT_SOURCE_DIR})
 add_test(NAME structure.processes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/processes_test.py ${PROJECT_SOURCE_DIR})
-set_tests_properties(structure.processor structure.processes PROPERTIES LABELS structure)
+add_test(NAME structure.owners COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/owners_test.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(structure.processor structure.processes structure.owners PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
 add_test(NAME structure.long_results

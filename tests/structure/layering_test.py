@@ -25,16 +25,19 @@ REPLAY_ORDER = ["protocol", "agent", "seeker", "model", "debugger", "analyses"]
 SEPARATE_PROGRAMS = ["agent", "seeker"]
 SESSION = Path("replay/debugger/session")
 ANALYSES_SESSION = Path("replay/analyses/session")
+ASSEMBLY = Path("replay/analyses/assembly")
 PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
 SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 # The API's headers include these for their types. A client that used them would go around the session.
 PROCESS_HEADERS = ["replay/debugger/job/rank_table.h", "replay/debugger/job/rank_process.h",
-                   "replay/debugger/queries/seek_client.h"]
+                   "replay/debugger/job/clients/seek_client.h"]
 
 
 def is_private_to_session(header):
+    if header.is_relative_to(ASSEMBLY):
+        return True
     return any(header.is_relative_to(folder) and header.relative_to(folder).parts[0] not in SESSION_PUBLIC
                for folder in (SESSION, ANALYSES_SESSION))
 
@@ -138,13 +141,13 @@ class Layering(unittest.TestCase):
 
     def test_front_ends_see_only_the_interfaces(self):
         self.assertTrue(allowed("app/panels/a.cpp", "replay/debugger/session/api/b.h"))
-        self.assertTrue(allowed("app/main.cpp", "replay/analyses/session/session.h"))
-        for header in ("replay/analyses/session/session.h", "replay/debugger/session/stops/b.h"):
+        self.assertTrue(allowed("app/main.cpp", "replay/analyses/assembly/session.h"))
+        for header in ("replay/analyses/assembly/session.h", "replay/debugger/session/stops/b.h"):
             self.assertFalse(allowed("app/panels/a.cpp", header), header)
 
     def test_explain_sees_only_the_interfaces(self):
         self.assertTrue(allowed("replay/analyses/explain/plans/a.cpp", "replay/debugger/session/api/b.h"))
-        for header in ("replay/analyses/session/session.h", "replay/debugger/session/search/b.h", *PROCESS_HEADERS):
+        for header in ("replay/analyses/assembly/session.h", "replay/debugger/session/search/b.h", *PROCESS_HEADERS):
             self.assertFalse(allowed("replay/analyses/explain/plans/a.cpp", header), header)
         used = {folder.name for folder in map(Path, reachable("replay/analyses/explain"))
                 if folder.is_relative_to(SESSION)}

@@ -25,7 +25,7 @@ class DiagramBadges : public QObject {
             draw();
             m_diagram->setCurrentLink(m_session.origin().current());
         });
-        connect(&session.client<Explainer>(), &Explainer::changed, this, [this] {
+        connect(&session.explainer(), &Explainer::changed, this, [this] {
             m_showsSteps = true;
             draw();
         });
@@ -65,7 +65,7 @@ class DiagramBadges : public QObject {
     void draw() {
         m_links.clear();
         m_commands.clear();
-        if (const explain::Explanation* result = m_session.client<Explainer>().explanation();
+        if (const explain::Explanation* result = m_session.explainer().explanation();
             m_showsSteps && result != nullptr) {
             addSteps(result->verdicts.empty() ? QVector<explain::Step>() : result->verdicts.front().steps);
         } else {

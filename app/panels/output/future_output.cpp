@@ -88,7 +88,7 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
     const seek::Spot& spot = known->second;
     // Between two calls, the end of a time step comes before the beginning of the next one.
     const QString file = QString::fromStdString(spot.file);
-    const StepLoop* loop = TimeSteps::of(m_session).chosen(line.rank);
+    const StepLoop* loop = m_session.timeSteps().chosen(line.rank);
     const auto orderOf = [&](int number) {
         return std::pair(loop != nullptr && loop->holds(file, spot.line) && loop->holds(file, number) &&
                              number <= loop->callLines.first,

@@ -79,7 +79,7 @@ QString otherStepsText(PastBanner::Access session, RankId shown, std::uint32_t s
     std::map<QString, QVector<RankId>> others;
     for (int number = 0; number < session.ranks().rankCount(); ++number) {
         const replay::RankView view = session.ranks().rank(RankId(number));
-        const replay::TimeSteps& steps = replay::TimeSteps::of(session);
+        const replay::TimeSteps& steps = session.timeSteps();
         const bool isComparable = steps.isGuess(view.rank) == steps.isGuess(shown);
         const QString own =
             isComparable ? steps.numberText(view.rank, view.place.event, view.location) : QString();
@@ -134,7 +134,7 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
     auto* due = new QTimer(this); // many ranks change at once
     due->setSingleShot(true);
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
-    connect(&replay::TimeSteps::of(session), &replay::TimeSteps::changed, due, qOverload<>(&QTimer::start));
+    connect(&session.timeSteps(), &replay::TimeSteps::changed, due, qOverload<>(&QTimer::start));
     connect(look, &Look::stackChanged, due, qOverload<>(&QTimer::start));
     connect(look, &Look::mainThreadChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::historyChanged, due, qOverload<>(&QTimer::start));
@@ -146,7 +146,7 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
 
 QString PastBanner::momentText() const {
     const replay::RankView view = m_session.ranks().rank(m_look->rank());
-    const replay::TimeSteps& steps = replay::TimeSteps::of(m_session);
+    const replay::TimeSteps& steps = m_session.timeSteps();
     const QString step = steps.textOf(view, m_look->framesWithMainThread());
     QString text;
     if (!step.isEmpty() && view.past) {

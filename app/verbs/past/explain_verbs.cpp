@@ -36,7 +36,7 @@ Result<ExplainRequest> readExplainRequest(const Context& c) {
 }
 
 Task<> explanationVerb(Context& c) {
-    Explainer& explainer = c.session.client<Explainer>();
+    Explainer& explainer = c.session.explainer();
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
     c.wakeOn(&explainer, &Explainer::changed);
@@ -66,14 +66,14 @@ Task<> explanationVerb(Context& c) {
 
 Task<> explainVerb(Context& c) {
     const ExplainRequest request = co_await readExplainRequest(c);
-    const Status begun = c.session.client<Explainer>().start(request);
+    const Status begun = c.session.explainer().start(request);
     co_await begun;
     c.tracker().dropResume();
     co_return co_await explanationVerb(c);
 }
 
 Task<> gotoStepVerb(Context& c) {
-    const Status begun = c.session.client<Explainer>().goTo(c.line.words.first().toInt() - 1);
+    const Status begun = c.session.explainer().goTo(c.line.words.first().toInt() - 1);
     co_await awaitSearch(c, begun);
     listRanks(c, {c.session.ranks().shownRank()});
     co_return Unit{};

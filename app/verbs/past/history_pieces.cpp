@@ -1,9 +1,9 @@
 #include "app/verbs/past/history_pieces.h"
 
+#include "app/dispatch/front_end_state.h"
 #include "app/dispatch/invocation.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/origin_report.h"
-#include "app/verbs/past/piece_offer.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/debugger/launcher/launcher.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
@@ -28,13 +28,13 @@ using namespace replay;
 namespace {
 
 PieceOffer& offerOf(const Context& c) {
-    return PieceOffer::of(*c.session.events());
+    return c.dispatcher.frontEnd().pieceOffer();
 }
 
 using PieceSearch = std::function<std::optional<HistoryPiece>(const PieceFinder&)>;
 
 std::optional<HistorySource> historyBehind(const Context& c) {
-    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    const SavedRankApi* saved = c.session.savedRanks();
     return saved != nullptr ? saved->history() : std::nullopt;
 }
 
@@ -95,7 +95,7 @@ Task<> chooseStep(Context& c, std::uint32_t number) {
         co_return failure(u"no recording with a history is open; record the job with --history"_s);
     }
     const RankId rank = c.session.ranks().shownRank();
-    TimeSteps& steps = TimeSteps::of(c.session);
+    TimeSteps& steps = c.session.timeSteps();
     steps.update(rank);
     c.wakeOn(&steps, &TimeSteps::changed);
     co_await c.until([&] { return !steps.busy(rank); });
@@ -227,7 +227,7 @@ Task<> offerPieceForChain(Context& c) {
     PieceSequel sequel;
     sequel.links = chain.links.first(chain.links.size() - 1);
     PieceSearch search;
-    const std::optional<LoneRank> saved = SavedRankApi::of(*c.session.events())->savedEvents(RankId(rank));
+    const std::optional<LoneRank> saved = c.session.savedRanks()->savedEvents(RankId(rank));
     const bool isSent = chain.unanswered && chain.unanswered->query.kind == Kind::SentOrigin;
     // Before its first saved call, a rank has nothing to search.
     const bool isAtStart = chain.unanswered && !isSent && saved && !sequel.links.isEmpty() &&

@@ -46,11 +46,10 @@ Task<> cancelVerb(Context& c) {
         co_return nothingUnderWay();
     }
     const OperationWatch operation(c);
-    const bool explains =
-        session.client<Explainer>().explaining(); // it has no operation between two searches
+    const bool explains = session.explainer().explaining(); // it has no operation between two searches
     session.control().cancel();
     co_await c.until([&] {
-        return (explains ? !session.client<Explainer>().explaining() : operation.finished()) &&
+        return (explains ? !session.explainer().explaining() : operation.finished()) &&
                session.control().operation().isEmpty();
     });
     co_await c.until([&] { return !session.origin().reading(); }); // completes the last link

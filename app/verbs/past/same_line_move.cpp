@@ -16,7 +16,7 @@ namespace {
 /// The MPI calls that the rank has begun in its time step. Nothing if it is in none, or just at its first
 /// call.
 std::optional<std::uint32_t> callsIntoStep(UsesAll session, const RankView& view) {
-    const TimeSteps& steps = TimeSteps::of(session);
+    const TimeSteps& steps = session.timeSteps();
     const Timeline& timeline = session.recording().timeline();
     const StepLoop* loop = steps.chosen(view.rank);
     const std::uint32_t step = steps.stepAt(view.rank, view.place.event);
@@ -39,7 +39,7 @@ std::optional<std::uint32_t> callsIntoStep(UsesAll session, const RankView& view
 /// `range` is a whole time step. The result begins with the last of so many calls.
 std::optional<seek::ScanRange> rangeAfterCalls(UsesAll session, RankId rank, std::uint32_t step,
                                                std::uint32_t calls, seek::ScanRange range) {
-    const auto all = TimeSteps::of(session).chosen(rank)->steps->calls(step);
+    const auto all = session.timeSteps().chosen(rank)->steps->calls(step);
     if (calls < 2 || all.first + calls > all.end) {
         return std::nullopt;
     }
@@ -80,7 +80,7 @@ Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::opti
     }
     QVector<RankId> ranks = ranksNearShown(c.session);
     ranks.removeIf([&](RankId rank) { return !destinations.contains(rank); });
-    TimeSteps& steps = TimeSteps::of(c.session);
+    TimeSteps& steps = c.session.timeSteps();
     for (const RankId rank : std::as_const(ranks)) {
         steps.update(rank);
     }

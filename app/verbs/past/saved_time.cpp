@@ -17,7 +17,7 @@ using namespace replay;
 namespace {
 
 std::optional<LoneRank> restoredEventsOf(const Context& c, RankId rank) {
-    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    const SavedRankApi* saved = c.session.savedRanks();
     return saved != nullptr && !saved->canRestore(rank) ? saved->savedEvents(rank) : std::nullopt;
 }
 
@@ -52,7 +52,7 @@ void printSavedTime(Context& c, RankId rank) {
         return;
     }
     const Timeline& timeline = c.session.recording().timeline();
-    const TimeSteps& steps = TimeSteps::of(c.session);
+    const TimeSteps& steps = c.session.timeSteps();
     const StepLoop* loop = steps.chosen(rank);
     const bool countsFromStart = timeline.firstEvent(rank).value() <= 1;
     QStringList parts{u"events %1 to %2"_s.arg(saved->first.value()).arg(saved->last.value())};
@@ -88,7 +88,7 @@ Task<> printSavedTimeOfChain(Context& c, QString expression) {
     if (links.size() == 2 && saved->first > kEndOfInit) {
         co_await printAssigningLines(c, rank, expression);
     }
-    TimeSteps& steps = TimeSteps::of(c.session);
+    TimeSteps& steps = c.session.timeSteps();
     steps.update(rank);
     c.wakeOn(&steps, &TimeSteps::changed);
     co_await c.untilAtMost([&] { return !steps.busy(rank); }, kPatience);

@@ -27,7 +27,7 @@ using namespace replay;
 namespace {
 
 Task<TimeSteps*> awaitSteps(Context& c, RankId rank, TimeSteps::Effort effort) {
-    TimeSteps& steps = TimeSteps::of(c.session);
+    TimeSteps& steps = c.session.timeSteps();
     steps.update(rank, effort);
     const auto stop = qScopeGuard([&steps, rank] { steps.cancel(rank); });
     c.wakeOn(&steps, &TimeSteps::changed);

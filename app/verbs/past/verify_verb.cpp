@@ -47,8 +47,7 @@ void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> inte
     if (!has(Verdict::State::Verified)) {
         return;
     }
-    if (const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
-        saved != nullptr && saved->savedEvents(rank)) {
+    if (const SavedRankApi* saved = c.session.savedRanks(); saved != nullptr && saved->savedEvents(rank)) {
         c.print(rank, u"note: a restored rank is compared only between images of the live run"_s);
     }
     if (has(Verdict::State::Differs)) {
@@ -65,7 +64,7 @@ Coverage coverageOfVerdicts(const Context& c, const VerdictsByRank& verdicts, bo
     QVector<RankId> ranks;
     std::ranges::copy(verdicts | std::views::keys, std::back_inserter(ranks));
     Coverage coverage = coverageOfPast(c, ranks);
-    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    const SavedRankApi* saved = c.session.savedRanks();
     const auto isUndecided = [](const Verdict& one) {
         return one.state == Verdict::State::Pending || one.state == Verdict::State::Impossible;
     };
@@ -117,8 +116,7 @@ Task<> verifyVerb(Context& c) {
         if (!intervals.empty()) {
             entry.insert(u"verification", toJson(merged));
         }
-        if (TrustLedger* ledger = TrustLedger::of(*c.session.events());
-            ledger != nullptr && !intervals.empty()) {
+        if (TrustLedger* ledger = c.session.trust(); ledger != nullptr && !intervals.empty()) {
             Trust found = ledger->ofVerdict(rank, merged);
             found.isShown = true;
             emit ledger->used(found);

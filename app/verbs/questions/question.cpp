@@ -1,10 +1,11 @@
 #include "app/verbs/questions/question.h"
 
+#include "app/dispatch/front_end_state.h"
 #include "app/dispatch/rank_lists.h"
-#include "app/script/build_sources.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
 #include "replay/debugger/session/steps/step_range.h"
@@ -18,7 +19,7 @@ using namespace replay;
 namespace {
 
 Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
-    TimeSteps& steps = TimeSteps::of(c.session);
+    TimeSteps& steps = c.session.timeSteps();
     for (const auto& one : ranges) {
         steps.update(one.first);
     }
@@ -60,7 +61,7 @@ Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& d
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
-    BuildSources::refresh(c.session);
+    c.dispatcher.frontEnd().refreshSources();
     RankRanges ranges;
     for (const RankId rank : ranks) {
         ranges[rank] = c.session.pastValues().scans().wholePast(rank, ranks);

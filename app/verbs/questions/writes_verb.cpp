@@ -122,7 +122,7 @@ class WritesReport {
             co_return failure(problem);
         }
         const std::map<RankId, seek::WriteList> lists = co_await m_question.ask<seek::WriteList>();
-        TimeSteps& steps = TimeSteps::of(m_context.session);
+        TimeSteps& steps = m_context.session.timeSteps();
         m_context.wakeOn(&steps, &TimeSteps::changed);
         for (const auto& one : lists) {
             steps.update(one.first);
@@ -145,7 +145,7 @@ class WritesReport {
 
     /// 0 outside the time loop.
     [[nodiscard]] std::uint32_t stepOf(RankId rank, const seek::Write& write) const {
-        const TimeSteps& steps = TimeSteps::of(m_context.session);
+        const TimeSteps& steps = m_context.session.timeSteps();
         const StepLoop* loop = steps.chosen(rank);
         QVector<SourceLocation> stack;
         for (const seek::SourceFrame& frame : write.stack) {

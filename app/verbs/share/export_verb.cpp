@@ -48,7 +48,7 @@ QByteArray chainPage(UsesAll session) {
 }
 
 QByteArray exportedExplanation(UsesAll session, const QString& file) {
-    const explain::Explanation& result = *session.client<Explainer>().explanation();
+    const explain::Explanation& result = *session.explainer().explanation();
     return file.endsWith(u".html") ? explain::htmlPage(result, publicCommandOf(session.job().launch()))
                                    : explain::textLines(result).join(u'\n').toUtf8() + '\n';
 }
@@ -62,7 +62,7 @@ const OutputKind& exportedKind(const QString& file) {
 
 QString whyNotExport(const Context& c) {
     if (c.line.words.value(0) == u"explanation") {
-        if (c.session.client<Explainer>().explanation() == nullptr) {
+        if (c.session.explainer().explanation() == nullptr) {
             return u"there is no explanation; `explain` makes one"_s;
         }
         if (c.line.words.value(1).endsWith(u".sarif")) {

@@ -5,12 +5,7 @@
 
 namespace stopline::replay {
 
-Explainer& Explainer::of(const Implementations& session) {
-    auto* known = session.queries.findChild<Explainer*>();
-    return known != nullptr ? *known : *new Explainer(session);
-}
-
-Explainer::Explainer(const Implementations& session) : QObject(&session.queries), m_session(session) {
+Explainer::Explainer(const Implementations& session) : m_session(session) {
     m_budget.setSingleShot(true);
     connect(&m_budget, &QTimer::timeout, this, [this] {
         interrupt(tr("The time budget of %1 s is used up.").arg(m_budget.interval() / 1000.0));

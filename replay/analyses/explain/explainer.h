@@ -18,8 +18,8 @@ class Inquest;
 class Explainer final : public QObject {
     Q_OBJECT
   public:
-    /// A session has one, which ends with it. Front ends call Uses::client().
-    static Explainer& of(const Implementations& session);
+    /// A Session owns one, which front ends get from Uses::explainer().
+    explicit Explainer(const Implementations& session);
     ~Explainer() override;
 
     /// Pauses a job that still runs.
@@ -39,8 +39,6 @@ class Explainer final : public QObject {
     void changed();
 
   private:
-    explicit Explainer(const Implementations& session);
-
     void interrupt(const QString& why);
     /// Waits for the end of the last operation.
     void finish();

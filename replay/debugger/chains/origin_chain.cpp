@@ -2,7 +2,8 @@
 
 #include "replay/debugger/chains/payload.h"
 #include "replay/debugger/chains/python_operands.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/symbols/function_label.h"
 

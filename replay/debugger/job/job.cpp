@@ -57,11 +57,12 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
     : QObject(parent), m_spec(spec), m_installation(installation), m_incarnation(incarnation), m_configure(std::move(configure)),
       m_jobs(jobs) {
     m_launcher.captureOutput();
+    m_loneAgents = new LoneAgents(*this, m_launcher, m_installation);
     connect(&m_launcher, &JobLauncher::agentConnected, this, &Job::onAgent);
     connect(&m_launcher, &JobLauncher::output, this, &Job::onLauncherOutput);
     connect(&m_launcher, &JobLauncher::failedToStart, this, &Job::onLauncherFailed);
     connect(&m_launcher, &JobLauncher::finished, this, [this] {
-        if (m_killed || !isDismissedAgent(m_launcher.process())) {
+        if (m_killed || !m_loneAgents->isLauncherDismissed()) {
             onLauncherFinished();
         }
     });
@@ -142,7 +143,7 @@ void Job::start() {
     m_launcher.prepare(m_spec);
     m_launcher.start(plan.program, plan.arguments);
     if (m_spec.alone) {
-        startFurtherAgents(*this, m_launcher.process(), *m_spec.alone, m_installation, m_launcher.server());
+        m_loneAgents->startFurther(*m_spec.alone);
     }
 }
 
@@ -159,7 +160,7 @@ void Job::changeLoneRanks(const std::shared_ptr<const LoneRanks>& ranks) {
             leaving->link()->finish();
         }
     }
-    exchangeAgents(*this, m_launcher.process(), ranks, m_installation, m_launcher.server());
+    m_loneAgents->exchange(ranks);
 }
 
 void Job::writeInput(const QByteArray& bytes) {

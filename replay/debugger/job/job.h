@@ -16,6 +16,8 @@
 
 namespace stopline::replay {
 
+class LoneAgents;
+
 /// How the job's programs and the debugger's own files are found.
 struct Installation {
     QString agent;            ///< path of stopline-agent
@@ -91,6 +93,7 @@ class Job : public QObject {
     const JobTable& m_jobs;
     std::vector<JobKey> m_here; ///< of which some rank has connected
     JobLauncher m_launcher;
+    LoneAgents* m_loneAgents = nullptr; ///< A child.
     std::vector<RankProcess*> m_ranks; ///< by row
     int m_connected = 0;
     QByteArray m_errors; ///< last of the launcher's stderr, for messages

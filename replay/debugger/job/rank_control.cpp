@@ -26,7 +26,7 @@ void RankProcess::resume(mi::Resume how, int frame) {
     if (isFinalState() && m_finalStop->answerResume(report)) {
         return;
     }
-    if (tracedByAgent() && lacksGdb() && how == mi::Resume::Continue && !mi::ResumeGate::of(*m_gdb).held()) {
+    if (tracedByAgent() && lacksGdb() && how == mi::Resume::Continue && !m_gdb->resumeGate().held()) {
         // A request that has just been made asks for gdb from the event loop, and must find the rank stopped.
         QMetaObject::invokeMethod(this, &RankProcess::resumeByAgent, Qt::QueuedConnection);
         return;

@@ -64,7 +64,7 @@ bool RankPause::awaits(int request) const {
 }
 
 void RankPause::stopAtCondition() {
-    mi::RankConditions* conditions = mi::RankConditions::of(*m_process.gdb());
+    mi::RankConditions* conditions = m_process.gdb()->conditions();
     if (conditions != nullptr && conditions->stopAtNextHit()) {
         expectSignal(); // the first signal may still come too
     }

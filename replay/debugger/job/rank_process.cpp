@@ -198,11 +198,12 @@ void RankProcess::finishHandover() {
 RankProcess::~RankProcess() {
     m_deferred.reset();
     // Before the link, whose transport they use. Dead gdbs are kept for the callbacks that still name them.
-    qDeleteAll(findChildren<mi::GdbSession*>(Qt::FindDirectChildrenOnly));
+    m_gdbs.deleteAll();
 }
 
 void RankProcess::startGdb(const QString& name) {
     m_gdb = new mi::GdbSession(m_link->gdb(), this);
+    m_gdbs.add(m_gdb);
     m_gdb->setObjectName(name);
     m_overdue->watch(*m_gdb);
     statements().follow(*m_gdb);
@@ -479,7 +480,7 @@ void RankProcess::deferGdb(const QVector<mi::Library>& libraries) {
 }
 
 void RankProcess::awaitGdb(std::function<void()> then) {
-    const auto pass = [this, next = std::move(then)] { mi::ResumeGate::of(*m_gdb).pass(next); };
+    const auto pass = [this, next = std::move(then)] { m_gdb->resumeGate().pass(next); };
     m_deferred ? m_deferred->await(pass) : pass();
 }
 

@@ -1,6 +1,7 @@
 // One incarnation of one rank: its agent, its gdb, and the state machine that joins them.
 #pragma once
 
+#include "gdbmi/base/tasks/object_list.h"
 #include "replay/debugger/link/agent_link.h"
 #include "replay/debugger/job/frames/frame_id.h"
 #include "replay/debugger/job/rank_view.h"
@@ -25,8 +26,12 @@ class OverdueGdb;
 class DeferredGdb;
 class FinalStop;
 class OwnBreakpoints;
+class Peeker;
+class RankDebugBuild;
 class RankPause;
 class RankStepper;
+class RankTable;
+class SeekClient;
 class StatementFrames;
 
 using seek::Mark;
@@ -84,6 +89,13 @@ class RankProcess : public QObject {
     /// It is a restored final state that has not run on.
     [[nodiscard]] bool isFinalState() const;
     [[nodiscard]] StatementFrames& statements() const;
+    // The next three are created at their first use, and end with this process.
+    /// Only for a live process.
+    [[nodiscard]] SeekClient& seeker();
+    /// Only for a live process.
+    [[nodiscard]] RankDebugBuild& debugBuild();
+    /// The rank must have a live process in `ranks`.
+    [[nodiscard]] Peeker& peeker(const RankTable& ranks);
     [[nodiscard]] int thread() const { return m_thread; }
     [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
     /// The facts of the present stop that need no request to gdb. The lines are known once the stack has been read.
@@ -232,6 +244,10 @@ class RankProcess : public QObject {
     RankId m_rank;
     agent::AgentLink* m_link;
     mi::GdbSession* m_gdb = nullptr;
+    ObjectList<mi::GdbSession> m_gdbs; ///< The present gdb and the dead ones.
+    SeekClient* m_seeker = nullptr;
+    RankDebugBuild* m_debugBuild = nullptr;
+    Peeker* m_peeker = nullptr;
     std::unique_ptr<DeferredGdb> m_deferred;
     AgentTracer* m_tracer = nullptr;
     FinalStop* m_finalStop = nullptr;

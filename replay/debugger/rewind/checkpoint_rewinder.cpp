@@ -2,9 +2,10 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/deferred_gdb.h"
-#include "replay/debugger/queries/rank_debug_build.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/host/checkpoint_policy.h"
@@ -174,7 +175,7 @@ void CheckpointRewinder::start(const RewindRequest& request) {
     for (RankProcess* live : m_ranks.liveProcesses()) {
         // The history of commands outlasts a debug build and its job.
         Target& target = m_request.to[std::size_t(live->rank().value())];
-        const int build = RankDebugBuild::of(*live).number();
+        const int build = live->debugBuild().number();
         if (isInDebugBuild(target) && target.mark.build != build) {
             target = sameCallIn(target.place.event <= live->view().place.event ? build : 0, target);
             addNote(m_note, tr("rank %1 is at its last MPI call, because that debug build is gone")
@@ -363,7 +364,7 @@ void CheckpointRewinder::startPast(RankId rank) {
     };
     if (RankProcess& live = *m_ranks.live(rank); asksSeeker(live, targetOf(rank))) {
         const seek::CheckpointRequest request{targetOf(rank).stop, targetOf(rank).place.event.value()};
-        SeekClient::of(live).ask({request, targetOf(rank).mark.trimmed()}, start);
+        live.seeker().ask({request, targetOf(rank).mark.trimmed()}, start);
     } else {
         start({});
     }

@@ -1,9 +1,9 @@
 #include "replay/debugger/rewind/past_processes.h"
 
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/frames/python_lines.h"
 #include "replay/debugger/job/frames/statement_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
-#include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/model/describe/signals.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/host/checkpoint_policy.h"
@@ -19,7 +19,7 @@ RankArrival unrememberedStop(const RankProcess& process) {
 PastProcesses::PastProcesses(RankTable& ranks) : m_ranks(ranks) {
     connect(&ranks, &RankTable::currentChanged, this, [this](RankId rank, RankProcess* previous) {
         if (RankProcess* live = m_ranks.live(rank)) {
-            RankDebugBuild::of(*live).setShown(m_ranks.current(rank)->view().build != 0);
+            live->debugBuild().setShown(m_ranks.current(rank)->view().build != 0);
         }
         if (previous == nullptr || !previous->view().past) {
             return;
@@ -40,7 +40,7 @@ RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankA
     auto* past = new RankProcess(
         rank, live->openPast(target.place.event, target.stop, deferGdb, target.mark.build), config, this);
     past->becomePast(target.place, target.mark.build);
-    past->gdb()->setProperty(kRunsPythonProperty, runsPython(*m_ranks.live(rank)->gdb()));
+    past->gdb()->setRunsPython(runsPython(*m_ranks.live(rank)->gdb()));
     if (target.mark.kind == Mark::Kind::Code) {
         past->statements().expect(target.mark.stops.back().pc, target.mark.stops.back().line);
     }

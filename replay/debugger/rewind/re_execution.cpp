@@ -2,8 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/countdown.h"
-#include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/model/describe/words.h"
 

@@ -1,11 +1,22 @@
 #include "replay/debugger/session/debugger.h"
 
+#include "replay/debugger/session/steps/time_steps.h"
+
 namespace stopline::replay {
 
-Debugger::Debugger() = default;
+Debugger::Debugger() {
+    jobs.checkpoints.setTrust(trust);
+}
 
 Debugger::~Debugger() {
     shutDown();
+}
+
+TimeSteps& Debugger::timeSteps() {
+    if (!m_timeSteps) {
+        m_timeSteps = std::make_unique<TimeSteps>(StepSearch::Access(api));
+    }
+    return *m_timeSteps;
 }
 
 void Debugger::shutDown() {

@@ -54,7 +54,16 @@ struct Debugger {
                         .pastValues = search.pastValues(),
                         .queries = queries,
                         .run = run,
-                        .saving = control.savingApi};
+                        .saving = control.savingApi,
+                        .savedRanks = &control.savedRanks,
+                        .trust = &trust,
+                        .timeSteps = [this]() -> TimeSteps& { return timeSteps(); }};
+
+  private:
+    [[nodiscard]] TimeSteps& timeSteps();
+
+    /// It is the last member, because its tasks use the subsystems.
+    std::unique_ptr<TimeSteps> m_timeSteps;
 };
 
 } // namespace stopline::replay

@@ -1,6 +1,6 @@
 // The front end's time and memory per stop, with simulated agents: bench_agents RANKS.
 // The program is also its own launcher, and then plays all agents and their gdbs.
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/link/agent_link_impl.h"
 #include "replay/protocol/staging_transfer.h"
 #include "tests/bench/measure.h"

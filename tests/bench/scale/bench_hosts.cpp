@@ -8,8 +8,8 @@
 #include "replay/protocol/commands.h"
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
+#include "replay/analyses/assembly/session.h"
 #include "replay/analyses/session/api/finding_api.h"
-#include "replay/analyses/session/session.h"
 #include "replay/debugger/link/agent_link_impl.h"
 #include "replay/debugger/session/api/uses.h"
 #include "replay/debugger/session/inspect/rank_queries.h"

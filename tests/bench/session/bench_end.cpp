@@ -2,7 +2,7 @@
 // that its ranks have done is read then.
 //
 // usage: bench_end RANKS PROGRAM [ARGUMENT...]
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>

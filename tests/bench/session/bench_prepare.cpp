@@ -3,7 +3,7 @@
 //
 // usage: bench_prepare FILE.stopline
 #include "replay/model/order/order_marks.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>

@@ -6,7 +6,7 @@
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QApplication>
 #include <QDir>
@@ -34,7 +34,7 @@ qint64 millisecondsUntil(const std::function<bool()>& condition) {
 
 bool showsValues(SourceEditor* editor) {
     for (int line = 1; editor != nullptr && line <= editor->lines(); ++line) {
-        if (!RunOverlay::of(*editor).piecesOf(line).isEmpty()) {
+        if (!editor->overlay().piecesOf(line).isEmpty()) {
             return true;
         }
     }

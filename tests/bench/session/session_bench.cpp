@@ -4,7 +4,7 @@
 //   start     from Run to all ranks standing in main, against as many `gdb -batch` under the same mpirun
 //   go        from the command to all ranks stopped at a place near the program's end, against the bare program
 //   pause     from the command to all ranks stopped, as the kernel has it and as the session shows it
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/event_loop.h"
 #include "tests/bench/measure.h"
 

@@ -2,7 +2,7 @@
 // and for how long the event loop stands still meanwhile.
 //
 // usage: bench_pause LONGRUN [EVENTS A RANK [REPEATS]]
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/event_loop.h"
 #include "tests/bench/measure.h"
 

@@ -2,7 +2,7 @@
 //
 //   QT_QPA_PLATFORM=offscreen bench_window FILE [FIRST_PICTURE.png]
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "tests/bench/measure.h"
 #include "viewer/widget/diagram_widget.h"
 

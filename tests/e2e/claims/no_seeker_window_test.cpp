@@ -2,7 +2,7 @@
 #include "app/source/value_popup.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QLabel>
 #include <QPushButton>

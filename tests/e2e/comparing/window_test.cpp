@@ -2,7 +2,7 @@
 #include "app/views/visit_plot.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/inspect/visit_values.h"
 #include "viewer/paint/palette.h"
 #include "viewer/widget/diagram_widget.h"

@@ -17,7 +17,7 @@ class SourceWindowTest : public LaptopWindow {
 
     using Kind = RunOverlay::Piece::Kind;
 
-    RunOverlay& overlay() { return RunOverlay::of(*editor()); }
+    RunOverlay& overlay() { return editor()->overlay(); }
     bool isReading() { return m_window->findChild<RunAnnotator*>()->busy(); }
     QString noteAt(int line) {
         QStringList texts;

@@ -32,7 +32,7 @@ class DailyWindowTest : public LaptopWindow {
         if (!showsValues()) {
             return;
         }
-        for (const auto& [name, value] : undatedValues(RunOverlay::of(*editor()), frameLine())) {
+        for (const auto& [name, value] : undatedValues(editor()->overlay(), frameLine())) {
             if (const QString listed = inVariables(name); !listed.isEmpty()) {
                 const QString label = u"%1 in line %2: "_s.arg(name).arg(value.line);
                 QCOMPARE(label + value.text, label + listed);
@@ -42,7 +42,7 @@ class DailyWindowTest : public LaptopWindow {
     }
     /// The hover over each assigned variable has the value of Variables, or that of the line that it names.
     void expectHoversAgree(Compared& compared) {
-        const RunOverlay& overlay = RunOverlay::of(*editor());
+        const RunOverlay& overlay = editor()->overlay();
         for (int line = 1; line <= editor()->lines(); ++line) {
             for (const RunOverlay::Piece& piece : overlay.piecesOf(line)) {
                 const QString name = piece.value.name;
@@ -71,7 +71,7 @@ class DailyWindowTest : public LaptopWindow {
     }
     void chooseEarlierIteration(int loop) {
         editor()->revealLine(loop);
-        for (const RunOverlay::Piece& piece : RunOverlay::of(*editor()).piecesOf(loop)) {
+        for (const RunOverlay::Piece& piece : editor()->overlay().piecesOf(loop)) {
             if (piece.kind == RunOverlay::Piece::Kind::Earlier) {
                 QTest::mouseClick(editor()->viewport(), Qt::LeftButton, {}, piece.area.center());
             }
@@ -251,8 +251,8 @@ class DailyWindowTest : public LaptopWindow {
         awaitRest();
         start(u"goto-time-step 3"_s);
         SOON(isInStep(3));
-        SOON(std::ranges::count(RunOverlay::of(*editor()).piecesOf(26), u"load = 3"_s,
-                                &RunOverlay::Piece::text) == 1);
+        SOON(std::ranges::count(editor()->overlay().piecesOf(26), u"load = 3"_s, &RunOverlay::Piece::text) ==
+             1);
     }
 
     void keysAddUp() {
@@ -283,7 +283,7 @@ class DailyWindowTest : public LaptopWindow {
     void anInterruptedSearchShowsNoOtherSteps() {
         run(u"rare_output.c"_s);
         SOON(api().ranks().retired() && button(u"of 400"_s) != nullptr);
-        replay::TimeSteps& steps = replay::TimeSteps::of(api());
+        replay::TimeSteps& steps = api().timeSteps();
         const RankId other(1);
         QSet<quint32> counts;
         const QObject listener;
@@ -392,8 +392,7 @@ class DailyWindowTest : public LaptopWindow {
         SOON(summary->isVisible() && idle() && api().ranks().rank(RankId(0)).phase == RankPhase::Stopped &&
              api().ranks().rank(RankId(1)).phase == RankPhase::Stopped);
         QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Compare with the good"_s));
-        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle() &&
-             currentLine().contains(u"3 * m_x"));
+        SOON(api().explainer().explanation() != nullptr && idle() && currentLine().contains(u"3 * m_x"));
         QVERIFY(summary->viewport()->rect().contains(placeOf(u"1. cause ["_s)));
         QVERIFY(!summary->toPlainText().contains(u"has stopped here"));
         QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Show the facts"_s));
@@ -413,7 +412,7 @@ class DailyWindowTest : public LaptopWindow {
         applyStyle(onHeap ? ColourStyle::Dark : ColourStyle::Light);
         run(u"overdamped.c"_s, onHeap ? u"mpicc -DON_HEAP"_s : u"mpicc"_s);
         click(u"Explain"_s);
-        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle());
+        SOON(api().explainer().explanation() != nullptr && idle());
         auto* summary = in<QTextBrowser>(u"explanation"_s);
         QVERIFY2(summary->toPlainText().contains(u"on rank 1 grows from step 20 on"),
                  qPrintable(summary->toPlainText()));
@@ -431,9 +430,8 @@ class DailyWindowTest : public LaptopWindow {
     void leadsHaveSixDigits() {
         run(u"zero_by_zero.c"_s);
         click(u"Explain"_s);
-        SOON(api().client<replay::Explainer>().explanation() != nullptr);
-        QVERIFY(api().client<replay::Explainer>().explanation()->verdicts.at(0).steps.at(0).text.contains(
-            u"0.3333333333"));
+        SOON(api().explainer().explanation() != nullptr);
+        QVERIFY(api().explainer().explanation()->verdicts.at(0).steps.at(0).text.contains(u"0.3333333333"));
         QVERIFY(in<QTextBrowser>(u"explanation"_s)
                     ->toPlainText()
                     .contains(QRegularExpression(uR"(mass = 0\.333333\b)"_s)));
@@ -473,8 +471,8 @@ class DailyWindowTest : public LaptopWindow {
         shoot(u"error"_s);
         QCOMPARE(button(u"Explain"_s)->focusPolicy(), Qt::TabFocus); // a click leaves the focus where it is
         click(u"Explain"_s);
-        SOON(api().client<replay::Explainer>().explanation() != nullptr);
-        QVERIFY(api().client<replay::Explainer>().explanation()->hasSymptom());
+        SOON(api().explainer().explanation() != nullptr);
+        QVERIFY(api().explainer().explanation()->hasSymptom());
     }
 
     void showsTheRunningBuild() {
@@ -545,7 +543,7 @@ class DailyWindowTest : public LaptopWindow {
         shoot(u"offer"_s);
         QVERIFY(m_window->actions()->commands()->guard()->asksBefore(u"keep-good"_s));
         click(u"Compare with the good run"_s);
-        SOON(api().client<replay::Explainer>().explanation() != nullptr && idle());
+        SOON(api().explainer().explanation() != nullptr && idle());
         auto* summary = in<QTextBrowser>(u"explanation"_s);
         QVERIFY(summary->isVisible());
         QCOMPARE(summary->extraSelections().value(0).cursor.selectedText(), bad.section(u' ', 0, 0));

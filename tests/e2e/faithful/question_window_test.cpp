@@ -1,7 +1,7 @@
 // The window asks before it runs the command of somebody else's recording, and before a move runs any.
 #include "app/window/main_window.h"
 #include "app/window/question_dialog.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QAction>
 #include <QMessageBox>

@@ -6,7 +6,7 @@
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QAbstractButton>

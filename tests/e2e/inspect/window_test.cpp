@@ -9,7 +9,7 @@
 #include "app/widgets/look.h"
 #include "app/window/external_dialog.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QAction>
 #include <QApplication>

@@ -40,7 +40,7 @@ class MomentWindowTest : public LaptopWindow {
     static constexpr int kAfterCells = 33;
 
     QVector<RunOverlay::Piece> piecesAt(int line) {
-        return editor() != nullptr ? RunOverlay::of(*editor()).piecesOf(line) : QVector<RunOverlay::Piece>();
+        return editor() != nullptr ? editor()->overlay().piecesOf(line) : QVector<RunOverlay::Piece>();
     }
     QString noteAt(int line) {
         QStringList texts;
@@ -491,7 +491,7 @@ class MomentWindowTest : public LaptopWindow {
             QRegularExpression(uR"( (\d+) on rank 0-2 in the time steps (\d+) to (\d+) )"_s).match(tip);
         QVERIFY2(shared.hasMatch(), qPrintable(tip));
         QCOMPARE(shared.captured(1).toInt(), shared.captured(3).toInt() - shared.captured(2).toInt() + 1);
-        QVERIFY(!RunOverlay::of(*editor()).isDimmed(40));
+        QVERIFY(!editor()->overlay().isDimmed(40));
         shoot(u"recording"_s);
         m_window->look()->selectFrame(1);
         SOON(noteAt(48).endsWith(u"| year = -68"));

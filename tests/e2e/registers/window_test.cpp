@@ -1,6 +1,6 @@
 // Last values, the debug build and the origin of a crash, by mouse.
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QDockWidget>
 #include <QFileDialog>

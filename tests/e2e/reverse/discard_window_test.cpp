@@ -1,7 +1,7 @@
 // A slip of the mouse or a key must not discard the past of a real job.
 #include "app/widgets/actions.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/api/saving_api.h"
 
 #include <QAbstractButton>

@@ -2,7 +2,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/value_actions.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QDialog>

@@ -90,7 +90,7 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, lines);
         QFETCH(int, rowHeight);
         stopEightRanks(size);
-        auto& steps = replay::TimeSteps::of(m_window->session()); // their ruler needs room too
+        auto& steps = m_window->session().timeSteps(); // their ruler needs room too
         QTRY_VERIFY(!steps.loops(RankId(0)).empty());
         steps.choose(&steps.loops(RankId(0)).front());
         settle();

@@ -1,4 +1,6 @@
 #include "tests/gui/app/scripted_session.h"
+#include "replay/analyses/explain/explainer.h"
+#include "replay/debugger/session/steps/time_steps.h"
 
 #include <QCoreApplication>
 
@@ -35,7 +37,20 @@ ScriptedSession::ScriptedSession()
             *this, *this, *this, *this, m_idle.api().checkpoints, m_idle.api().searches, m_idle.api().origin, *this,
             m_idle.api().pastValues,
             m_idle.api().queries, m_idle.api().run, m_idle.api().saving,
-            m_idle.api().findings, m_idle.api().comparison, m_idle.api().memory} {}
+            m_idle.api().findings, m_idle.api().comparison, m_idle.api().memory} {
+    m_api.timeSteps = [this]() -> TimeSteps& {
+        if (!m_timeSteps) {
+            m_timeSteps = std::make_shared<TimeSteps>(StepSearch::Access(m_api));
+        }
+        return *m_timeSteps;
+    };
+    m_api.explainer = [this]() -> Explainer& {
+        if (!m_explainer) {
+            m_explainer = std::make_shared<Explainer>(m_api);
+        }
+        return *m_explainer;
+    };
+}
 
 void ScriptedSession::setLaunch(const LaunchSpec& spec) {
     m_script.launch = spec;

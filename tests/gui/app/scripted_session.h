@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/debugger/session/api/uses.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
 #include <QMap>
 #include <QStringList>
@@ -206,6 +206,8 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     mutable Scripted m_script;
     Session m_idle;
     Implementations m_api;
+    std::shared_ptr<TimeSteps> m_timeSteps;
+    std::shared_ptr<Explainer> m_explainer;
 };
 
 /// Ranks standing at lines of one file, all stopped by Pause.

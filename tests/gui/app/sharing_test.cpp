@@ -1,7 +1,7 @@
 // The window's entries for saving, bookmarks and findings, on a real session with a saved run.
 #include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "tests/gui/suite.h"
 

@@ -1,6 +1,7 @@
 #include "replay/analyses/comparison/differences/run_pair.h"
 
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 
 #include <algorithm>
 

@@ -5,6 +5,7 @@
 #include "replay/analyses/explain/results/output_files.h"
 #include "replay/debugger/files/store_setup.h"
 #include "replay/debugger/job/stored/alone_run.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "tracelib/format/control/mpi_file_copy.h"
 #include "tracelib/format/control/varied_replay.h"
 

@@ -341,9 +341,7 @@ QStringList ResultComparison::filledGoodFiles() const {
 
 /// A replay keeps the copies of removed files. Each file that this run has removed accounts for one.
 Task<> ResultComparison::doubtUnwritten(QStringList names) {
-    Future<FileFindings> listed;
-    m_inquest.session.run.listOutputs(listed.handler());
-    const FileFindings journal = co_await listed;
+    const FileFindings journal = co_await m_inquest.session.run.listOutputs();
     const std::function<QStringList()> list = std::bind_front(explain::oldestFirst, journal.outputs);
     const QStringList existing = co_await Inquest::inBackground(list);
     if (journal.listsAll && !m_messages.restart && !replaysRecording(m_inquest) &&

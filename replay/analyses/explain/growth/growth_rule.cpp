@@ -181,7 +181,7 @@ class GrowthRule {
         for (const seek::SourceFrame& frame : place.stack) {
             stack.prepend(sourceOfPlace(frame));
         }
-        const TimeSteps& steps = TimeSteps::of(StepSearch::Access(m_inquest.session));
+        const TimeSteps& steps = m_inquest.session.timeSteps();
         co_return steps.stepAt(store.rank, store.event, stack) > found.clear ? 1 : 0;
     }
 

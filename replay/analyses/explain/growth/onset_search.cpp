@@ -1,6 +1,7 @@
 #include "replay/analyses/explain/growth/onset_search.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/debugger/queries/rank_sentence.h"
 
 #include <algorithm>
 #include <utility>
@@ -175,8 +176,7 @@ class OnsetSearch {
 Task<BlowUp> findInStep(Inquest& inquest, const Iterations& outer, std::uint32_t step,
                         const std::vector<growth::Array>& arrays) {
     constexpr std::uint32_t kLeastIterations = 12;
-    const std::span<const StepLoop> known =
-        TimeSteps::of(StepSearch::Access(inquest.session)).loops(outer.rank());
+    const std::span<const StepLoop> known = inquest.session.timeSteps().loops(outer.rank());
     const std::vector<StepLoop> loops(known.begin(), known.end());
     for (const StepLoop& loop : loops) {
         const StepRange range{loop.steps->numberAt(std::max(outer.calls(step).first, 1U) - 1),
@@ -200,7 +200,7 @@ Task<BlowUp> findInStep(Inquest& inquest, const Iterations& outer, std::uint32_t
 
 Task<StepLoop> timeLoopOf(Inquest& inquest, RankId rank) {
     co_await inquest.beginQueries(); // that would cancel the replay for the stacks
-    TimeSteps& steps = TimeSteps::of(StepSearch::Access(inquest.session));
+    TimeSteps& steps = inquest.session.timeSteps();
     steps.update(rank);
     const Inquest::Condition isKnown = [&] { return !steps.busy(rank); };
     co_await Inquest::until(isKnown);
@@ -212,8 +212,8 @@ Task<StepLoop> timeLoopOf(Inquest& inquest, RankId rank) {
 
 Task<BlowUp> findBlowUp(Inquest& inquest, RankId rank, std::vector<growth::Array> arrays, EventIndex end) {
     const StepLoop loop = co_await timeLoopOf(inquest, rank);
-    const std::uint32_t last = std::clamp(
-        TimeSteps::of(StepSearch::Access(inquest.session)).stepAt(rank, end), 1U, loop.steps->count());
+    const std::uint32_t last =
+        std::clamp(inquest.session.timeSteps().stepAt(rank, end), 1U, loop.steps->count());
     OnsetSearch search(inquest, loop, arrays);
     const StepRange all{0, last};
     const Result<BlowUp> found = co_await attempt(search.run(all));

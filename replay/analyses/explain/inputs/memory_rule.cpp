@@ -3,6 +3,7 @@
 #include "replay/analyses/explain/plans/suspicions.h"
 #include "replay/analyses/session/api/finding_api.h"
 #include "replay/analyses/session/api/memory_api.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/protocol/input_protocol.h"
 
 #include <csignal>

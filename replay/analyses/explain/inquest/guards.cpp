@@ -1,6 +1,7 @@
 #include "replay/analyses/explain/inquest/guards.h"
 
 #include "replay/analyses/comparison/differences/path_comparison.h"
+#include "replay/debugger/queries/rank_sentence.h"
 
 #include <set>
 

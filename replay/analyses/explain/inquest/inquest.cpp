@@ -4,6 +4,7 @@
 #include "replay/analyses/comparison/short_list.h"
 #include "replay/analyses/explain/plans/plans.h"
 #include "replay/analyses/session/api/comparison_api.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/past_values_api.h"
 #include "replay/debugger/session/api/scan_api.h"
 

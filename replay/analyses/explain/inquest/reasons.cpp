@@ -1,5 +1,6 @@
 #include "replay/analyses/explain/inquest/reasons.h"
 
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
 

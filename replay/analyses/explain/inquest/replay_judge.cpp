@@ -7,7 +7,7 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 ReplayJudge::ReplayJudge(Inquest& inquest) : m_inquest(inquest) {
-    connect(TrustLedger::of(inquest.session.events), &TrustLedger::used, this, &ReplayJudge::take);
+    connect(inquest.session.trust, &TrustLedger::used, this, &ReplayJudge::take);
 }
 
 void ReplayJudge::take(const Trust& replays) {

@@ -16,7 +16,7 @@ namespace {
 Task<> addStepFact(Inquest& inquest, QString subject, RankId rank, EventIndex event,
                    QVector<SourceLocation> stack) {
     constexpr int kPartOfBudget = 10;
-    TimeSteps& steps = TimeSteps::of(StepSearch::Access(inquest.session));
+    TimeSteps& steps = inquest.session.timeSteps();
     // Finding the loops can take a whole replay, and the chain of a NaN tells its own way.
     if (inquest.result.kind != explain::Symptom::Nan) {
         steps.update(rank);

@@ -1,6 +1,7 @@
 // A job that has not finished: an endless loop, or a slow job.
 #include "replay/analyses/explain/plans/loop_progress.h"
 #include "replay/analyses/explain/plans/plans.h"
+#include "replay/debugger/queries/rank_sentence.h"
 
 namespace stopline::replay {
 

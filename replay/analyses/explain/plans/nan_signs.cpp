@@ -133,7 +133,7 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
     const auto endOf = [](const StepLoop& one) { return one.steps->bounds(one.steps->count()).second; };
     EventIndex start = loop.steps->bounds(1).first;
     // A loop around the time loop, as over the commands of an input, computes results too.
-    for (const StepLoop& other : TimeSteps::of(StepSearch::Access(inquest.session)).loops(line.rank)) {
+    for (const StepLoop& other : inquest.session.timeSteps().loops(line.rank)) {
         if (!other.isGuess() && endOf(other) >= endOf(loop)) {
             start = std::min(start, other.steps->bounds(1).first);
         }

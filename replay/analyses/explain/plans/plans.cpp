@@ -126,7 +126,7 @@ Task<> followPlans(Inquest& inquest) {
     // The plans rely on the process of the failed rank, wherever their chains lead.
     const RankId subject =
         inquest.ending.failed ? inquest.ending.failed->rank : inquest.session.ranks.shownRank();
-    SavedRankApi* saved = SavedRankApi::of(inquest.session.events);
+    SavedRankApi* saved = inquest.session.savedRanks;
     const std::shared_ptr<const RankId> kept = saved != nullptr ? saved->keep(subject) : nullptr;
     // The user's own question goes before the ending, and any other symptom before an unfinished job.
     if (inquest.request.output.isEmpty() && inquest.session.comparison->options().reference.isEmpty() &&

@@ -2,6 +2,7 @@
 
 #include "replay/analyses/explain/comparison/result_comparison.h"
 #include "replay/analyses/explain/plans/omissions.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "tracelib/files/write_log.h"
 
 #include <QFileInfo>
@@ -82,9 +83,7 @@ bool isCommonNumber(const explain::WrittenNumber& written) {
 }
 
 Task<FileFindings> listWrittenFiles(Inquest& inquest) {
-    Future<FileFindings> listed;
-    inquest.session.run.listOutputs(listed.handler());
-    FileFindings journal = co_await listed;
+    FileFindings journal = co_await inquest.session.run.listOutputs();
     for (const QString& path : journal.outputs.filter(QChar(QChar::ReplacementCharacter))) {
         inquest.noteAbout(u"Files whose names are not UTF-8 were not examined: %1"_s,
                           QFileInfo(path).fileName());

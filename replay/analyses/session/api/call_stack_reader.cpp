@@ -1,7 +1,8 @@
 #include "replay/analyses/session/api/call_stack_reader.h"
 
 #include "replay/analyses/session/api/finding_api.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/protocol/search_requests.h"
 
 namespace stopline::replay {

@@ -3,7 +3,8 @@
 #include "gdbmi/base/native/native_text.h"
 #include "replay/analyses/session/checks/execution_evidence.h"
 #include "replay/analyses/session/checks/finding_monitor.h"
-#include "replay/debugger/queries/rank_debug_build.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/protocol/wire.h"
 
@@ -72,8 +73,8 @@ RankBuildResult& DebugBuilds::entryOf(RankId rank) {
 QString DebugBuilds::nameShown(RankId rank) const {
     RankProcess* live = m_core.ranks.live(rank);
     const RankProcess* shown = m_core.ranks.current(rank);
-    return live != nullptr && shown->view().build == RankDebugBuild::of(*live).number()
-               ? QFileInfo(RankDebugBuild::of(*live).path()).fileName()
+    return live != nullptr && shown->view().build == live->debugBuild().number()
+               ? QFileInfo(live->debugBuild().path()).fileName()
                : tr("an earlier file");
 }
 
@@ -82,7 +83,7 @@ Task<> DebugBuilds::replay(RankView until) {
     seek::Query query(debug_build::Request{
         toNative(file()), hasRunToItsEnd(until) ? 0 : std::max<quint64>(until.place.event.value(), 1)});
     query.mark.build = currentNumber();
-    const QPointer<RankDebugBuild> build = &RankDebugBuild::of(*m_core.ranks.live(rank));
+    const QPointer<RankDebugBuild> build = &m_core.ranks.live(rank)->debugBuild();
     build->select(query.mark.build, file());
     const seek::Answer answer = co_await m_search.ask(rank, query);
     RankBuildResult& result = entryOf(rank) = {rank};
@@ -199,7 +200,7 @@ Status DebugBuilds::leave(RankId rank) {
 Status DebugBuilds::goTo(const FindingSide& side) {
     const auto report = wire::decode<debug_build::Report>(side.sighting);
     RankProcess* live = m_core.ranks.live(side.ranks.first());
-    if (!report || live == nullptr || RankDebugBuild::of(*live).number() != report->spot.moment.build) {
+    if (!report || live == nullptr || live->debugBuild().number() != report->spot.moment.build) {
         return failure(tr("the debug build of that finding is gone; use `check-memory` again"));
     }
     return m_search.begin(Verb::Go, knownDestination(live->rank(), targetOf(*report)));

@@ -2,10 +2,10 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/analyses/checks/findings/memory/build_findings.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/library_fault.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/record_system.h"
@@ -179,8 +179,8 @@ bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
 }
 
 CallStack ExecutionEvidence::stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const {
-    if (RankProcess* live = m_ranks.live(rank); live != nullptr && RankDebugBuild::of(*live).isShown()) {
-        return stackInBuild(RankDebugBuild::of(*live).lines(), addresses).frames;
+    if (RankProcess* live = m_ranks.live(rank); live != nullptr && live->debugBuild().isShown()) {
+        return stackInBuild(live->debugBuild().lines(), addresses).frames;
     }
     Evidence evidence(m_recording.timeline());
     addLinesOfJob(evidence);

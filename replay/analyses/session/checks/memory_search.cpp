@@ -4,6 +4,7 @@
 #include "replay/analyses/session/checks/execution_evidence.h"
 #include "replay/analyses/session/checks/finding_monitor.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/search/operation/search_operation.h"

@@ -2,8 +2,8 @@
 
 #include "replay/analyses/comparison/differences/link_comparison.h"
 #include "replay/analyses/session/good_run/live_run.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/queries/seek_client.h"
 #include "replay/model/recording/recording_reader.h"
 #include "replay/protocol/background_protocol.h"
 
@@ -58,7 +58,7 @@ void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource)
             if (run == parting::Run::Good) {
                 m_good.ask(rank, withPriority(query), keep);
             } else if (RankProcess* live = m_ranks.live(rank)) {
-                SeekClient::of(*live).ask(withPriority(query), keep);
+                live->seeker().ask(withPriority(query), keep);
             } else {
                 answer->error = "has no process";
                 done();

@@ -1,5 +1,6 @@
 #include "replay/analyses/session/good_run/good_chain.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 
 namespace stopline::replay {
 

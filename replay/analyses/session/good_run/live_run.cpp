@@ -1,7 +1,7 @@
 #include "replay/analyses/session/good_run/live_run.h"
 
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/queries/seek_client.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/source_locator.h"
 #include "replay/protocol/search_requests.h"
@@ -152,7 +152,7 @@ class LiveRun::Rank final : public compare::RankSource {
             seek::LogRequest query;
             query.stream = int(stream);
             query.range = {position, size};
-            SeekClient::of(*live).ask(query, [result, done](const seek::Answer& answer) {
+            live->seeker().ask(query, [result, done](const seek::Answer& answer) {
                 *result = answer;
                 done();
             });

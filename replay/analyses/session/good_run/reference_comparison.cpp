@@ -4,6 +4,7 @@
 #include "replay/analyses/comparison/recorded_run.h"
 #include "replay/analyses/session/good_run/good_replay_set.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/session/core/rank_focus.h"
 #include "replay/debugger/session/record/record_system.h"

@@ -1,6 +1,7 @@
 #include "replay/analyses/session/good_run/section_search.h"
 
 #include "replay/analyses/comparison/recorded_run.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/search/origin/origin_commands.h"
 

@@ -94,7 +94,7 @@ void watchPython(mi::GdbSession& gdb, const BreakpointHandler& handler) {
     mi::callHelper(gdb, {}, "python_lines.watch", {known},
                    [&gdb, known, handler](const Result<QJsonValue>& reply) {
                        if (!known && reply && reply.value().isObject()) {
-                           gdb.setProperty(kRunsPythonProperty, true);
+                           gdb.setRunsPython(true);
                            gdb.loadSymbols(u"libpython"_s, {});
                        }
                        handler(breakpointOfReply(reply));

@@ -28,8 +28,6 @@ void insertFirstLineStop(RankProcess& process, const BreakpointHandler& handler)
 void watchPython(mi::GdbSession& gdb, const BreakpointHandler& handler);
 /// The program has libpython, so it may embed an interpreter.
 [[nodiscard]] bool linksPython(const mi::GdbSession& gdb);
-/// For runsPython(): a property of a gdb session whose process runs a script without mpi4py.
-inline constexpr const char* kRunsPythonProperty = "runsPython";
 /// A script has got its gdb before MPI_Init.
 [[nodiscard]] bool isScriptBeforeInit(const RankProcess& process);
 /// A rewind has no breakpoints of the user, so an unexpected stop at a line comes from breakpoint().

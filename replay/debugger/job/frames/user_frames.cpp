@@ -65,7 +65,7 @@ const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {
 }
 
 bool runsPython(const mi::GdbSession& gdb) {
-    return gdb.property(kRunsPythonProperty).toBool() || hasMpi4py(gdb.libraries());
+    return gdb.isKnownToRunPython() || hasMpi4py(gdb.libraries());
 }
 
 bool hasMpi4py(const QVector<mi::Library>& libraries) {

@@ -234,8 +234,8 @@ void FlightRecorder::spareGrace() {
 void FlightRecorder::abandon() {
     m_lastRequested = true;
     blockSignals(true);
-    for (QObject* part : findChildren<QObject*>()) {
-        part->blockSignals(true);
+    if (saving()) {
+        m_save->abandon();
     }
 }
 

@@ -173,11 +173,22 @@ void FlightSave::sampleStacks() {
         }
     }
     m_samplesStacks = true;
-    connect(new StackSampler(subjects, m_file, *m_order.programs, this), &StackSampler::finished, this,
-            [this] {
-                m_samplesStacks = false;
-                advance();
-            });
+    auto* sampler = new StackSampler(subjects, m_file, *m_order.programs, this);
+    m_sampler = sampler;
+    connect(sampler, &StackSampler::finished, this, [this] {
+        m_samplesStacks = false;
+        advance();
+    });
+}
+
+void FlightSave::abandon() {
+    blockSignals(true);
+    if (m_sampler) {
+        m_sampler->blockSignals(true);
+    }
+    for (const auto& [rank, transfer] : m_transfers) {
+        transfer->blockSignals(true);
+    }
 }
 
 void FlightSave::findRanks(const QString& path) {

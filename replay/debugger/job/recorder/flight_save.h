@@ -10,6 +10,8 @@
 #include <QElapsedTimer>
 #include <QTimer>
 
+#include <QPointer>
+
 #include <atomic>
 #include <set>
 #include <thread>
@@ -42,6 +44,8 @@ class FlightSave : public QObject {
     /// Lets the stopped ranks go on, unless they are at their end. Final states that are not stored yet are
     /// lost.
     void unstopRanks();
+    /// Silences the save and its parts, so that it takes no further step.
+    void abandon();
     /// Those that have at least one image.
     [[nodiscard]] QVector<int> savedRanks() const;
     [[nodiscard]] std::uint64_t bytes() const;
@@ -84,6 +88,7 @@ class FlightSave : public QObject {
     std::set<RankId> m_late; ///< chosen, but their agents have not answered yet
     ImageQueue m_queue;
     std::map<RankId, ImageTransfer*> m_transfers; ///< children
+    QPointer<QObject> m_sampler;                  ///< The latest StackSampler, which is a child.
     std::set<QString> m_hostsWithoutFile;
     std::map<QString, QVector<int>> m_withoutFinalState; ///< by the reason
     bool m_queueIsComplete = false;

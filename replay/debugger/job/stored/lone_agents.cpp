@@ -3,8 +3,6 @@
 #include "replay/debugger/job/launch/launch_plan.h"
 #include "replay/debugger/job/stored/lone_ranks.h"
 
-#include <QTimer>
-
 #include <algorithm>
 #include <span>
 
@@ -12,8 +10,6 @@ namespace stopline::replay {
 
 namespace {
 
-constexpr const char* kAgentRankProperty = "loneRank";
-constexpr int kDismissedAgent = -1;
 constexpr int kAgentEndPatienceMs = 5000;
 
 class LoneAgent : public QProcess {
@@ -28,95 +24,82 @@ class LoneAgent : public QProcess {
     }
 };
 
-RankId rankOfAgent(const QProcess* agent) {
-    return RankId(agent->property(kAgentRankProperty).toInt());
-}
+} // namespace
 
-QList<QProcess*> loneAgentsOf(const Job& job, QProcess& launcher) {
-    QList<QProcess*> agents = job.findChildren<QProcess*>(Qt::FindDirectChildrenOnly);
-    agents.removeIf([](const QProcess* one) { return !one->property(kAgentRankProperty).isValid(); });
-    return agents << &launcher;
-}
-
-QProcess& newLoneAgent(Job& job) {
-    auto* process = new LoneAgent(&job);
-    process->setProcessChannelMode(QProcess::ForwardedChannels);
-    QObject::connect(process, &QProcess::errorOccurred, &job, [&job, process](QProcess::ProcessError error) {
-        if (error == QProcess::FailedToStart) {
-            emit job.failed(QObject::tr("An agent could not be started: %1.").arg(process->errorString()),
-                            QObject::tr("Check `ulimit -u`, or open one rank with --rank."));
+LoneAgents::LoneAgents(Job& job, JobLauncher& launcher, Installation installation)
+    : QObject(&job), m_job(job), m_launcher(launcher), m_installation(std::move(installation)) {
+    m_agents.push_back({.process = &launcher.process(), .rank = RankId(0)});
+    m_exchange.callOnTimeout(this, [this] {
+        if (m_job.killed() || startMissing()) {
+            m_exchange.stop();
         }
     });
-    return *process;
 }
 
-void startLoneAgent(QProcess& process, const LoneRanks& ranks, RankId rank, const Installation& installation,
-                    const agent::AgentServer& server) {
+LoneAgents::Agent& LoneAgents::addAgent() {
+    auto* process = new LoneAgent(this);
+    process->setProcessChannelMode(QProcess::ForwardedChannels);
+    connect(process, &QProcess::errorOccurred, this, [this, process](QProcess::ProcessError error) {
+        if (error == QProcess::FailedToStart) {
+            emit m_job.failed(tr("An agent could not be started: %1.").arg(process->errorString()),
+                              tr("Check `ulimit -u`, or open one rank with --rank."));
+        }
+    });
+    m_agents.push_back({.process = process, .rank = std::nullopt});
+    return m_agents.back();
+}
+
+void LoneAgents::start(Agent& agent, const LoneRanks& ranks, RankId rank) {
     const LaunchSpec spec = ranks.launchOf(rank);
-    process.setProperty(kAgentRankProperty, rank.value());
-    prepareLauncher(process, spec, server);
-    process.start(installation.agent, spec.command);
+    agent.rank = rank;
+    prepareLauncher(*agent.process, spec, m_launcher.server());
+    agent.process->start(m_installation.agent, spec.command);
 }
 
-/// False if a dismissed agent still runs.
-bool startMissingAgents(Job& job, QProcess& launcher, const LoneRanks& ranks,
-                        const Installation& installation, const agent::AgentServer& server) {
-    const QList<QProcess*> agents = loneAgentsOf(job, launcher);
-    if (std::ranges::any_of(agents, [](const QProcess* one) {
-            return isDismissedAgent(*one) && one->state() != QProcess::NotRunning;
-        })) {
+bool LoneAgents::startMissing() {
+    const auto isEnding = [](const Agent& agent) {
+        return !agent.rank && agent.process->state() != QProcess::NotRunning;
+    };
+    if (std::ranges::any_of(m_agents, isEnding)) {
         return false;
     }
-    for (QProcess* agent : agents) {
-        if (agent != &launcher && isDismissedAgent(*agent)) {
-            agent->deleteLater();
+    for (auto agent = m_agents.begin() + 1; agent != m_agents.end();) {
+        if (agent->rank) {
+            ++agent;
+        } else {
+            agent->process->deleteLater();
+            agent = m_agents.erase(agent);
         }
     }
-    for (const LoneRank& member : ranks.members()) {
-        if (std::ranges::count(agents, member.rank, rankOfAgent) == 0) {
-            startLoneAgent(isDismissedAgent(launcher) ? launcher : newLoneAgent(job), ranks, member.rank,
-                           installation, server);
+    const std::shared_ptr<const LoneRanks> ranks = m_wanted;
+    for (const LoneRank& member : ranks->members()) {
+        const auto servesMember = [&member](const Agent& agent) { return agent.rank == member.rank; };
+        if (std::ranges::none_of(m_agents, servesMember)) {
+            start(isLauncherDismissed() ? m_agents.front() : addAgent(), *ranks, member.rank);
         }
     }
     return true;
 }
 
-} // namespace
-
-bool isDismissedAgent(const QProcess& agent) {
-    return rankOfAgent(&agent) == RankId(kDismissedAgent);
-}
-
-void startFurtherAgents(Job& job, QProcess& launcher, const LoneRanks& ranks,
-                        const Installation& installation, const agent::AgentServer& server) {
+void LoneAgents::startFurther(const LoneRanks& ranks) {
     const std::vector<LoneRank> members = ranks.members();
-    launcher.setProperty(kAgentRankProperty, members.front().rank.value());
+    m_agents.front().rank = members.front().rank;
     for (const LoneRank& member : std::span(members).subspan(1)) {
-        startLoneAgent(newLoneAgent(job), ranks, member.rank, installation, server);
+        start(addAgent(), ranks, member.rank);
     }
 }
 
-void exchangeAgents(Job& job, QProcess& launcher, const std::shared_ptr<const LoneRanks>& ranks,
-                    const Installation& installation, const agent::AgentServer& server) {
+void LoneAgents::exchange(const std::shared_ptr<const LoneRanks>& ranks) {
     constexpr int kLookMs = 10;
-    const QString timerName = QStringLiteral("exchange of agents");
     const std::vector<LoneRank> members = ranks->members();
-    for (QProcess* agent : loneAgentsOf(job, launcher)) {
-        if (!isDismissedAgent(*agent) &&
-            std::ranges::count(members, rankOfAgent(agent), &LoneRank::rank) == 0) {
-            agent->setProperty(kAgentRankProperty, kDismissedAgent);
-            agent->terminate();
+    for (Agent& agent : m_agents) {
+        if (agent.rank && std::ranges::count(members, *agent.rank, &LoneRank::rank) == 0) {
+            agent.rank.reset();
+            agent.process->terminate();
         }
     }
-    delete job.findChild<QTimer*>(timerName, Qt::FindDirectChildrenOnly);
-    auto* timer = new QTimer(&job);
-    timer->setObjectName(timerName);
-    timer->callOnTimeout(&job, [&job, &launcher, ranks, installation, &server, timer] {
-        if (job.killed() || startMissingAgents(job, launcher, *ranks, installation, server)) {
-            timer->stop();
-        }
-    });
-    timer->start(kLookMs);
+    m_wanted = ranks;
+    m_exchange.start(kLookMs);
 }
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/tasks/task.h"
 #include "replay/debugger/files/file_check.h"
 #include "replay/debugger/job/launch_spec.h"
 #include "replay/debugger/session/api/interface.h"
@@ -32,7 +33,7 @@ class RunApi : public Interface {
     /// The encoded settings of the job's file store.
     [[nodiscard]] virtual const QByteArray& fileSettings() const = 0;
     /// The paths that the job has changed, as far as this host sees them.
-    virtual void listOutputs(const std::function<void(const FileFindings&)>& then) = 0;
+    virtual Task<FileFindings> listOutputs() = 0;
 };
 
 } // namespace stopline::replay

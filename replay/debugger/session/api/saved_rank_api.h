@@ -14,16 +14,6 @@ namespace stopline::replay {
 /// The saved ranks of a flight recording. Only as many are restored as the memory allows.
 class SavedRankApi : public QObject {
   public:
-    /// That of a session. Null if the session has none.
-    [[nodiscard]] static SavedRankApi* of(const SessionEvents& events) {
-        for (QObject* child : events.children()) {
-            if (auto* found = dynamic_cast<SavedRankApi*>(child)) {
-                return found;
-            }
-        }
-        return nullptr;
-    }
-
     /// Nothing unless the rank is restored, or can be.
     [[nodiscard]] virtual std::optional<LoneRank> savedEvents(RankId rank) const = 0;
     /// Nothing unless the job was recorded with --history.
@@ -40,9 +30,6 @@ class SavedRankApi : public QObject {
     virtual void noteUnrestorable(RankId rank) = 0;
     /// While the result exists, the rank does not give way.
     [[nodiscard]] virtual std::shared_ptr<const RankId> keep(RankId rank) = 0;
-
-  protected:
-    explicit SavedRankApi(SessionEvents& events) : QObject(&events) {}
 };
 
 } // namespace stopline::replay

@@ -1,7 +1,7 @@
 #include "replay/debugger/session/api/trust.h"
 
-#include "replay/debugger/queries/seek_client.h"
-#include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/queries/rank_sentence.h"
+#include "replay/model/describe/words.h"
 
 namespace stopline::replay {
 
@@ -15,12 +15,6 @@ void Trust::add(const Trust& other) {
     if (std::pair(other.state, other.report.doubt.sign) > std::pair(state, report.doubt.sign)) {
         *this = other;
     }
-}
-
-TrustLedger::TrustLedger(SessionEvents& events) : QObject(&events) {}
-
-TrustLedger* TrustLedger::of(const SessionEvents& events) {
-    return events.findChild<TrustLedger*>(QString(), Qt::FindDirectChildrenOnly);
 }
 
 } // namespace stopline::replay

@@ -8,8 +8,6 @@
 
 namespace stopline::replay {
 
-class SessionEvents;
-
 struct Trust {
     trust::State state = trust::State::Unchecked;
     RankId rank{0};
@@ -26,14 +24,11 @@ struct Trust {
     void add(const Trust& other);
 };
 
-/// Every answer of a seeker passes here, so no search has to pass its trust on.
+/// Every answer of a seeker passes here, so no search has to pass its trust on. The Debugger owns it.
 class TrustLedger : public QObject {
     Q_OBJECT
 
   public:
-    /// Null for a session that cannot replay.
-    [[nodiscard]] static TrustLedger* of(const SessionEvents& events);
-
     /// The rank must be in the past.
     [[nodiscard]] virtual Trust ofPast(RankId rank) const = 0;
     [[nodiscard]] virtual Trust ofVerdict(RankId rank, const verify::Verdict& verdict) const = 0;
@@ -41,9 +36,6 @@ class TrustLedger : public QObject {
   signals:
     /// An answer rests on these replays.
     void used(const stopline::replay::Trust& replays);
-
-  protected:
-    explicit TrustLedger(SessionEvents& events);
 };
 
 } // namespace stopline::replay

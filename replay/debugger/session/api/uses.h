@@ -21,12 +21,14 @@
 #include "replay/debugger/session/api/travel_api.h"
 #include "replay/debugger/session/api/undo_api.h"
 
+#include <functional>
 #include <type_traits>
 
 namespace stopline::replay {
 
 // These belong to the analyses.
 class ComparisonApi;
+class Explainer;
 class FindingApi;
 class MemoryApi;
 
@@ -34,7 +36,10 @@ class MemoryApi;
 class PastValuesApi;
 class QueryApi;
 class RunApi;
+class SavedRankApi;
 class SavingApi;
+class TimeSteps;
+class TrustLedger;
 
 /// One implementation of each interface. A session has one, and so has a test that plays a session.
 struct Implementations {
@@ -66,6 +71,15 @@ struct Implementations {
     FindingApi* findings = nullptr;
     ComparisonApi* comparison = nullptr;
     MemoryApi* memory = nullptr;
+
+    // These are null in a session that cannot replay.
+    SavedRankApi* savedRanks = nullptr;
+    TrustLedger* trust = nullptr;
+
+    // The owner creates these two at their first use, so that they get the session's events after the views
+    // that were built before. The explainer is empty in a debugger without the analyses.
+    std::function<TimeSteps&()> timeSteps = {};
+    std::function<Explainer&()> explainer = {};
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -105,12 +119,12 @@ class Uses {
     [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
     [[nodiscard]] MemoryApi& memory() const { return granted(m_all->memory); }
     [[nodiscard]] SavingApi& saving() const { return granted(m_all->saving); }
-    /// An analysis above the session, such as `explain`. It is made at its first use, and sees all
-    /// interfaces.
-    template <typename Client>
-    [[nodiscard]] Client& client() const {
-        return Client::of(*m_all);
-    }
+
+    // Every user of a session may have these, like its events.
+    [[nodiscard]] SavedRankApi* savedRanks() const { return m_all->savedRanks; }
+    [[nodiscard]] TrustLedger* trust() const { return m_all->trust; }
+    [[nodiscard]] TimeSteps& timeSteps() const { return m_all->timeSteps(); }
+    [[nodiscard]] Explainer& explainer() const { return m_all->explainer(); }
 
   private:
     template <typename...>

@@ -1,7 +1,6 @@
 #include "replay/debugger/session/control/control_system.h"
 
 #include "replay/debugger/rewind/checkpoint_rewinder.h"
-#include "replay/debugger/session/control/saved_rank_commands.h"
 
 namespace stopline::replay {
 
@@ -14,9 +13,10 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       m_bookmarks(core, record, stops, rules, operation, travel),
       runControl(core, stops, rules, operation, m_pastRunner),
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands),
-      savingApi(core, record, stops, jobs.files(), rules, m_bookmarks) {
+      savingApi(core, record, stops, jobs.files(), rules, m_bookmarks),
+      savedRanks(core, record, stops, jobs, rules, operation) {
     addRewinders(core, record, stops, jobs);
-    new SavedRankCommands(core, record, stops, jobs, rules, operation);
+    jobs.setSavedRanks(savedRanks);
     jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });
 }

@@ -8,6 +8,7 @@
 #include "replay/debugger/session/control/rewind_operation.h"
 #include "replay/debugger/session/control/run_control.h"
 #include "replay/debugger/session/control/run_saver.h"
+#include "replay/debugger/session/control/saved_rank_commands.h"
 #include "replay/debugger/session/control/travel_commands.h"
 #include "replay/debugger/session/control/travel_service.h"
 #include "replay/debugger/session/control/undo_commands.h"
@@ -43,6 +44,7 @@ class ControlSystem {
     ControlService controlApi;
     TravelService travelApi;
     RunSaver savingApi;
+    SavedRankCommands savedRanks;
 };
 
 } // namespace stopline::replay

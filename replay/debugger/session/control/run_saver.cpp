@@ -1,9 +1,9 @@
 #include "replay/debugger/session/control/run_saver.h"
 
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/recorder/live_save.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/debugger/job/stored/saved_ranks.h"
-#include "replay/debugger/queries/seek_client.h"
 #include "replay/debugger/session/control/verb_rules.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/jobs/job_files.h"
@@ -195,7 +195,7 @@ RunToSave RunSaver::liveRun(const Request& request) const {
     if (run.needsData || (request.data == Data::IfSmall && hasWholeLogs() && logBytes <= kSmallLogs)) {
         run.ask = [this](RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
             if (RankProcess* live = m_core.ranks.live(rank)) {
-                SeekClient::of(*live).ask(query, handler);
+                live->seeker().ask(query, handler);
             }
         };
     }

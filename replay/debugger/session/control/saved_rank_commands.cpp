@@ -18,8 +18,8 @@ namespace stopline::replay {
 
 SavedRankCommands::SavedRankCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
                                      const VerbRules& rules, RewindOperation& operation)
-    : SavedRankApi(core.events), m_core(core), m_recording(record.recording), m_opener(record.opener),
-      m_stops(stops), m_jobs(jobs), m_rules(rules), m_operation(operation) {
+    : m_core(core), m_recording(record.recording), m_opener(record.opener), m_stops(stops), m_jobs(jobs),
+      m_rules(rules), m_operation(operation) {
     core.rewind.follow(m_restoration);
     connect(&core.events, &SessionEvents::focusChanged, this, &SavedRankCommands::restoreShownRank,
             Qt::QueuedConnection);

@@ -20,7 +20,7 @@ class VerbRules;
 /// Restores a saved rank when it is shown or searched, and ends others if memory is short.
 class SavedRankCommands final : public SavedRankApi {
   public:
-    /// It belongs to the session's events.
+    /// ControlSystem owns it.
     SavedRankCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
                       const VerbRules& rules, RewindOperation& operation);
 

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/inspect/message_data.h"
 
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/search_requests.h"
 

@@ -33,7 +33,7 @@ CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
     connect(&m_idle, &QTimer::timeout, this, &CheckpointKeeper::prepareRewind);
     connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
     connect(&m_changed, &QTimer::timeout, &core.events, &SessionEvents::checkpointsChanged);
-    connect(&core.events, &SessionEvents::stopped, this, [this, &core] { warnOfDifferences(core.events); });
+    connect(&core.events, &SessionEvents::stopped, this, &CheckpointKeeper::warnOfDifferences);
     for (const auto signal :
          {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::stoplineChanged}) {
         connect(&core.events, signal, this, [this] { m_idle.start(kIdleMs); });
@@ -116,7 +116,7 @@ void CheckpointKeeper::watch(RankProcess* live) {
     });
 }
 
-void CheckpointKeeper::warnOfDifferences(const SessionEvents& events) {
+void CheckpointKeeper::warnOfDifferences() {
     QVector<RankId> fresh;
     for (const RankProcess* rank : m_ranks.inPast() ? m_ranks.processes() : std::vector<RankProcess*>()) {
         const QString text = differenceText(rank->view());
@@ -130,7 +130,7 @@ void CheckpointKeeper::warnOfDifferences(const SessionEvents& events) {
     const RankId first = fresh.takeAt(std::max<qsizetype>(fresh.indexOf(m_focus.shown()), 0));
     const auto exact =
         m_ranks.current(first)->view().build == 0 ? m_pasts.nearestExactEvent(first) : std::nullopt;
-    const SourceLocation location = TrustLedger::of(events)->ofPast(first).location;
+    const SourceLocation location = m_trust->ofPast(first).location;
     const QString line = location.known() ? tr(" (%1)").arg(lineText(location)) : QString();
     m_notices.say(Severity::Warning,
                   tr("Rank %1 %2.%3")

@@ -17,6 +17,7 @@ class RecordSystem;
 class RewindControl;
 class StoplineSelection;
 class TraceFollower;
+class TrustLedger;
 
 /// Looks after the job's data logs and checkpoints: configures them, prepares the next rewind while the user
 /// is idle, and says when they cannot be used.
@@ -27,6 +28,8 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
 
     void configure(agent::RankConfig& config) const;
     void watch(RankProcess* live);
+    /// It must be set before a rank enters the past.
+    void setTrust(const TrustLedger& trust) { m_trust = &trust; }
 
     [[nodiscard]] std::vector<EventIndex> checkpointEvents(RankId rank) const override;
     [[nodiscard]] std::optional<Place> logEnd(RankId rank) const override;
@@ -39,7 +42,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
   private:
     void readAndPrune(const std::function<void()>& done);
     void beginJob();
-    void warnOfDifferences(const SessionEvents& events);
+    void warnOfDifferences();
     void prepareRewind();
     void pruneAndWait();
 
@@ -51,6 +54,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
     const CurrentRecording& m_recording;
     TraceFollower& m_follower;
     const StoplineSelection& m_stopline;
+    const TrustLedger* m_trust = nullptr;
     bool m_stoplineIsNew = false;
     bool m_stopIsNew = false;
     bool m_saidGpu = false; ///< once for all re-executions

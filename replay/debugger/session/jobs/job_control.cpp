@@ -63,6 +63,7 @@ void JobControl::start(const JobStart& how) {
     const LaunchSpec spec = how.replay ? m_recording.execution().spec : m_launch.next();
     auto* job = new Job(how.replay ? withoutLauncherOutput(spec) : spec, m_launch.installation(),
                         Incarnation(m_launches), m_ranks.jobs(), configure, this);
+    m_jobs.add(job);
     m_ranks.setJob(job);
     listenTo(job, how.replay);
     const auto launch = [this, guarded = QPointer<Job>(job)] {
@@ -132,7 +133,7 @@ void JobControl::clear() {
 void JobControl::shutDown() {
     end();
     if (m_launches > 0) {
-        qDeleteAll(findChildren<Job*>(Qt::FindDirectChildrenOnly));
+        m_jobs.deleteAll();
         removeLaunchersParent();
     }
 }

@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QString>
 
+#include "gdbmi/base/tasks/object_list.h"
 #include "replay/debugger/job/job.h"
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/session/core/job_scope.h"
@@ -81,6 +82,8 @@ class JobControl : public QObject {
     JobScope& m_scope;
     const CurrentRecording& m_recording;
 
+    /// The present job, and the earlier ones that are still ending.
+    ObjectList<Job> m_jobs;
     std::uint32_t m_launches = 0;
 };
 

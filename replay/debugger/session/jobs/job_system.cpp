@@ -65,8 +65,7 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
     });
     QObject::connect(&jobControl, &JobControl::spawned, &setup, &RecordingSetup::addJob);
     QObject::connect(&jobControl, &JobControl::rankAdded, [this, &core, &record, &stops](RankProcess* rank) {
-        dropIfUnrestored(*rank, core.ranks, record.recording.execution().spec,
-                         *SavedRankApi::of(core.events));
+        dropIfUnrestored(*rank, core.ranks, record.recording.execution().spec, *m_savedRanks);
         stops.assignments.watch(rank);
         m_files.watch(rank);
         stops.router.addLive(rank);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/debugger/session/jobs/checkpoint_keeper.h"
 #include "replay/debugger/session/jobs/departure_handler.h"
 #include "replay/debugger/session/jobs/execution_outcome.h"
@@ -27,6 +28,8 @@ class JobSystem {
     [[nodiscard]] JobFiles& files() { return m_files; }
     /// `goTo` is to bring the saved ranks of an opened recording to the given targets.
     void setRestorer(const std::function<void(const std::vector<Target>&)>& goTo);
+    /// It must be set before the first job starts.
+    void setSavedRanks(SavedRankApi& saved) { m_savedRanks = &saved; }
     [[nodiscard]] std::vector<Target> savedEnds() const { return m_importer.savedEnds(); }
 
   private:
@@ -52,6 +55,7 @@ class JobSystem {
 
   private:
     DepartureHandler m_departureHandler;
+    SavedRankApi* m_savedRanks = nullptr;
 };
 
 } // namespace stopline::replay

@@ -1,7 +1,9 @@
 // Fortran adds modules to gdb's values. A module is a value whose expression and handle are both "module
 // NAME".
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/session/language/language.h"
+#include "replay/debugger/session/language/open_modules.h"
 
 namespace stopline::replay {
 
@@ -9,24 +11,10 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// It belongs to one gdb, and ends with it.
-struct OpenModules : QObject {
-    struct Module {
-        QJsonArray layout;
-        QStringList handles; ///< of its variables
-    };
-    using QObject::QObject;
-
-    static OpenModules& of(mi::GdbSession& gdb) {
-        auto* found = gdb.findChild<QObject*>(u"modules"_s, Qt::FindDirectChildrenOnly);
-        auto* modules = found != nullptr ? static_cast<OpenModules*>(found) : new OpenModules(&gdb);
-        modules->setObjectName(u"modules"_s);
-        return *modules;
-    }
-
-    mi::Scope scope; ///< the frame last looked at
-    std::map<QString, Module> byHandle;
-};
+OpenModules& modulesIn(FrameContext in) {
+    STOPLINE_ASSERT(in.openModules != nullptr, "a request for values names the open modules of its gdb");
+    return *in.openModules;
+}
 
 QString moduleName(const QString& handle) {
     return handle.section(u' ', 1);
@@ -92,7 +80,7 @@ class FortranLanguage final : public Language {
     }
 
     void modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {
-        OpenModules::of(in.gdb).scope = in.scope;
+        modulesIn(in).scope = in.scope;
         mi::callHelper(in.gdb, in.scope, "fortran.modules", {}, [handler](const Result<QJsonValue>& found) {
             QVector<mi::Variable> rows;
             for (const QString& name : found ? found.value().toObject().keys() : QStringList()) {
@@ -109,22 +97,21 @@ class FortranLanguage final : public Language {
             Language::open(in, name, handler);
             return;
         }
-        OpenModules::of(in.gdb).scope = in.scope;
-        mi::callHelper(in.gdb, in.scope, "fortran.layout", {moduleName(name)},
-                       [=](const Result<QJsonValue>& found) {
-                           if (!found) {
-                               handler(found.error());
-                               return;
-                           }
-                           const QJsonArray layout = OpenModules::of(in.gdb).byHandle[name].layout =
-                               found.value().toArray();
-                           handler(mi::ValueTree{name, name, {}, {}, int(layout.size())});
-                       });
+        modulesIn(in).scope = in.scope;
+        mi::callHelper(
+            in.gdb, in.scope, "fortran.layout", {moduleName(name)}, [=](const Result<QJsonValue>& found) {
+                if (!found) {
+                    handler(found.error());
+                    return;
+                }
+                const QJsonArray layout = modulesIn(in).byHandle[name].layout = found.value().toArray();
+                handler(mi::ValueTree{name, name, {}, {}, int(layout.size())});
+            });
     }
 
     void parts(FrameContext in, const QString& name, int from, int to,
                const Handler<QVector<mi::ValueTree>>& handler) const override {
-        OpenModules& open = OpenModules::of(in.gdb);
+        OpenModules& open = modulesIn(in);
         const QJsonArray layout = open.byHandle[name].layout;
         const auto rows =
             std::make_shared<QVector<mi::ValueTree>>(std::max(0, std::min(to, int(layout.size())) - from));
@@ -155,7 +142,7 @@ class FortranLanguage final : public Language {
 
     /// Reports the open modules in which an array was allocated or resized, which gdb does not notice.
     void update(FrameContext in, const Handler<QVector<mi::ValueChange>>& handler) const override {
-        const OpenModules& open = OpenModules::of(in.gdb);
+        const OpenModules& open = modulesIn(in);
         const auto changes = std::make_shared<QVector<mi::ValueChange>>();
         const Countdown compared([changes, handler] { handler(*changes); });
         for (const auto& entry : open.byHandle) {
@@ -172,7 +159,7 @@ class FortranLanguage final : public Language {
     }
 
     void close(FrameContext in, const QString& name) const override {
-        const auto entry = OpenModules::of(in.gdb).byHandle.extract(name);
+        const auto entry = modulesIn(in).byHandle.extract(name);
         for (const QString& handle : entry ? entry.mapped().handles : QStringList()) {
             in.gdb.closeValue(handle);
         }

@@ -7,10 +7,14 @@
 
 namespace stopline::replay {
 
+struct OpenModules;
+
 /// The frame of a request. The level in `scope` is that of a FrameId. Requests with a handle ignore it.
 struct FrameContext {
     mi::GdbSession& gdb;
     mi::Scope scope;
+    /// Those of `gdb`. Only modules(), open(), parts(), update() and close() need them.
+    OpenModules* openModules = nullptr;
 };
 
 /// The expressions, locations and values of a language. The default requests leave the work to gdb.

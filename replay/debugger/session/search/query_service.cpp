@@ -1,5 +1,6 @@
 #include "replay/debugger/session/search/query_service.h"
 
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/search/operation/trials.h"

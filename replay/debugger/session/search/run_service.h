@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/session/api/run_api.h"
 #include "replay/debugger/session/jobs/job_files.h"
@@ -39,8 +40,10 @@ class RunService final : public RunApi {
         return loaded != nullptr ? &loaded->file : nullptr;
     }
     [[nodiscard]] const QByteArray& fileSettings() const override { return m_files.settings(); }
-    void listOutputs(const std::function<void(const FileFindings&)>& then) override {
-        m_files.listOutputs(then);
+    Task<FileFindings> listOutputs() override {
+        Future<FileFindings> listed;
+        m_files.listOutputs(listed.handler());
+        co_return co_await listed;
     }
 
   private:

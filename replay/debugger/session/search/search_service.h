@@ -43,11 +43,11 @@ class SearchService final : public SearchApi {
     void stopVerifying() override { m_verifier.cancel(); }
     bool hasSeeker(RankId rank) const override { return m_ranks.live(rank) != nullptr; }
     [[nodiscard]] bool seekerIsBusy(RankId rank) const override {
-        return hasSeeker(rank) && SeekClient::of(*m_ranks.live(rank)).isBusy();
+        return hasSeeker(rank) && m_ranks.live(rank)->seeker().isBusy();
     }
     Task<seek::Answer> askSeeker(RankId rank, const seek::Query& query, const PartHandler& onPart) override {
         return fromCallback<seek::Answer>([=, this](const ResultHandler<seek::Answer>& done) {
-            SeekClient::of(*m_ranks.live(rank)).ask(query, [onPart, done](const seek::Answer& answer) {
+            m_ranks.live(rank)->seeker().ask(query, [onPart, done](const seek::Answer& answer) {
                 if (!answer.partial) {
                     done(answer);
                 } else if (onPart) {

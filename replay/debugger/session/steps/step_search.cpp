@@ -86,7 +86,7 @@ std::uint32_t StepSearch::endOfCalls() const {
 }
 
 RunRange::Calls StepSearch::replayedCalls() const {
-    const SavedRankApi* api = SavedRankApi::of(*m_session.events());
+    const SavedRankApi* api = m_session.savedRanks();
     const std::optional<LoneRank> saved = api != nullptr ? api->savedEvents(m_rank) : std::nullopt;
     if (!saved) {
         return {0, endOfCalls()};

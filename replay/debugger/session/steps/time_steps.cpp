@@ -64,12 +64,7 @@ std::partial_ordering orderToLastCall(const StepLoop& loop, std::uint32_t step, 
 
 } // namespace
 
-TimeSteps& TimeSteps::of(StepSearch::Access session) {
-    auto* steps = session.events()->findChild<TimeSteps*>();
-    return steps != nullptr ? *steps : *new TimeSteps(session);
-}
-
-TimeSteps::TimeSteps(StepSearch::Access session) : QObject(session.events()), m_session(session) {
+TimeSteps::TimeSteps(StepSearch::Access session) : m_session(session) {
     connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
         m_ranks.clear();
         emit changed();

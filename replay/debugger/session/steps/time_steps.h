@@ -16,15 +16,14 @@
 namespace stopline::replay {
 
 /// The loop that counts as the time loop, and its steps on each rank. The window, the verbs and `explain`
-/// share it.
+/// share it. The Debugger owns it, and the others get it from Uses::timeSteps().
 class TimeSteps : public QObject {
     Q_OBJECT
 
   public:
     enum class Effort { Little, Any };
 
-    /// The one that belongs to a session and ends with it.
-    static TimeSteps& of(StepSearch::Access session);
+    explicit TimeSteps(StepSearch::Access session);
 
     /// Brings the loops of a rank up to date in the background. With little effort, a long run is not
     /// replayed.
@@ -80,7 +79,6 @@ class TimeSteps : public QObject {
         std::uint32_t count = 0;
     };
 
-    explicit TimeSteps(StepSearch::Access session);
     [[nodiscard]] const OfRank* find(RankId rank) const;
     /// The rank has ended the last call of a step, or that before the first step.
     [[nodiscard]] bool isBetweenSteps(RankId rank, EventIndex event) const;

@@ -4,11 +4,11 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "gdbmi/gdb/user_expressions.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/python_lines.h"
 #include "replay/debugger/job/frames/user_frames.h"
-#include "replay/debugger/queries/seek_client.h"
 #include "replay/debugger/session/language/language.h"
 #include "replay/model/symbols/code_owner.h"
 #include "replay/protocol/search_requests.h"
@@ -168,13 +168,12 @@ void translateWatch(mi::GdbSession* gdb, const InsertRequest& request,
         then(address);
         return;
     }
-    SeekClient::of(*request.live)
-        .ask(seek::AddressRequest{direction, address},
-             [alive = QPointer(gdb), address, then](const seek::Answer& answer) {
-                 if (alive) {
-                     then(answer.address != 0 ? answer.address : address);
-                 }
-             });
+    request.live->seeker().ask(seek::AddressRequest{direction, address},
+                               [alive = QPointer(gdb), address, then](const seek::Answer& answer) {
+                                   if (alive) {
+                                       then(answer.address != 0 ? answer.address : address);
+                                   }
+                               });
 }
 
 void watchExpression(RankProcess* process, const InsertRequest& request,
@@ -348,7 +347,7 @@ QVector<MpiEntry> mpiEntries(const BreakpointSpec& spec) {
 
 void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
                           const ResultHandler<Insertion>& handler) {
-    mi::ResumeGate& gate = mi::ResumeGate::of(*process->gdb());
+    mi::ResumeGate& gate = process->gdb()->resumeGate();
     gate.hold();
     const ResultHandler<Insertion> done = [held = QPointer(&gate), handler](const Result<Insertion>& made) {
         handler(made); // first, so that whoever waits at the gate finds the breakpoint in the table

@@ -10,13 +10,6 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-KeptValueDoubts& KeptValueDoubts::of(mi::GdbSession& gdb) {
-    auto* found = gdb.findChild<QObject*>(u"doubts"_s, Qt::FindDirectChildrenOnly);
-    auto* doubts = found != nullptr ? static_cast<KeptValueDoubts*>(found) : new KeptValueDoubts(gdb);
-    doubts->setObjectName(u"doubts"_s);
-    return *doubts;
-}
-
 void KeptValueDoubts::markOpened(const mi::ValueTree& value, const QString& expression, mi::Scope scope,
                                  bool fortran, const std::function<void(Values)>& done) {
     m_kept[value.handle] = {value.handle, expression, scope, fortran, value.parts > 0, value.value};

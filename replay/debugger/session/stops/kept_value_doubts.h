@@ -6,14 +6,14 @@
 
 namespace stopline::replay {
 
-/// Adds the marks of value_doubt.h to the values that one gdb keeps, and to their parts. It ends with that
-/// gdb.
+/// Adds the marks of value_doubt.h to the values that one gdb keeps, and to their parts. It is a member of
+/// KeptValues.
 class KeptValueDoubts final : public QObject {
   public:
     using Values = QVector<mi::ValueTree>;
     using Changes = QVector<mi::ValueChange>;
 
-    [[nodiscard]] static KeptValueDoubts& of(mi::GdbSession& gdb);
+    explicit KeptValueDoubts(mi::GdbSession& gdb) : m_gdb(gdb) {}
 
     void markOpened(const mi::ValueTree& value, const QString& expression, mi::Scope scope, bool fortran,
                     const std::function<void(Values)>& done);
@@ -34,7 +34,6 @@ class KeptValueDoubts final : public QObject {
         QString doubt = {};
     };
 
-    explicit KeptValueDoubts(mi::GdbSession& gdb) : QObject(&gdb), m_gdb(gdb) {}
     void mark(const Values& values, const std::function<void(Values)>& done);
     /// Renews the doubts of these values, and passes on the handles of those that now have another one.
     void renew(const QStringList& handles, const std::function<void(const QStringList&)>& done);

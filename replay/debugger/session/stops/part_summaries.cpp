@@ -11,13 +11,6 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-PartSummaries& PartSummaries::of(mi::GdbSession& gdb) {
-    auto* found = gdb.findChild<QObject*>(u"summaries"_s, Qt::FindDirectChildrenOnly);
-    auto* summaries = found != nullptr ? static_cast<PartSummaries*>(found) : new PartSummaries(gdb);
-    summaries->setObjectName(u"summaries"_s);
-    return *summaries;
-}
-
 void PartSummaries::describe(const Parts& parts, const std::function<void(Parts)>& done) {
     static const QRegularExpression placeholder(uR"(^(\{\.\.\.\}|\[\d+\])$|^std::)"_s);
     QStringList fresh;

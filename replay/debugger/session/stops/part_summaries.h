@@ -7,12 +7,13 @@
 namespace stopline::replay {
 
 /// Replaces gdb's "{...}" and "[5]" by the bounds and the first values of a part, and keeps them up to date.
+/// It is a member of KeptValues.
 class PartSummaries : public QObject {
   public:
     using Parts = QVector<mi::ValueTree>;
     using Changes = QVector<mi::ValueChange>;
 
-    [[nodiscard]] static PartSummaries& of(mi::GdbSession& gdb);
+    explicit PartSummaries(mi::GdbSession& gdb) : m_gdb(gdb) {}
 
     /// The handles are those of gdb's variable objects.
     void describe(const Parts& parts, const std::function<void(Parts)>& done);
@@ -20,8 +21,6 @@ class PartSummaries : public QObject {
     void close(const QString& handle);
 
   private:
-    explicit PartSummaries(mi::GdbSession& gdb) : QObject(&gdb), m_gdb(gdb) {}
-
     /// Passes the handles whose texts have changed. One that cannot be read gets gdb's placeholder.
     void read(const QStringList& handles, const std::function<void(const QStringList&)>& done);
 

@@ -163,7 +163,7 @@ void RankRouter::watchGdb(RankProcess* rank) {
             [this, rank](int id) { m_breakpoints.onIgnored(rank->rank(), id); });
     // An attached process would outlive its gdb with the patches in it.
     const bool patches = !m_ranks.isExternal() && qgetenv("STOPLINE_CONDITIONS") != "gdb";
-    const auto* conditions = new mi::RankConditions(*rank->gdb(), patches);
+    const auto* conditions = &rank->gdb()->enableConditions(patches);
     if (!patches) {
         return;
     }

@@ -3,20 +3,20 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/gdb/gdb_session.h"
+#include "replay/debugger/job/clients/peeker.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/deferred_gdb.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/statement_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/job/rank_view.h"
-#include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/record/source_locator.h"
-#include "replay/debugger/session/stops/peeker.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/timeline/timeline.h"
 
@@ -134,7 +134,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     statements.setLookup([this, id = rank->rank(), build = view.build](quint64 address) {
         RankProcess* live = m_ranks.live(id);
         const SourceLines* lines =
-            build != 0 && live != nullptr ? &RankDebugBuild::of(*live).lines() : m_sources.linesOf(id);
+            build != 0 && live != nullptr ? &live->debugBuild().lines() : m_sources.linesOf(id);
         return lines != nullptr ? lines->statementsAt(address) : debuginfo::Statements();
     });
     // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
@@ -190,7 +190,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         }
         done();
     };
-    Peeker::spares(*rank, m_ranks) ? Peeker::of(*rank, m_ranks).stack(unwound)
+    Peeker::spares(*rank, m_ranks) ? rank->peeker(m_ranks).stack(unwound)
                                    : readSourceStack(rank, rank->thread(), 64, unwound);
 }
 

@@ -1,9 +1,9 @@
 #include "replay/debugger/session/stops/thread_inspector.h"
 
+#include "replay/debugger/job/clients/peeker.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/session/core/core.h"
-#include "replay/debugger/session/stops/peeker.h"
 #include "replay/debugger/session/stops/rank_targets.h"
 #include "replay/debugger/session/stops/rank_views.h"
 #include "replay/debugger/session/stops/variable_inspector.h"
@@ -76,7 +76,7 @@ Task<QVector<ThreadStack>> ThreadInspector::stacksOfRank(RankId rank, Threads th
     } else if (peeks && (isSpared(rank) || (m_ranks.live(rank) != nullptr && mergesByPeek(*process)))) {
         numbers << process->thread();
         requests.push_back(fromCallback<QVector<mi::Frame>>(
-            [&](const auto& done) { Peeker::of(*process, m_ranks).stack(done); }));
+            [&](const auto& done) { process->peeker(m_ranks).stack(done); }));
     } else {
         numbers << process->thread();
         requests.push_back(stackOfThread(process, process->thread()));

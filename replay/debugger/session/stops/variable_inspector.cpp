@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/user_expressions.h"
+#include "replay/debugger/job/clients/peeker.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/job/rank_table.h"
@@ -12,7 +13,6 @@
 #include "replay/debugger/session/stops/assignment_log.h"
 #include "replay/debugger/session/stops/kept_value_doubts.h"
 #include "replay/debugger/session/stops/part_summaries.h"
-#include "replay/debugger/session/stops/peeker.h"
 #include "replay/debugger/session/stops/unknown_names.h"
 
 #include <QPointer>
@@ -42,9 +42,9 @@ std::function<void(QVector<T>)> withHandlesOf(const RankProcess& process, const 
 }
 
 template <typename T, typename Step>
-std::function<void(QVector<T>)> withSummaries(const RankProcess& process, Step step,
+std::function<void(QVector<T>)> withSummaries(KeptValueTable& kept, const RankProcess& process, Step step,
                                               const ResultHandler<QVector<T>>& handler) {
-    return [summaries = QPointer(&PartSummaries::of(*process.gdb())), step,
+    return [summaries = QPointer(&kept.of(*process.gdb()).summaries), step,
             done = withHandlesOf<T>(process, handler)](const QVector<T>& values) {
         summaries ? (*summaries.*step)(values, done) : done(values);
     };
@@ -111,21 +111,22 @@ QString hiddenAssignment(const Language& language, const QString& command) {
 
 /// Appends the changes of each language to `found`. Only the first one, which is gdb itself, can fail the
 /// request.
-void collectChanges(RankProcess* process, QVector<const Language*> left,
+void collectChanges(KeptValueTable& kept, RankProcess* process, QVector<const Language*> left,
                     const QVector<mi::ValueChange>& found,
                     const ResultHandler<QVector<mi::ValueChange>>& handler) {
     if (left.isEmpty()) {
-        KeptValueDoubts::of(*process->gdb())
-            .markChanges(found, withSummaries(*process, &PartSummaries::update, handler));
+        kept.of(*process->gdb())
+            .doubts.markChanges(found, withSummaries(kept, *process, &PartSummaries::update, handler));
         return;
     }
     const Language* language = left.takeFirst();
-    language->update(
-        {*process->gdb(), {process->thread()}}, [=](const Result<QVector<mi::ValueChange>>& answer) {
-            const auto more = answer ? answer.value() : QVector<mi::ValueChange>();
-            answer || language != &cLanguage() ? collectChanges(process, left, found + more, handler)
-                                               : handler(answer);
-        });
+    language->update(kept.contextOf(*process->gdb(), {process->thread()}),
+                     [=, &kept](const Result<QVector<mi::ValueChange>>& answer) {
+                         const auto more = answer ? answer.value() : QVector<mi::ValueChange>();
+                         answer || language != &cLanguage()
+                             ? collectChanges(kept, process, left, found + more, handler)
+                             : handler(answer);
+                     });
 }
 
 } // namespace
@@ -138,13 +139,13 @@ void VariableInspector::enterFrame(RankId rank, FrameId frame, const ResultHandl
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    const auto start = [process, handler, work](FrameId found) {
+    const auto start = [this, process, handler, work](FrameId found) {
         STOPLINE_ASSERT(found.level >= 0, "a request works in a definite frame");
         if (!process->stopped()) {
             handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
             return;
         }
-        const FrameContext in{*process->gdb(), {process->thread(), found.level}};
+        const FrameContext in = m_kept.contextOf(*process->gdb(), {process->thread(), found.level});
         findLanguage(in, found.language, [=](const Language& language) { work(process, language, in); });
     };
     if (const auto selected = selectedFrame(rank); frame.level >= 0 || selected) {
@@ -298,7 +299,7 @@ Task<QString> VariableInspector::peek(RankId rank, QString function, QString exp
         co_return co_await askGdb;
     }
     Future<peek::Answer> peeked;
-    Peeker::of(*process, m_ranks).value(function, expression, peeked.handler());
+    process->peeker(m_ranks).value(function, expression, peeked.handler());
     const peek::Answer answer = co_await peeked;
     if (!answer.value.empty()) {
         co_return QString::fromStdString(answer.value);
@@ -316,7 +317,7 @@ Task<mi::ValueTree> VariableInspector::openValue(RankId rank, FrameId frame, con
         rank, frame,
         [=, this](RankProcess* process, const Language& own, FrameContext in,
                   const ResultHandler<mi::ValueTree>& handler) {
-            const ResultHandler<mi::ValueTree> opened = [=, &own](const Result<mi::ValueTree>& answer) {
+            const ResultHandler<mi::ValueTree> opened = [=, this, &own](const Result<mi::ValueTree>& answer) {
                 if (!answer) {
                     handler(answer);
                     return;
@@ -324,7 +325,7 @@ Task<mi::ValueTree> VariableInspector::openValue(RankId rank, FrameId frame, con
                 const auto done = withHandlesOf<mi::ValueTree>(
                     *process, [handler](const auto& all) { handler(all.first()); });
                 &own == &pythonLanguage() ? done({answer.value()})
-                                          : KeptValueDoubts::of(in.gdb).markOpened(
+                                          : m_kept.of(in.gdb).doubts.markOpened(
                                                 answer.value(), expression, in.scope, own.hasModules(), done);
             };
             const Language& language =
@@ -459,35 +460,36 @@ Task<QVector<mi::ValueTree>> VariableInspector::listParts(RankId rank, const QSt
             }
             const auto done = texts == PartTexts::Placeholders
                                   ? withHandlesOf<mi::ValueTree>(*process, handler)
-                                  : withSummaries(*process, &PartSummaries::describe, handler);
-            const auto listed = [process, handler, done,
+                                  : withSummaries(m_kept, *process, &PartSummaries::describe, handler);
+            const auto listed = [this, process, handler, done,
                                  whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
-                answer ? KeptValueDoubts::of(*process->gdb()).markParts(whole, answer.value(), done)
+                answer ? m_kept.of(*process->gdb()).doubts.markParts(whole, answer.value(), done)
                        : handler(answer);
             };
-            languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
+            languageOfHandle(*name).parts(m_kept.contextOf(*process->gdb(), {process->thread()}), *name, from,
+                                          to, listed);
         });
 }
 
 Task<QVector<mi::ValueChange>> VariableInspector::updateValues(RankId rank) {
-    return fromCallback<QVector<mi::ValueChange>>(
-        [=, this](const ResultHandler<QVector<mi::ValueChange>>& handler) {
-            RankProcess* process = m_ranks.current(rank);
-            if (process == nullptr || !process->stopped()) {
-                refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-                return;
-            }
-            collectChanges(process, {&cLanguage(), &fortranLanguage(), &pythonLanguage()}, {}, handler);
-        });
+    return fromCallback<QVector<mi::ValueChange>>([=, this](const ResultHandler<QVector<mi::ValueChange>>&
+                                                                handler) {
+        RankProcess* process = m_ranks.current(rank);
+        if (process == nullptr || !process->stopped()) {
+            refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
+            return;
+        }
+        collectChanges(m_kept, process, {&cLanguage(), &fortranLanguage(), &pythonLanguage()}, {}, handler);
+    });
 }
 
 void VariableInspector::closeValue(RankId rank, const QString& handle) {
     const RankProcess* process = m_ranks.current(rank);
     if (const auto name =
             process != nullptr && !process->ended() ? gdbNameOf(*process, handle) : std::nullopt) {
-        languageOfHandle(*name).close({*process->gdb(), {}}, *name);
-        KeptValueDoubts::of(*process->gdb()).close(*name);
-        PartSummaries::of(*process->gdb()).close(*name);
+        languageOfHandle(*name).close(m_kept.contextOf(*process->gdb(), {}), *name);
+        m_kept.of(*process->gdb()).doubts.close(*name);
+        m_kept.of(*process->gdb()).summaries.close(*name);
     }
 }
 

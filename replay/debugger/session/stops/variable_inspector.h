@@ -5,6 +5,7 @@
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/job_scope.h"
 #include "replay/debugger/session/language/language.h"
+#include "replay/debugger/session/stops/kept_values.h"
 
 #include <QObject>
 #include <QString>
@@ -83,6 +84,7 @@ class VariableInspector final : public QObject, public InspectorApi {
     const RankTable& m_ranks;
     SessionEvents& m_events;
     std::map<RankId, mi::Frame> m_selected;
+    KeptValueTable m_kept;
     PerJob<UnknownNames> m_unknownNames;
 };
 

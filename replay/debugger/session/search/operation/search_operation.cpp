@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/rewind/past_processes.h"
 #include "replay/debugger/rewind/rewind_control.h"
@@ -53,8 +54,9 @@ SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& s
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts),
       m_scope(core.job), m_targets(stops.targets), m_focus(core.focus), m_recording(record.recording),
       m_follower(record.follower), m_planner(stops.planner), m_tracker(stops.tracker), m_rules(control.rules),
-      m_operation(control.operation), m_travel(control.travel) {
-    new WaitingQueries(*this, m_ranks, std::bind_front(&SearchOperation::restoreAndSearch, this));
+      m_operation(control.operation), m_travel(control.travel), m_savedRanks(control.savedRanks),
+      m_waiting(
+          new WaitingQueries(*this, m_ranks, std::bind_front(&SearchOperation::restoreAndSearch, this))) {
     connect(&core.events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&control.operation, &RewindOperation::cancelling, this, [this] {
         m_cancelled = true;
@@ -214,7 +216,7 @@ void SearchOperation::restoreAndSearch(const QVector<RankId>& ranks, const std::
             searchAfterMove(arrived, work);
         }
     };
-    if (!SavedRankApi::of(m_events)->restoreFor(m_verb, ranks, goOn)) {
+    if (!m_savedRanks.restoreFor(m_verb, ranks, goOn)) {
         m_stage = Stage::Searching;
         work();
     }
@@ -239,7 +241,7 @@ void SearchOperation::search(const std::function<void()>& work) {
     m_stage = Stage::Searching;
     m_survey = m_rewind.survey([] {});
     for (RankProcess* live : m_ranks.liveProcesses()) {
-        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress,
+        connect(&live->seeker(), &SeekClient::progressed, this, &SearchOperation::showProgress,
                 Qt::UniqueConnection);
     }
     showProgress(tr("searching"));
@@ -317,15 +319,15 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query)
 Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
                                           const SeekClient::Handler& partial) const {
     Future<seek::Answer> last;
-    WaitingQueries& waiting = WaitingQueries::of(*this);
+    WaitingQueries& waiting = *m_waiting;
     const auto send = [this, &waiting, rank, query, partial, last, done = last.handler()] {
         RankProcess* live = m_ranks.live(rank);
         if (live == nullptr) {
-            done(answerWithoutProcess(m_ranks, *SavedRankApi::of(m_events), rank));
+            done(answerWithoutProcess(m_ranks, m_savedRanks, rank));
             return;
         }
         const std::shared_ptr<void> sent = followsValue(query) ? waiting.noteSent() : nullptr;
-        SeekClient::of(*live).ask(query, [last, partial, done, sent](const seek::Answer& answer) {
+        live->seeker().ask(query, [last, partial, done, sent](const seek::Answer& answer) {
             if (!answer.partial) {
                 done(answer);
             } else if (last.isAwaited()) {
@@ -333,7 +335,7 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
             }
         });
     };
-    if (waiting.isRestoring(rank) || (followsValue(query) && SavedRankApi::of(m_events)->canRestore(rank))) {
+    if (waiting.isRestoring(rank) || (followsValue(query) && m_savedRanks.canRestore(rank))) {
         waiting.add(rank, send);
     } else {
         send();
@@ -350,9 +352,9 @@ Task<seek::Answer> SearchOperation::require(RankId rank, const seek::Query& quer
 }
 
 void SearchOperation::cancelQueries() {
-    WaitingQueries::of(*this).clear();
+    m_waiting->clear();
     for (RankProcess* live : m_ranks.liveProcesses()) {
-        SeekClient::of(*live).cancel();
+        live->seeker().cancel();
     }
 }
 
@@ -361,7 +363,7 @@ void SearchOperation::moveTo(const Destinations& targets) {
         end(why);
         return;
     }
-    if (const RankId rank = targets.begin()->first; SavedRankApi::of(m_events)->canRestore(rank)) {
+    if (const RankId rank = targets.begin()->first; m_savedRanks.canRestore(rank)) {
         restoreAndSearch({rank}, [this, rank, targets] {
             if (m_ranks.isLone(rank)) {
                 moveTo(targets);
@@ -411,7 +413,7 @@ void SearchOperation::onOperationFinished(bool ok, const QString& text) {
     }
     m_stage = Stage::Idle;
     m_tasks.cancel();
-    WaitingQueries::of(*this).clear();
+    m_waiting->clear();
     m_result = ok ? Status(Unit{}) : Error{ErrorCode::Unavailable, text};
     if (!ok) {
         cancelQueries();

@@ -2,7 +2,7 @@
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "gdbmi/base/tasks/task_group.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/session/api/command_refusal.h"
 #endif
 
@@ -18,6 +18,7 @@ class PastProcesses;
 class RankFocus;
 class RankTable;
 class RankTargets;
+class SavedRankApi;
 class RecordSystem;
 class RewindControl;
 class RewindOperation;
@@ -26,6 +27,7 @@ class StopSystem;
 class TraceFollower;
 class TravelCommands;
 class VerbRules;
+class WaitingQueries;
 
 /// Where a search leads. The other ranks stay where they are.
 using Destinations = std::map<RankId, Target>;
@@ -85,6 +87,7 @@ class SearchOperation : public QObject {
     void setSeriesProgress(const QString& text);
     /// Reports a series as cancelled between two of its searches.
     void endCancelled();
+    [[nodiscard]] const SavedRankApi& savedRanks() const { return m_savedRanks; }
 
   signals:
     void finished(bool ok);
@@ -122,7 +125,9 @@ class SearchOperation : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     TravelCommands& m_travel;
-    bool m_inHistory = false; ///< the operation has moved ranks before its search
+    SavedRankApi& m_savedRanks;
+    WaitingQueries* m_waiting; ///< A child, so that it outlives the tasks.
+    bool m_inHistory = false;  ///< the operation has moved ranks before its search
     bool m_cancelled = false;
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;

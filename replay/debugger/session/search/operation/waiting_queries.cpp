@@ -1,7 +1,5 @@
 #include "replay/debugger/session/search/operation/waiting_queries.h"
 
-#include "gdbmi/base/diagnostics/assertion.h"
-
 #include <QPointer>
 #include <QTimer>
 
@@ -9,13 +7,6 @@
 #include <utility>
 
 namespace stopline::replay {
-
-WaitingQueries& WaitingQueries::of(const QObject& search) {
-    const auto found = std::ranges::find_if(
-        search.children(), [](QObject* child) { return dynamic_cast<WaitingQueries*>(child) != nullptr; });
-    STOPLINE_ASSERT(found != search.children().end(), "a search operation creates its waiting queries");
-    return dynamic_cast<WaitingQueries&>(**found);
-}
 
 void WaitingQueries::add(RankId rank, std::function<void()> send) {
     m_waiting.push_back({rank, std::move(send)});

@@ -11,7 +11,7 @@
 namespace stopline::replay {
 
 /// The queries of a search to saved ranks that are not restored. Restoring a rank may end another, so it
-/// begins only when no query is under way.
+/// begins only when no query is under way. SearchOperation owns it as a child.
 class WaitingQueries : public QObject {
   public:
     /// Restores the first of the ranks and as many others as fit, and then calls the function.
@@ -19,8 +19,6 @@ class WaitingQueries : public QObject {
 
     WaitingQueries(QObject& search, const RankTable& ranks, Restore restore)
         : QObject(&search), m_ranks(ranks), m_restore(std::move(restore)) {}
-
-    [[nodiscard]] static WaitingQueries& of(const QObject& search);
 
     /// Calls `send` when the rank is restored.
     void add(RankId rank, std::function<void()> send);

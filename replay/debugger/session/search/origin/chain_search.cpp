@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/origin/chain_search.h"
 
 #include "replay/debugger/chains/window_route.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/search/origin/input_search.h"

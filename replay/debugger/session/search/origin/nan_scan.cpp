@@ -2,6 +2,7 @@
 
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/job/stored/saved_ranks.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/search/operation/past_coverage.h"
 #include "replay/debugger/session/search/operation/search_operation.h"

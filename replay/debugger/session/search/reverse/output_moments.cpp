@@ -2,6 +2,7 @@
 
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/job/rank_view.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/notices.h"

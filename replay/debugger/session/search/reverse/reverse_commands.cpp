@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/reverse/reverse_commands.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/control/control_system.h"
 #include "replay/debugger/session/control/verb_rules.h"
 #include "replay/debugger/session/core/core.h"

@@ -1,5 +1,6 @@
 #include "replay/debugger/session/search/reverse/written_lines.h"
 
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/experiment_protocol.h"

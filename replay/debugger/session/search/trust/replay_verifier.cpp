@@ -1,8 +1,9 @@
 #include "replay/debugger/session/search/trust/replay_verifier.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
@@ -176,7 +177,7 @@ void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
     const RankProcess* past = wholeHistory ? nullptr : m_core.pasts.process(rank);
     const RankProcess* live = m_core.ranks.live(rank);
     if (live == nullptr && m_core.ranks.restored()) {
-        const bool isSaved = SavedRankApi::of(m_core.events)->canRestore(rank);
+        const bool isSaved = m_search.savedRanks().canRestore(rank);
         done({impossibleVerdict(
             isSaved ? "is saved, but not restored; select it to verify it"
                     : "has no image in this session: it was not saved, or --rank has left it out",
@@ -400,7 +401,7 @@ void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {
 void ReplayVerifier::withdraw(RankId rank) {
     RankProcess* live = m_core.ranks.live(rank);
     if (std::exchange((*m_ranks)[rank].open, {}) && live != nullptr) {
-        SeekClient::of(*live).ask(verify::CancelRequest(), [](const seek::Answer&) {});
+        live->seeker().ask(verify::CancelRequest(), [](const seek::Answer&) {});
     }
 }
 

@@ -13,8 +13,8 @@ namespace stopline::replay {
 
 TrustMonitor::TrustMonitor(Core& core, const RecordSystem& record, const BreakpointApi& breakpoints,
                            RewindOperation& moves, ReplayVerifier& verifier)
-    : TrustLedger(core.events), m_core(core), m_record(record), m_breakpoints(breakpoints),
-      m_verifier(verifier), m_ranks(core.job), m_reviewIsSlow(core.job) {
+    : m_core(core), m_record(record), m_breakpoints(breakpoints), m_verifier(verifier), m_ranks(core.job),
+      m_reviewIsSlow(core.job) {
     connect(&core.events, &SessionEvents::rankChanged, this, &TrustMonitor::listenTo);
     connect(&core.events, &SessionEvents::breakpointsChanged, this, [this] {
         for (const auto& [rank, state] : *m_ranks) {

@@ -1,8 +1,9 @@
 #include "replay/debugger/session/search/values/background_reader.h"
 
 #include "gdbmi/source/kept_sources.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/queries/rank_debug_build.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/search/values/scans.h"
 #include "replay/debugger/session/steps/python_outline.h"
 #include "replay/protocol/background_protocol.h"
@@ -52,11 +53,10 @@ Task<seek::Answer> BackgroundReader::ask(RankId rank, seek::Query query) const {
     if (!live) {
         co_return failure(rankSentence(rank, SearchOperation::kNoProcess));
     }
-    RankDebugBuild::of(*live).route(query);
+    live->debugBuild().route(query);
     auto cancel = qScopeGuard([live, build = query.mark.build] {
         if (live) {
-            SeekClient::of(*live).ask({seek::BackgroundRequest(), {.build = build}},
-                                      [](const seek::Answer&) {});
+            live->seeker().ask({seek::BackgroundRequest(), {.build = build}}, [](const seek::Answer&) {});
         }
     });
     query = seek::inBackground(query);

@@ -1,8 +1,9 @@
 #include "replay/debugger/session/search/values/call_evaluator.h"
 
 #include "gdbmi/gdb/effect_ban.h"
+#include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/search/operation/ask_gdb.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/stops/variable_inspector.h"

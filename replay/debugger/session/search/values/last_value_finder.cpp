@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/values/last_value_finder.h"
 
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/last_operands.h"
 #include "replay/debugger/session/search/operation/ask_gdb.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
@@ -110,7 +111,7 @@ void LastValueFinder::cancel(RankId rank) {
     }
     // An operation has cancelled the earlier queries itself.
     if (replays && m_ranks.live(rank) != nullptr && !m_search.active()) {
-        SeekClient::of(*m_ranks.live(rank)).cancel();
+        m_ranks.live(rank)->seeker().cancel();
     }
 }
 
@@ -141,7 +142,7 @@ Task<std::vector<seek::LastValue>> LastValueFinder::askSeeker(Job& job, const se
     const seek::Query query(job.request, mark);
     const QObject listener;
     if (job.progress) {
-        QObject::connect(&SeekClient::of(*live), &SeekClient::progressed, &listener, job.progress);
+        QObject::connect(&live->seeker(), &SeekClient::progressed, &listener, job.progress);
     }
     job.replays = true;
     const seek::Answer answer = co_await m_search.ask(job.rank, query);

@@ -1,5 +1,6 @@
 #include "replay/debugger/session/search/values/past_value_search.h"
 
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/stops/stop_system.h"
 #include "replay/model/describe/words.h"

@@ -1,5 +1,6 @@
 #include "replay/debugger/session/search/values/pointer_search.h"
 
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/search/operation/ask_gdb.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/stops/variable_inspector.h"

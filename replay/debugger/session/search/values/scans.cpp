@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/values/scans.h"
 
 #include "gdbmi/source/kept_sources.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/search/operation/past_coverage.h"
 #include "replay/debugger/session/search/values/background_reader.h"
@@ -43,7 +44,7 @@ void Scans::setProgress(const QString& text) {
 
 void Scans::cancelQueries() const {
     for (RankProcess* live : m_ranks.liveProcesses()) {
-        SeekClient::of(*live).cancelScans();
+        live->seeker().cancelScans();
     }
 }
 
@@ -60,7 +61,7 @@ Task<> Scans::supervise(Task<> work) {
     QObject::connect(&m_search, &SearchOperation::cancelling, &listener,
                      [end] { end(failure(QObject::tr("cancelled; the ranks stay where they are"))); });
     for (RankProcess* live : m_ranks.liveProcesses()) {
-        QObject::connect(&SeekClient::of(*live), &SeekClient::progressed, &listener,
+        QObject::connect(&live->seeker(), &SeekClient::progressed, &listener,
                          [this](const QString& text) { setProgress(text); });
         QObject::connect(
             live, &QObject::destroyed, &listener, [end] { end(failure(QObject::tr("the job has ended"))); },

@@ -2,6 +2,7 @@
 
 #include "replay/debugger/chains/python_operands.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/last_operands.h"
 #include "replay/debugger/session/search/operation/ask_gdb.h"
 #include "replay/debugger/session/search/operation/search_operation.h"

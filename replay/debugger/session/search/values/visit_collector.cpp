@@ -3,6 +3,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/language/source_expressions.h"
 #include "replay/debugger/session/search/values/scans.h"
 #include "replay/protocol/wire.h"

@@ -1,4 +1,4 @@
-#include "replay/debugger/queries/rank_debug_build.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/gdb_libraries.h"
@@ -6,15 +6,6 @@
 #include "replay/protocol/search_requests.h"
 
 namespace stopline::replay {
-
-RankDebugBuild& RankDebugBuild::of(RankProcess& live) {
-    for (QObject* child : live.children()) {
-        if (auto* found = dynamic_cast<RankDebugBuild*>(child)) {
-            return *found;
-        }
-    }
-    return *new RankDebugBuild(live);
-}
 
 void RankDebugBuild::select(int number, const QString& path) {
     if (std::exchange(m_number, number) != number) {

@@ -11,15 +11,15 @@ namespace stopline::replay {
 
 class RankTable;
 
-/// Reads the stack and the plain variables of one stopped process without its gdb. It ends with the process,
-/// and then drops its handlers as gdb's session does.
+/// Reads the stack and the plain variables of one stopped process without its gdb. The process owns it. It
+/// ends with the process, and then drops its handlers as gdb's session does.
 class Peeker : public QObject {
     Q_OBJECT
   public:
     /// True if a peek can spare this process of a large job the start of its gdb.
     [[nodiscard]] static bool spares(const RankProcess& process, const RankTable& ranks);
-    /// The process must have a live rank in `ranks`.
-    [[nodiscard]] static Peeker& of(RankProcess& process, const RankTable& ranks);
+    /// `live` is the link of the rank's live process, whose agent answers for the past ones too.
+    Peeker(RankProcess& process, agent::AgentLink& live);
 
     /// The stack of the selected thread, from gdb if a peek fails. Peeked frames have the level -1: gdb also
     /// counts tail calls and some inlined ones, so an index would select the wrong frame there.
@@ -38,7 +38,6 @@ class Peeker : public QObject {
     /// A relay sends equal answers together, so they are decoded once.
     [[nodiscard]] static std::shared_ptr<const Reply> decode(const QByteArray& bytes);
 
-    Peeker(RankProcess& process, agent::AgentLink& live);
     /// They are empty after a failure.
     void frames(const std::function<void(const QVector<mi::Frame>&)>& handler);
     /// The answer is empty if the process has left its stop meanwhile.

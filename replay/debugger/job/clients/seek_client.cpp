@@ -1,8 +1,8 @@
-#include "replay/debugger/queries/seek_client.h"
+#include "replay/debugger/job/clients/seek_client.h"
 
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "replay/debugger/job/clients/rank_debug_build.h"
 #include "replay/debugger/job/frames/user_frames.h"
-#include "replay/debugger/queries/rank_debug_build.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/symbols/code_owner.h"
 #include "replay/protocol/question_protocol.h"
@@ -27,11 +27,6 @@ seek::Answer failedAnswer(const char* why) {
 
 } // namespace
 
-SeekClient& SeekClient::of(RankProcess& live) {
-    auto* client = live.findChild<SeekClient*>();
-    return client != nullptr ? *client : *new SeekClient(live);
-}
-
 SeekClient::SeekClient(RankProcess& live) : QObject(&live), m_live(live) {
     connect(live.link(), &agent::AgentLink::dataReceived, this, &SeekClient::onData);
     connect(live.link(), &agent::AgentLink::closed, this, &SeekClient::failAll);
@@ -47,7 +42,7 @@ void SeekClient::ask(seek::Query query, Handler handler) {
             query.libraries.push_back(QFile::encodeName(library.path).toStdString());
         }
     }
-    RankDebugBuild::of(m_live).route(query);
+    m_live.debugBuild().route(query);
     if (query.is<seek::CheckpointRequest, seek::AddressRequest, seek::EvaluateRequest>()) {
         cancelScans(); // the seeker answers in order, and a command waits for these
     }
@@ -98,10 +93,6 @@ void SeekClient::failAll() {
     for (const auto& [number, handler] : std::exchange(m_open, {})) {
         handler(failedAnswer("lost its checkpoints when its job ended"));
     }
-}
-
-QString rankSentence(RankId rank, const std::string& rest) {
-    return QObject::tr("rank %1 %2").arg(rankText(rank), QString::fromStdString(rest));
 }
 
 } // namespace stopline::replay

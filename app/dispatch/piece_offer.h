@@ -1,8 +1,9 @@
 #pragma once
 
-#include "app/dispatch/context.h"
+#include "app/dispatch/script_line.h"
 #include "replay/debugger/chains/origin_chain.h"
 #include "replay/debugger/job/history/piece_finder.h"
+#include "replay/debugger/session/api/session_events.h"
 
 namespace stopline::app {
 
@@ -13,12 +14,12 @@ struct PieceSequel {
     QVector<replay::OriginLink> links = {};
 };
 
-/// The part of a history that the last search needs. The panels and the prompt of a session share it.
+/// The part of a history that the last search needs. FrontEndState owns it.
 class PieceOffer : public QObject {
     Q_OBJECT
 
   public:
-    [[nodiscard]] static PieceOffer& of(replay::SessionEvents& events);
+    explicit PieceOffer(replay::SessionEvents& events);
 
     void set(replay::HistoryPiece piece, PieceSequel sequel);
     void withdraw();
@@ -32,8 +33,6 @@ class PieceOffer : public QObject {
     void changed();
 
   private:
-    explicit PieceOffer(replay::SessionEvents& events);
-
     std::optional<replay::HistoryPiece> m_piece;
     PieceSequel m_sequel;
 };

@@ -1,10 +1,20 @@
-#include "replay/analyses/session/session.h"
+#include "replay/analyses/assembly/session.h"
 
+#include "replay/analyses/explain/explainer.h"
 #include "replay/analyses/session/analysis_system.h"
 
 namespace stopline::replay {
 
 struct Session::Parts {
+    Parts() {
+        debugger.api.explainer = [this]() -> Explainer& {
+            if (!explainer) {
+                explainer = std::make_unique<Explainer>(debugger.api);
+            }
+            return *explainer;
+        };
+    }
+
     /// A session for the replay of a good run, whose doubts count as this one's.
     std::shared_ptr<const Implementations> createOther() {
         const auto other = std::make_shared<Session>();
@@ -14,6 +24,8 @@ struct Session::Parts {
 
     Debugger debugger;
     AnalysisSystem analyses{debugger, [this] { return createOther(); }};
+    /// It is the last member, because it uses all interfaces.
+    std::unique_ptr<Explainer> explainer;
 };
 
 Session::Session() : m_parts(std::make_unique<Parts>()) {}

@@ -1,14 +1,9 @@
-#include "app/verbs/past/piece_offer.h"
+#include "app/dispatch/piece_offer.h"
 
 namespace stopline::app {
 
-PieceOffer::PieceOffer(replay::SessionEvents& events) : QObject(&events) {
+PieceOffer::PieceOffer(replay::SessionEvents& events) {
     connect(&events, &replay::SessionEvents::timelineReplaced, this, &PieceOffer::withdraw);
-}
-
-PieceOffer& PieceOffer::of(replay::SessionEvents& events) {
-    auto* found = events.findChild<PieceOffer*>(QString(), Qt::FindDirectChildrenOnly);
-    return *(found != nullptr ? found : new PieceOffer(events));
 }
 
 void PieceOffer::set(replay::HistoryPiece piece, PieceSequel sequel) {

@@ -6,10 +6,10 @@
 
 namespace stopline::replay {
 
-/// What the debugger knows of the debug build that a rank's agent has. It ends with the live process.
+/// What the debugger knows of the debug build that a rank's agent has. The live RankProcess owns it.
 class RankDebugBuild : public QObject {
   public:
-    static RankDebugBuild& of(RankProcess& live);
+    explicit RankDebugBuild(RankProcess& live) : QObject(&live), m_live(live) {}
 
     /// The agent is about to replace its build, unless it has this one.
     void select(int number, const QString& path);
@@ -28,8 +28,6 @@ class RankDebugBuild : public QObject {
     void route(seek::Query& query) const;
 
   private:
-    explicit RankDebugBuild(RankProcess& live) : QObject(&live), m_live(live) {}
-
     const RankProcess& m_live;
     int m_number = 0;
     QString m_path;

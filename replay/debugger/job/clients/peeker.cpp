@@ -1,4 +1,4 @@
-#include "replay/debugger/session/stops/peeker.h"
+#include "replay/debugger/job/clients/peeker.h"
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/statements.h"
@@ -32,11 +32,6 @@ bool Peeker::spares(const RankProcess& process, const RankTable& ranks) {
     const RankProcess* live = ranks.live(process.rank());
     return live != nullptr && live->tracer() != nullptr && process.stopped() && process.lacksGdb() &&
            !runsPython(*process.gdb());
-}
-
-Peeker& Peeker::of(RankProcess& process, const RankTable& ranks) {
-    auto* found = process.findChild<Peeker*>(QString(), Qt::FindDirectChildrenOnly);
-    return found != nullptr ? *found : *new Peeker(process, *ranks.live(process.rank())->link());
 }
 
 Peeker::Peeker(RankProcess& process, agent::AgentLink& live)

@@ -2,7 +2,6 @@
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "replay/debugger/job/rank_process.h"
-#include "replay/debugger/queries/rank_sentence.h"
 #include "replay/protocol/seek_protocol.h"
 #endif
 
@@ -10,14 +9,14 @@
 
 namespace stopline::replay {
 
-/// Sends queries to the seeker of one rank.
+/// Sends queries to the seeker of one rank. The live RankProcess owns it. A link must have only one,
+/// because the client numbers the queries.
 class SeekClient : public QObject {
     Q_OBJECT
   public:
     using Handler = std::function<void(const seek::Answer&)>;
 
-    /// The client that belongs to a live process and ends with it.
-    static SeekClient& of(RankProcess& live);
+    explicit SeekClient(RankProcess& live);
 
     /// The handler is called from the event loop for each partial answer and for the last one, unless the
     /// process is deleted first.
@@ -33,7 +32,6 @@ class SeekClient : public QObject {
     void progressed(const QString& text);
 
   private:
-    explicit SeekClient(RankProcess& live);
     void onData(agent::DataHeader header, const QByteArray& bytes);
     void failAll();
 

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "app/dispatch/piece_offer.h"
+#include "app/script/build_sources.h"
+
+#include <optional>
+
+namespace stopline::app {
+
+/// The state that the panels and the dispatchers of one front end share. In a window, the Look creates it and
+/// each dispatcher is given it. Any other dispatcher creates its own. The session must outlive it.
+class FrontEndState {
+  public:
+    explicit FrontEndState(replay::SessionEvents& events) : m_pieceOffer(events) {}
+
+    [[nodiscard]] PieceOffer& pieceOffer() { return m_pieceOffer; }
+    /// The sources of the running program are remembered from the first call on.
+    BuildSources& rememberSources(BuildSources::Access session) {
+        if (!m_sources) {
+            m_sources.emplace(session);
+        }
+        return *m_sources;
+    }
+    /// Does nothing before rememberSources().
+    void refreshSources() {
+        if (m_sources) {
+            m_sources->refresh();
+        }
+    }
+
+  private:
+    PieceOffer m_pieceOffer;
+    std::optional<BuildSources> m_sources;
+};
+
+} // namespace stopline::app
