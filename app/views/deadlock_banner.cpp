@@ -3,6 +3,7 @@
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
 #include "replay/analyses/explain/explainer.h"
+#include "replay/analyses/session/api/finding_api.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
