@@ -268,7 +268,7 @@ int main(int argc, char** argv) {
                            {"threads", openMpThreads()},
                            {"spawned", spawned.substr(0, spawned.find_last_of(' '))},
                            {"directory", workingDirectory()},
-                           {"boot", process::bootId()},
+                           {"boot", stopline::process::bootId()},
                            {"clock", std::to_string(monotonicNs())}};
         if (route.relayed || window.authenticated()) {
             window.keepFrames();

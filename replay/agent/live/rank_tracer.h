@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/base/process/wait_status.h"
+#include "gdbmi/base/processor/registers.h"
 #include "replay/protocol/tracer_protocol.h"
 
 #include <functional>

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/process/process_end.h"
 #include "replay/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"
 #include "replay/protocol/staging_transfer.h"
@@ -413,7 +414,7 @@ void AgentLink::readOrphan(std::function<void(Orphan)> then) {
 }
 
 void AgentLink::Impl::readOrphan(int waitedMs, std::function<void(Orphan)> then) {
-    const bool dead = status.ended || status.pid <= 0 || hello.remote || hasEnded(static_cast<pid_t>(status.pid));
+    const bool dead = status.ended || status.pid <= 0 || hello.remote || process::hasEnded(static_cast<pid_t>(status.pid));
     if (!dead && mappingWanted && waitedMs < kDyingMs) {
         QTimer::singleShot(kDyingStepMs, link,
                            [this, waitedMs, then = std::move(then)] { readOrphan(waitedMs + kDyingStepMs, then); });

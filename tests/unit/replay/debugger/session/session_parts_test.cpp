@@ -84,7 +84,7 @@ class ConnectedParts : public testing::Test {
     }
 
     agent::AgentServer server;
-    Subsystems parts;
+    Debugger parts;
     UserLog user{parts.core.events};
     FakeRewinder& rewinder = FakeRewinder::addTo(parts.core.rewind);
 };

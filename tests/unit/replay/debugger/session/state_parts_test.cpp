@@ -205,26 +205,26 @@ struct SameQuestion {
 };
 
 TEST_F(SessionPart, OneGdbReportsAnUnknownNameForAllRanks) {
-    SameQuestion ranks;
+    SameQuestion question;
     TaskGroup group;
-    ranks.ask(group);
-    ranks.ask(group);
-    ranks.gdbs.at(0)(failure(u"No symbol x"_s));
-    ASSERT_TRUE(eventually([&] { return ranks.answers.size() == 2; }));
-    EXPECT_EQ(ranks.answers.last(), u"No symbol x"_s);
-    EXPECT_EQ(ranks.gdbs.size(), 1U);
+    question.ask(group);
+    question.ask(group);
+    question.gdbs.at(0)(failure(u"No symbol x"_s));
+    ASSERT_TRUE(eventually([&] { return question.answers.size() == 2; }));
+    EXPECT_EQ(question.answers.last(), u"No symbol x"_s);
+    EXPECT_EQ(question.gdbs.size(), 1U);
 }
 
 TEST_F(SessionPart, RanksAskThemselvesWhenTheFirstQuestionIsCancelled) {
-    SameQuestion ranks;
+    SameQuestion question;
     TaskGroup first;
     TaskGroup second;
-    ranks.ask(first);
-    ranks.ask(second);
+    question.ask(first);
+    question.ask(second);
     first.cancel();
-    ASSERT_TRUE(eventually([&] { return ranks.gdbs.size() == 2; }));
-    ranks.gdbs.at(1)(u"5"_s);
-    EXPECT_EQ(ranks.answers, QStringList{u"5"_s});
+    ASSERT_TRUE(eventually([&] { return question.gdbs.size() == 2; }));
+    question.gdbs.at(1)(u"5"_s);
+    EXPECT_EQ(question.answers, QStringList{u"5"_s});
 }
 
 TEST_F(SessionPart, InspectorRefusesFromTheEventLoop) {
