@@ -17,9 +17,10 @@ namespace {
 
 constexpr int kSeconds = 60;
 constexpr RankId kMaster{0};
-// Each call has two events, and the first send of the master is its second call.
-constexpr EventIndex kThirdSend{7};
-constexpr EventIndex kFourthSend{9};
+// The master's call 0 is MPI_Init, and its sends follow.
+constexpr CallIndex kThirdSend{3};
+constexpr CallIndex kFourthSend{4};
+constexpr std::uint64_t kEventsOfCall = 2;
 
 using Events = std::vector<std::uint64_t>;
 const Events kAtHang{29, 11, 11, 11};
@@ -42,8 +43,7 @@ class DebuggerAlone : public testing::Test {
         api.job.setLaunch(spec);
         api.control.run();
         const auto hangs = [this] {
-            TaskGroup().start(api.recording.refreshTimeline(),
-                              [](const Status&) {}); // only the request matters
+            m_tasks.start(api.recording.refreshTimeline(), [](const Status&) {});
             return events() == kAtHang;
         };
         ASSERT_TRUE(waitFor(hangs, kSeconds));
@@ -76,9 +76,9 @@ class DebuggerAlone : public testing::Test {
     /// The counter of the master's loop over the rows.
     std::string row() {
         const auto text = std::make_shared<std::optional<QString>>();
-        api.inspector.evaluate(kMaster, FrameId(), u"i"_s, [text](const Result<QString>& value) {
-            *text = value ? value.value() : value.error().text;
-        });
+        m_tasks.start(
+            api.inspector.evaluate(kMaster, FrameId(), u"i"_s),
+            [text](const Result<QString>& value) { *text = value ? value.value() : value.error().text; });
         waitFor([text] { return text->has_value(); }, kSeconds);
         return text->value_or(u"no answer"_s).toStdString();
     }
@@ -89,17 +89,18 @@ class DebuggerAlone : public testing::Test {
   private:
     std::optional<QString> m_problem;
     QObject m_listener;
+    TaskGroup m_tasks;
 };
 
 TEST_F(DebuggerAlone, GoesToACallThenOneMessageBackAndUndoesThat) {
     api.stoplines.setPoint(Point{.call = {kMaster, kFourthSend}, .after = false});
     api.stoplines.setStopline(Frontier::Past);
     ASSERT_EQ(move(&TravelApi::go), "");
-    EXPECT_EQ(events().front(), kFourthSend.value() - 1);
+    EXPECT_EQ(events().front(), kFourthSend.value() * kEventsOfCall);
     EXPECT_EQ(row(), "3");
 
     ASSERT_EQ(move(&TravelApi::rollback), "");
-    EXPECT_EQ(events().front(), kThirdSend.value() - 1);
+    EXPECT_EQ(events().front(), kThirdSend.value() * kEventsOfCall);
     EXPECT_EQ(row(), "2");
 
     ASSERT_EQ(move(&TravelApi::undo), "");

@@ -43,9 +43,9 @@ struct Settings {
 /// What one execution has printed, by rank.
 using Output = QVector<QByteArray>;
 
-class Job {
+class SeededJob {
   public:
-    Job(const Settings& settings, int first, int seeds)
+    SeededJob(const Settings& settings, int first, int seeds)
         : m_settings(settings), m_first(first), m_seeds(seeds) {
         printMessages(m_session);
         m_session.api().job.setReplayBy(settings.by);
@@ -62,9 +62,9 @@ class Job {
         m_session.api().job.setLaunch(spec);
         QObject::connect(&m_session.api().events, &SessionEvents::jobEnded, &m_session.api().events, [this] { m_ended = true; });
     }
-    ~Job() { endJob(m_session); }
-    Job(const Job&) = delete;
-    Job& operator=(const Job&) = delete;
+    ~SeededJob() { endJob(m_session); }
+    SeededJob(const SeededJob&) = delete;
+    SeededJob& operator=(const SeededJob&) = delete;
 
     /// True when everything was as it has to be.
     bool passes() {
@@ -262,7 +262,7 @@ int main(int argc, char** argv) {
     int jobs = 0;
     int failures = 0;
     for (int done = 0; done < settings.seeds; done += settings.seedsOfJob) {
-        Job job(settings, settings.first + done, std::min(settings.seedsOfJob, settings.seeds - done));
+        SeededJob job(settings, settings.first + done, std::min(settings.seedsOfJob, settings.seeds - done));
         ++jobs;
         failures += job.passes() ? 0 : 1;
     }

@@ -1,6 +1,7 @@
 // All that the recording knows of one call, as rich text with links.
 #pragma once
 
+#include "replay/analyses/checks/findings/evidence/call_stack.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QPalette>

@@ -2,6 +2,7 @@
 #include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
 #include "replay/analyses/assembly/session.h"
+#include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "tests/gui/suite.h"
 

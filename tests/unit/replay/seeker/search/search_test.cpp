@@ -212,8 +212,9 @@ TEST_F(SeekerSearch, AKilledProbeIsAnErrorAndNoAnswer) {
 
 TEST_F(SeekerSearch, OtherPtraceFailuresAreErrorsToo) {
     const auto probe = m_replays.reach({1});
-    EXPECT_THROW(std::ignore = ptraceIfAlive({PTRACE_GETREGS, probe->tracee().pid()}),
-                 SearchError); // no buffer
+    constexpr processor::Word kUnmapped = 0;
+    const process::TracedThread thread(probe->tracee().pid());
+    EXPECT_THROW(std::ignore = requireIfAlive(thread.writeWord(kUnmapped, 1)), SearchError);
 }
 
 TEST(SeekerAssertions, SayWhatFailedAndWhere) {
