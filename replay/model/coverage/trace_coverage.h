@@ -6,7 +6,7 @@ namespace stopline::replay {
 
 class Timeline;
 
-/// How much of the run an analysis of the events has seen.
+/// Returns how much of the run an analysis of the events has seen.
 [[nodiscard]] Coverage coverageOfTrace(const Timeline& timeline);
 
 } // namespace stopline::replay

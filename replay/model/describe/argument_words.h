@@ -1,4 +1,4 @@
-// The arguments of a call as text: tags, peers and communicators.
+// These functions describe the arguments of a call as text: tags, peers and communicators.
 #pragma once
 
 #include "replay/model/timeline/timeline.h"
@@ -7,24 +7,26 @@
 
 namespace stopline::replay {
 
-/// "tag 5", "any tag"
+/// Returns a text such as "tag 5" or "any tag".
 [[nodiscard]] QString tagText(std::int32_t tag);
-/// As the program wrote it: "5", "MPI_ANY_TAG".
+/// Returns the tag as the program wrote it, such as "5" or "MPI_ANY_TAG".
 [[nodiscard]] QString tagArgumentText(std::int32_t tag);
 
-/// World rank of a rank of a communicator (of its remote group between groups); -1 if it is none.
+/// Converts a rank of a communicator to a world rank. For an intercommunicator, `peer` is in the remote
+/// group. Returns -1 if there is no such rank.
 [[nodiscard]] std::int32_t worldRank(const Timeline& timeline, RankId rank, CommIndex comm,
                                      std::int32_t peer);
-/// A peer of a call as a world rank in words: "rank 3", "any source", "nobody (MPI_PROC_NULL)".
+/// Returns a peer of a call as a world rank in words: "rank 3", "any source", "nobody (MPI_PROC_NULL)".
 [[nodiscard]] QString peerText(const Timeline& timeline, RankId rank, CommIndex comm, std::int32_t peer);
-/// As the program wrote it: "rank 3" of the communicator, "MPI_ANY_SOURCE".
+/// Returns the peer as the program wrote it, such as "rank 3" of the communicator or "MPI_ANY_SOURCE".
 [[nodiscard]] QString peerArgumentText(std::int32_t peer);
 
-/// "MPI_COMM_WORLD", "communicator 3", "none"
+/// Returns a text such as "MPI_COMM_WORLD", "communicator 3" or "none".
 [[nodiscard]] QString commText(CommIndex comm);
-/// "MPI_COMM_WORLD", "MPI_COMM_SELF", "communicator 3 (dup)"; empty for none.
+/// Returns a text such as "MPI_COMM_SELF" or "communicator 3 (dup)". It is empty if there is no communicator.
 [[nodiscard]] QString commText(const Timeline& timeline, RankId rank, CommIndex comm);
-/// "MPI_COMM_WORLD", "window 3 of ranks 0-3"; empty for none.
+/// Returns a text such as "MPI_COMM_WORLD" or "window 3 of ranks 0-3". It is empty if there is no
+/// communicator.
 [[nodiscard]] QString commMembersText(const Timeline& timeline, RankId rank, CommIndex index);
 
 } // namespace stopline::replay

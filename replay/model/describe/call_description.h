@@ -1,4 +1,4 @@
-// A call as labels of several lengths, and in full.
+// These functions describe a call, both as short labels and in full.
 #pragma once
 
 #include "replay/model/timeline/timeline.h"
@@ -8,11 +8,11 @@
 
 namespace stopline::replay {
 
-/// Longest first: "Send to 3, tag 5, 4 KiB", "Send to 3", "Send".
+/// Returns labels of several lengths, longest first: "Send to 3, tag 5, 4 KiB", "Send to 3", "Send".
 [[nodiscard]] QStringList callLabels(const Timeline& timeline, CallRef call);
-/// All that is known about a call, in lines. `site` is "file:line" or empty.
+/// Returns all that is known about a call, in lines. `site` is "file:line" or empty.
 [[nodiscard]] QStringList callLines(const Timeline& timeline, CallRef call, const QString& site);
-/// The same in one sentence.
+/// Returns the same description as one sentence.
 [[nodiscard]] QString accessibleCallText(const Timeline& timeline, CallRef call);
 
 } // namespace stopline::replay

@@ -6,7 +6,7 @@
 
 namespace stopline::replay {
 
-/// "failed with MPI_ERR_TRUNCATE", "exited with code 0 without MPI_Finalize"
+/// Says how a rank ended, as in "failed with MPI_ERR_TRUNCATE" or "exited with code 0 without MPI_Finalize".
 [[nodiscard]] QString rankEndText(const RankEnd& end);
 
 } // namespace stopline::replay

@@ -1,4 +1,4 @@
-// Times and durations as text.
+// These functions format times and durations.
 #pragma once
 
 #include <QString>
@@ -7,11 +7,11 @@
 
 namespace stopline::replay {
 
-/// "3.2 ms": three significant digits, unit chosen by size.
+/// Returns three significant digits in a unit that suits the size, as in "3.2 ms".
 [[nodiscard]] QString durationText(std::int64_t nanoseconds);
-/// "3200.0 µs": up to five significant digits.
+/// Returns up to five significant digits, as in "3200.0 µs".
 [[nodiscard]] QString fineDurationText(std::int64_t ns);
-/// A time with the precision that `step` needs: "5.20 s" for a step of 10 ms.
+/// Returns a time with the precision that `step` needs: "5.20 s" for a step of 10 ms.
 [[nodiscard]] QString timeLabel(std::int64_t nanoseconds, std::int64_t step, std::int64_t largest);
 
 } // namespace stopline::replay

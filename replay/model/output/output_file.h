@@ -14,8 +14,8 @@ namespace stopline::replay {
 /// Returns false to discard what it has written.
 using OutputFiller = std::function<bool(QIODevice&)>;
 
-/// True for a pipe, a character device, and a file that is one of our descriptors, such as /dev/stdout. These
-/// are written directly, and never replaced.
+/// Returns true for a pipe, a character device, and a file that is one of our descriptors, such as
+/// /dev/stdout. These are written directly, and never replaced.
 [[nodiscard]] bool isOutputStream(const QString& path);
 
 /// Fails if writing a file of this kind would destroy something else. It follows symbolic links.
@@ -29,7 +29,8 @@ using OutputFiller = std::function<bool(QIODevice&)>;
 [[nodiscard]] Status writeOutput(const QString& path, const OutputKind& kind, const OutputFiller& fill);
 [[nodiscard]] Status writeOutput(const QString& path, const OutputKind& kind, const QByteArray& bytes);
 
-/// For a log that is read while it grows. An earlier one is emptied at once. The caller owns the descriptor.
+/// Opens a log that is read while it grows. An earlier log is emptied at once. The caller owns the
+/// descriptor.
 [[nodiscard]] Result<int> openGrowingOutput(const QString& path, const OutputKind& kind);
 
 /// `fill` creates a directory under the temporary name that it gets. Only a complete one is named `path`,

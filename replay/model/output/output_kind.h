@@ -13,14 +13,14 @@ struct OutputSample {
 };
 
 struct OutputKind {
-    QStringView name; ///< completes "it exists and is no ..."
+    QStringView name; ///< The name completes the message "it exists and is no ...".
     /// It must accept the files of all releases.
     bool (*recognises)(const OutputSample&);
 };
 
 extern const OutputKind kHtmlOutput;
 extern const OutputKind kSarifOutput;
-extern const OutputKind kTextReportOutput; ///< findings, a chain or an explanation
+extern const OutputKind kTextReportOutput; ///< This kind covers findings, a chain or an explanation.
 extern const OutputKind kChromeOutput;
 extern const OutputKind kDebugLogOutput;
 extern const OutputKind kPictureOutput;

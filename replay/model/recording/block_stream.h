@@ -7,12 +7,13 @@
 
 namespace stopline::replay {
 
-/// Brings the blocks of one rank from the file into its image, one piece at a time.
+/// Brings the blocks of one rank from the file into its image, one piece at a time. The code that decodes the
+/// rank owns it. The file, the pieces and the image must outlive it.
 class BlockStream {
   public:
     BlockStream(FileBytes& file, std::span<const BlockPiece> pieces, trace::RankImage& image);
 
-    /// The image has the last piece, and the staged events that follow it.
+    /// Returns true if the image has the last piece, and the staged events that follow it.
     [[nodiscard]] bool atEnd() const { return m_pieces.empty(); }
     /// Releases the blocks before `consumed` (see trace::RankReader::blocksRead()) and appends the next
     /// piece, if there is one. Returns why the file cannot be read, or an empty string.

@@ -1,3 +1,4 @@
+// These functions read the check records in a rank's value log.
 #pragma once
 
 #include "tracelib/format/logs/check_log.h"
@@ -23,7 +24,7 @@ EventIndex forEachCheckRecord(const QByteArray& values, Visit visit) {
     return EventIndex(log.event());
 }
 
-/// The numbers in the text of a record.
+/// Decodes the list of numbers in the text of a record.
 [[nodiscard]] inline std::vector<std::int64_t> numbersOf(std::string_view text) {
     std::vector<std::int64_t> numbers;
     for (trace::ByteReader reader(std::as_bytes(std::span(text))); reader.ok() && !reader.atEnd();) {
@@ -32,7 +33,7 @@ EventIndex forEachCheckRecord(const QByteArray& values, Visit visit) {
     return numbers;
 }
 
-/// The rank had no room for further records.
+/// Returns true if the rank had no room for further records.
 [[nodiscard]] inline bool isFullLog(const QByteArray& values) {
     return std::size_t(values.size()) + trace::kMaxRandomBytes >= trace::kValueBytes;
 }

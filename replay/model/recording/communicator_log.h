@@ -8,15 +8,18 @@
 
 namespace stopline::replay {
 
-/// The names that a rank has given its communicators, and the handles by which its process knows them.
+/// The names that a rank has given its communicators, and the handles by which its process knows them. It
+/// copies them from the value logs at its construction, and does not change afterwards.
 class CommunicatorLog {
   public:
-    /// Both are value logs. Handles differ between the jobs of one execution, so they have their own.
+    /// Both arguments are value logs. The handles come from a log of their own, because they differ between
+    /// the jobs of one execution.
     CommunicatorLog(const QByteArray& names, const QByteArray& handles);
 
-    /// The name that it had after this event, or else the first one that it got. Empty if it has none.
+    /// Returns the name that the communicator had after this event, or else the first name that it got. The
+    /// result is empty if it has none.
     [[nodiscard]] QString nameOf(CommIndex comm, EventIndex event) const;
-    /// The event at which the communicator that has this handle after `event` was made.
+    /// Returns the creation event of the communicator that has this handle after `event`.
     [[nodiscard]] std::optional<EventIndex> creationOf(std::uint64_t handle, bool fortran,
                                                        EventIndex event) const;
 
@@ -25,7 +28,7 @@ class CommunicatorLog {
         EventIndex made;
         std::vector<std::int64_t> extents;
     };
-    /// In the order of their creation.
+    /// Returns the grids in the order of their creation.
     [[nodiscard]] const std::vector<Grid>& grids() const { return m_grids; }
 
   private:
@@ -39,7 +42,7 @@ class CommunicatorLog {
     std::map<CommIndex, std::vector<std::pair<EventIndex, QString>>> m_names;
     std::vector<Life> m_lives;
     std::vector<Grid> m_grids;
-    EventIndex m_end = kNoThreshold; ///< later changes of handles are missing
+    EventIndex m_end = kNoThreshold; ///< Changes of handles after this event are missing.
 };
 
 } // namespace stopline::replay

@@ -8,22 +8,23 @@
 
 namespace stopline::replay {
 
-/// Decodes the events of a file that was read with BlocksIn::File.
+/// Decodes the events of a file that was read with BlocksIn::File. It lives for the loading of one recording,
+/// and the RecordingFile must outlive it.
 class FileDecoder {
   public:
     FileDecoder(const std::string& path, RecordingFile& file);
 
-    /// The start of the run with at most about `events` events, cut at one moment on all ranks. Null if the
-    /// file lacks the start.
+    /// Decodes the start of the run, with at most about `events` events, cut at one moment on all ranks.
+    /// Returns null if the file lacks the start.
     [[nodiscard]] std::unique_ptr<Recording> decodeStart(std::size_t events);
 
     /// Gets the number of events decoded so far. Returns false to cancel.
     using Progress = std::function<bool(std::uint64_t events)>;
-    /// Uses up the ranks' images. Null if cancelled.
+    /// Decodes the whole run, and consumes the ranks' images. Returns null if it is cancelled.
     [[nodiscard]] std::unique_ptr<Recording> decodeAll(const Progress& progress, std::uint64_t mostBytes = 0);
-    /// decodeAll() has dropped the oldest events, to stay within `mostBytes`.
+    /// Returns true if decodeAll() has dropped the oldest events, to stay within `mostBytes`.
     [[nodiscard]] bool trimmed() const { return m_trimmed; }
-    /// Why decodeAll() could not read all of a rank; empty if it could.
+    /// Returns why decodeAll() could not read all of a rank. The text is empty if it could.
     [[nodiscard]] const QString& error(std::size_t rank) const { return m_errors[rank]; }
 
   private:

@@ -1,11 +1,12 @@
-// Space in a recording that an agent fills with the data of an image, while the recorder goes on behind it.
+// Describes the space in a recording that an agent fills with the data of an image, while the recorder goes
+// on writing after it.
 #pragma once
 
 #include <cstdint>
 
 namespace stopline::replay {
 
-/// It follows an ImageSpace chunk, whose contents are a random mark. The next chunk starts at end().
+/// The space follows an ImageSpace chunk, whose contents are a random mark. The next chunk starts at end().
 struct ImageSpace {
     /// Hosts of a network file system write whole pages, so no page may belong to two of them.
     static constexpr std::uint64_t kAlignment = 64 << 10;

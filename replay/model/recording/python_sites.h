@@ -8,7 +8,7 @@ namespace stopline::replay {
 
 using PythonSites = std::map<std::uint64_t, SiteText>;
 
-/// Adds those that a rank's value log defines.
+/// Adds the sites that a rank's value log defines.
 void addPythonSites(std::string_view values, PythonSites& sites);
 
 } // namespace stopline::replay

@@ -10,8 +10,8 @@
 
 namespace stopline::replay {
 
-/// Empty if the value log has all readings. A log that has reached its largest size takes long to read, and
-/// is left to the re-execution, which reports that when it gets there.
+/// Returns the warning, or an empty text if the value log has all readings. A log that has reached its
+/// largest size takes long to read. It is left to the re-execution, which reports the end when it gets there.
 [[nodiscard]] inline QString missingReadingsText(RankId rank, std::string_view values) {
     if (values.size() > trace::kValueBytes / 2) {
         return {};

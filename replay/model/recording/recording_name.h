@@ -13,13 +13,15 @@ namespace stopline::replay {
 /// While other runs use that name, it gets the first unused one of run.stopline, run.2.stopline and so on.
 ///
 /// The reservation is the hidden file .NAME.lock. It also works between hosts whose file system has no common
-/// locks.
+/// locks. It lasts until the object is destroyed.
 class RecordingName {
   public:
     enum class Choice {
-        Free,   ///< as described above
-        Exact,  ///< the wanted name; see isTaken()
-        Unused, ///< a numbered name that no file has. It is for a moment, and any thread may ask for it.
+        Free,  ///< The run gets the wanted name or a numbered one, as described above.
+        Exact, ///< The run gets only the wanted name; see isTaken().
+        /// The result is a numbered name that no file has. It is held only briefly, and any thread may ask
+        /// for it.
+        Unused,
     };
 
     /// Where no file can be created, the result is `wanted`, and the writer of the recording reports the
@@ -30,9 +32,9 @@ class RecordingName {
     RecordingName& operator=(const RecordingName&) = delete;
 
     [[nodiscard]] const QString& path() const { return m_path; }
-    /// With Choice::Exact: a running job has the name.
+    /// Returns true if a running job has the name. This applies only to Choice::Exact.
     [[nodiscard]] bool isTaken() const { return m_isTaken; }
-    /// Another run has used the wanted name, or a numbered form of it, since this one began.
+    /// Returns true if another run has used the wanted name, or a numbered form of it, since this one began.
     [[nodiscard]] bool shared() const;
 
   private:
@@ -43,14 +45,15 @@ class RecordingName {
     [[nodiscard]] bool takeOver(const QString& lock);
     void release();
     [[nodiscard]] QString numbered(int number) const;
-    /// The other forms of the name that have a recording or a reservation.
+    /// Returns the other forms of the name that have a recording or a reservation.
     [[nodiscard]] std::vector<QString> siblings() const;
 
     QString m_wanted;
     QString m_path;
     int m_lock = -1;
-    QString m_takeover; ///< the file that proves that this run has inherited an abandoned reservation
-    QDateTime m_began;  ///< by the file system's clock
+    /// This is the file that proves that this run has inherited an abandoned reservation.
+    QString m_takeover;
+    QDateTime m_began; ///< This time is read from the file system's clock.
     bool m_hadCompany = false;
     bool m_isTaken = false;
     QTimer m_heartbeat;

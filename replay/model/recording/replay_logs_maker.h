@@ -10,9 +10,12 @@
 namespace stopline::replay {
 
 /// Makes the order logs of all ranks in short steps, between which the timeline may grow.
+/// Recording::replayLogsMaker() creates it for the caller. Do not call step() again after it has returned the
+/// logs.
 class ReplayLogsMaker {
   public:
-    /// All of it must outlive the maker. The spans are by rank, and may be empty.
+    /// Everything that these members refer to must outlive the maker. The spans are indexed by rank, and may
+    /// be empty.
     struct Sources {
         const Timeline& timeline;
         std::span<const OrderEntries> planned;
@@ -25,7 +28,7 @@ class ReplayLogsMaker {
 
     /// Returns the logs after the last step, and null before.
     std::shared_ptr<const ReplayLogs> step();
-    /// The rank whose log is being made.
+    /// Returns the rank whose log is being made.
     [[nodiscard]] int rank() const { return int(m_logs.ranks.size()); }
 
   private:

@@ -10,18 +10,19 @@
 
 namespace stopline::replay {
 
-/// `chunk` is of ChunkType::Contributions.
+/// `chunk` holds the contents of a ChunkType::Contributions.
 void appendContributions(std::string& values, std::string_view chunk);
 
+/// Looks up a rank's stored contributions by event. It keeps its own copy of them.
 class StoredContributions {
   public:
     /// Reads a value log. Damaged entries are left out.
     explicit StoredContributions(std::string_view values);
 
     [[nodiscard]] bool empty() const { return m_byEvent.empty(); }
-    /// Of the call that begins with this event; null if it was not stored.
+    /// Returns the contribution of the call that begins with this event, or null if it was not stored.
     [[nodiscard]] const trace::Contribution* at(std::uint64_t event) const;
-    /// A part of its packed data; empty if that was not stored.
+    /// Returns a part of that contribution's packed data. The result is empty if that part was not stored.
     [[nodiscard]] std::string bytesAt(std::uint64_t event, std::uint64_t offset, std::size_t count) const;
 
   private:

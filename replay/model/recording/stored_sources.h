@@ -7,11 +7,11 @@
 
 namespace stopline::replay {
 
-/// The texts by their paths, up to 32 MiB in all.
+/// Collects the texts of source files by their paths, up to 32 MiB in all. ProgramKeeper owns it.
 class SourceTexts {
   public:
     void read(const std::set<std::string>& paths);
-    /// The contents of a Source chunk for each file.
+    /// Returns the contents of a Source chunk for each file.
     [[nodiscard]] std::vector<std::string> chunks() const;
 
   private:

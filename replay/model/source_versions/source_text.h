@@ -7,14 +7,15 @@
 
 namespace stopline::parting {
 
-/// A source file of C, C++ or Fortran, divided into statements.
+/// A source file of C, C++ or Fortran, divided into statements. It is a value that does not change after its
+/// construction.
 class SourceText {
   public:
     struct Statement {
-        int first = 0; ///< lines, from 1
+        int first = 0; ///< Both are line numbers, counted from 1.
         int last = 0;
-        QString code; ///< without comments and blanks
-        QString text; ///< as written, on one line
+        QString code; ///< The code has neither comments nor blanks.
+        QString text; ///< This is the statement as written, on one line.
     };
 
     /// The file's name tells the language.
@@ -27,8 +28,8 @@ class SourceText {
     std::vector<Statement> m_statements;
 };
 
-/// For each statement of `own`, the index of the equal one in `other`, or nothing. The pairs are a longest
-/// common subsequence, unless the texts differ in thousands of statements.
+/// Returns, for each statement of `own`, the index of the equal one in `other`, or nothing. The pairs are a
+/// longest common subsequence, unless the texts differ in thousands of statements.
 [[nodiscard]] std::vector<std::optional<std::size_t>> equalStatements(const SourceText& own,
                                                                       const SourceText& other);
 

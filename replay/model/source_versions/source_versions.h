@@ -1,3 +1,4 @@
+// Relates the source of a bad run to that of a good run, which may come from another version of the program.
 #pragma once
 
 #include "replay/model/source_versions/source_text.h"
@@ -26,10 +27,10 @@ struct Both {
 /// A statement of one version, with its counterpart in the other.
 struct Statement {
     enum class State : std::uint8_t {
-        Unknown, ///< a source is missing, so it is taken to have the same lines
+        Unknown, ///< A source is missing, so it is taken to have the same lines.
         Same,
         Edited,
-        Alone, ///< the other version has none
+        Alone, ///< The other version has no such statement.
     };
     Run run = Run::Bad;
     State state = State::Unknown;
@@ -41,7 +42,8 @@ struct Statement {
     [[nodiscard]] const seek::LineRange& other() const { return lines[otherThan(run)]; }
 };
 
-/// Matches the statements of the two programs.
+/// Matches the statements of the two programs. It reads a file through the Reader when it is first needed, so
+/// whatever the Reader refers to must outlive it.
 class SourceVersions {
   public:
     /// Returns the text from which a run's program was built, if that is known.
@@ -52,7 +54,7 @@ class SourceVersions {
     [[nodiscard]] Statement at(Run run, const std::string& file, int line);
     [[nodiscard]] bool correspond(const seek::SourceFrame& bad, const seek::SourceFrame& good);
     [[nodiscard]] bool correspond(const seek::SourceStack& bad, const seek::SourceStack& good);
-    /// An edited statement is listed once.
+    /// Returns the statements that differ. An edited statement is listed once.
     [[nodiscard]] std::vector<Statement> changes();
 
   private:

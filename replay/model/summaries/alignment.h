@@ -13,10 +13,10 @@ namespace stopline::replay {
 /// Where a rank stands relative to one of its calls.
 struct Moment {
     enum class Side {
-        Before,        ///< or inside
-        After,         ///< in the iteration of the call
-        Between,       ///< anywhere up to the next call
-        NextIteration, ///< its loop has begun again, and the next call is not recorded
+        Before,        ///< The rank is before the call or inside it.
+        After,         ///< The rank is after the call, in the same iteration.
+        Between,       ///< The rank is anywhere up to the next call.
+        NextIteration, ///< Its loop has begun again, and the next call is not recorded.
     };
     CallRef call;
     Side side = Side::Before;
@@ -26,20 +26,23 @@ struct Moment {
     }
 };
 
+/// Finds, for one moment of one rank, the corresponding place of every other rank. The caller owns it and
+/// computes it in slices. The timeline must outlive it.
 class Alignment {
   public:
     /// The call must exist.
     Alignment(const Timeline& timeline, const Moment& moment);
 
-    /// Must be complete before the other functions are used.
+    /// Computes one slice. It must have returned true before the other functions are used.
     bool advance(Deadline deadline);
 
-    /// The closed cut between the moment's frontiers that is nearest to the corresponding places.
+    /// Returns the closed cut between the moment's frontiers that is nearest to the corresponding places.
     [[nodiscard]] Line nearestCut() const;
-    /// A rank that stands at `other` is at its corresponding place.
+    /// Returns true if a rank that stands at `other` is at its corresponding place.
     [[nodiscard]] bool isLevel(const Moment& other) const;
-    /// -1 if it is in an earlier iteration, 1 in a later one, else 0. An iteration ends where a rank returns
-    /// to a call site that it has first used no later than the preceding one.
+    /// Returns -1 if `other` is in an earlier iteration, 1 if it is in a later one, and otherwise 0. An
+    /// iteration ends where a rank returns to a call site that it has first used no later than the preceding
+    /// one.
     [[nodiscard]] int iterationOrder(const Moment& other) const;
 
   private:
@@ -51,17 +54,17 @@ class Alignment {
         std::uint32_t other = 0;
     };
     struct Partner {
-        std::optional<Meeting> last; ///< at or before the moment's call
+        std::optional<Meeting> last; ///< This meeting is at or before the moment's call.
         std::optional<Meeting> next;
         Step step = 0;
-        Step earliest = 0; ///< as far as the calls tell
+        Step earliest = 0; ///< `earliest` and `latest` bound the step, as far as the calls tell.
         Step latest = 0;
     };
     /// A walk over the own calls in one direction, until every rank has been met.
     struct Walk {
         std::optional<Meeting> Partner::*meeting;
         std::size_t unmet;
-        std::set<std::uint64_t> communicators = {}; ///< whose members have all been met
+        std::set<std::uint64_t> communicators = {}; ///< All members of these communicators have been met.
     };
 
     [[nodiscard]] bool step();
@@ -74,14 +77,14 @@ class Alignment {
     const Timeline* m_timeline;
     Moment m_moment;
     CallReader m_reader;
-    std::vector<Partner> m_partners; ///< by rank
+    std::vector<Partner> m_partners; ///< They are indexed by rank.
     std::unordered_map<std::uint64_t, std::uint32_t> m_siteNumbers;
     Walk m_back;
     Walk m_forward;
-    std::uint32_t m_first;                 ///< the call of m_ownSites[0]
-    std::vector<std::uint32_t> m_ownSites; ///< reversed during the walk back
+    std::uint32_t m_first;                 ///< This is the call of m_ownSites[0].
+    std::vector<std::uint32_t> m_ownSites; ///< The order is reversed during the walk back.
     bool m_walkedBack = false;
-    std::size_t m_partner = 0; ///< the one whose calls are being read
+    std::size_t m_partner = 0; ///< This is the partner whose calls are being read.
     std::optional<CallReader> m_partnerReader;
     std::vector<std::uint32_t> m_partnerSites;
 };

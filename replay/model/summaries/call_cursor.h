@@ -5,7 +5,8 @@
 
 namespace stopline::replay {
 
-/// Walks through the calls of all ranks by begin time. Equal times are ordered by rank.
+/// Walks through the calls of all ranks by begin time. Equal times are ordered by rank. A view or a search
+/// owns it, and the timeline must outlive it.
 class CallCursor {
   public:
     enum class Direction { Forward, Backward };
@@ -14,14 +15,15 @@ class CallCursor {
     CallCursor(const Timeline& timeline, const RunRange& range, CallFilter filter,
                std::optional<CallRef> from, Direction direction);
 
-    /// Complete when `visit` has returned false or no call is left.
+    /// Visits calls until the deadline. Returns true when `visit` has returned false or no call is left.
     bool advance(Deadline deadline, const std::function<bool(CallRef)>& visit);
     [[nodiscard]] bool exhausted() const { return m_heads.empty(); }
     [[nodiscard]] double progress() const { return m_total == 0 ? 1 : double(m_seen) / double(m_total); }
 
   private:
     struct Head {
-        std::pair<TimeNs, std::int32_t> order; ///< time and rank; negated going forward, for a max-heap
+        /// The pair is the time and the rank. Going forward both are negated, for a max-heap.
+        std::pair<TimeNs, std::int32_t> order;
         CallRef call;
         DetailsId details;
         RunRange::Calls rest;

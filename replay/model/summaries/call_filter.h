@@ -10,9 +10,9 @@ namespace stopline::replay {
 /// A call passes if it meets every condition that is set. Waits, tests and starts pass with any of their
 /// messages, and a receive with MPI_ANY_TAG passes with the tag that it got.
 struct CallFilter {
-    std::optional<std::uint64_t> comm{}; ///< CommInfo::id
+    std::optional<std::uint64_t> comm{}; ///< This is a CommInfo::id.
     std::optional<std::int32_t> tag{};
-    std::vector<RankId> ranks{}; ///< ascending; empty means all
+    std::vector<RankId> ranks{}; ///< The ranks ascend. An empty list stands for all.
 
     friend bool operator==(const CallFilter&, const CallFilter&) = default;
     [[nodiscard]] bool checksArguments() const { return comm || tag; }
@@ -23,12 +23,13 @@ struct CallFilter {
     [[nodiscard]] bool passes(const Timeline& timeline, CallRef call, DetailsId begin) const;
 };
 
-/// A part of the run: an interval of events on each rank. By default, the whole run.
+/// A part of the run: an interval of events on each rank. By default it is the whole run. It is a plain
+/// value.
 class RunRange {
   public:
     struct Events {
         EventIndex first{0};
-        EventIndex end{0}; ///< exclusive
+        EventIndex end{0}; ///< The end is exclusive.
     };
     struct Calls {
         std::uint32_t first = 0;
@@ -36,16 +37,16 @@ class RunRange {
     };
 
     RunRange() = default;
-    /// By rank. A default entry leaves its rank out.
+    /// `events` is indexed by rank. A default entry leaves its rank out.
     explicit RunRange(std::vector<Events> events) : m_events(std::move(events)) {}
     [[nodiscard]] static RunRange ofTime(const Timeline& timeline, TimeNs from, TimeNs to);
-    /// Not for the whole run.
+    /// The range must not be that of the whole run, which has no entries.
     void setEvents(RankId rank, Events events) { m_events.at(std::size_t(rank.value())) = events; }
     /// Counts only the part of a call that lies between these axis times.
     void clipTo(TimeNs from, TimeNs to);
 
     [[nodiscard]] Events events(const Timeline& timeline, RankId rank) const;
-    /// The calls that begin in the range, and the one in progress at its start.
+    /// Returns the calls that begin in the range, and the one in progress at its start.
     [[nodiscard]] Calls calls(const Timeline& timeline, RankId rank) const;
     [[nodiscard]] TimeNs clippedLength(TimeNs from, TimeNs to) const;
 

@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// Reads the begin details of one rank's calls in chunks. Fast for neighbouring calls.
+/// Reads the begin details of one rank's calls in chunks, which is fast for neighbouring calls. Each
+/// computation has its own reader, and the timeline must outlive it.
 class CallReader {
   public:
     CallReader(const Timeline& timeline, RankId rank) : m_timeline(&timeline), m_rank(rank) {}
@@ -16,7 +17,7 @@ class CallReader {
         }
         return m_ids[call - m_first];
     }
-    /// Valid until the next call.
+    /// The reference is valid until details() is called again.
     [[nodiscard]] const trace::EventDetails& details(std::uint32_t call) {
         m_last = m_timeline->sharedDetails(m_rank, id(call));
         return *m_last;
@@ -32,12 +33,12 @@ class CallReader {
     DetailsPtr m_last;
 };
 
-/// The number of the rank's calls that begin before an event.
+/// Returns the number of the rank's calls that begin before an event.
 [[nodiscard]] std::uint32_t callsBefore(const Timeline& timeline, RankId rank, EventIndex event);
-/// The same as `timeline.call(call).begin`, mostly without decoding.
+/// Returns the same as `timeline.call(call).begin`, mostly without decoding.
 [[nodiscard]] EventIndex beginEvent(const Timeline& timeline, CallRef call);
 
-/// The first number in [low, high) for which `before` is false, or `high`.
+/// Returns the first number in [low, high) for which `before` is false, or `high`.
 template <class Number, class Predicate>
 [[nodiscard]] Number bisect(Number low, Number high, const Predicate& before) {
     while (low < high) {

@@ -8,10 +8,10 @@ namespace stopline::replay {
 /// has passed, and returns true once the computation is complete.
 class Deadline {
   public:
-    /// Never passes.
+    /// The default deadline never passes.
     Deadline() = default;
     explicit Deadline(std::chrono::milliseconds fromNow) : m_end(Clock::now() + fromNow) {}
-    /// Short enough to keep a window responsive.
+    /// Returns a deadline that is near enough to keep a window responsive.
     [[nodiscard]] static Deadline slice() { return Deadline(std::chrono::milliseconds(8)); }
     [[nodiscard]] bool passed() const { return Clock::now() >= m_end; }
 

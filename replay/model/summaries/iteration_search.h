@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// Finds the loops of a rank, then the iterations of one of them.
+/// Finds the loops of a rank, then the iterations of one of them. The caller owns it and computes it in
+/// slices. The timeline must outlive it.
 class IterationSearch {
   public:
     /// `loop` is a position in loops().
@@ -12,7 +13,7 @@ class IterationSearch {
 
     bool advance(Deadline deadline);
     [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
-    /// Null if the rank has no such loop.
+    /// Returns null if the rank has no such loop.
     [[nodiscard]] std::shared_ptr<const Iterations> iterations() const { return m_iterations; }
 
   private:
@@ -24,7 +25,8 @@ class IterationSearch {
     std::shared_ptr<Iterations> m_iterations;
 };
 
-/// Finds the rank on which an iteration differs first: by iteration number, then by the time of the call.
+/// Finds the rank on which an iteration differs first: by iteration number, then by the time of the call. The
+/// caller owns it and computes it in slices. The timeline must outlive it.
 class DifferenceSearch {
   public:
     DifferenceSearch(const Timeline& timeline, std::vector<RankId> ranks, std::size_t loop)
@@ -32,7 +34,8 @@ class DifferenceSearch {
 
     bool advance(Deadline deadline);
     [[nodiscard]] double progress() const { return double(m_next) / double(m_ranks.size() + 1); }
-    /// That rank's iterations, or those of another rank if none differs. Null if no rank has such a loop.
+    /// Returns that rank's iterations, or those of another rank if none differs. Returns null if no rank has
+    /// such a loop.
     [[nodiscard]] std::shared_ptr<const Iterations> earliest() const { return m_earliest; }
 
   private:

@@ -9,9 +9,10 @@
 
 namespace stopline::replay {
 
-/// Lamport time. An event's step is the smallest one after the rank's previous event and after the sends of
-/// the messages that it receives. All members of a collective begin at one step, unless that would make a
-/// message point backward, as when the root of a broadcast sends to a member that has not entered it yet.
+/// Computes Lamport time in slices. An event's step is the smallest one after the rank's previous event and
+/// after the sends of the messages that it receives. All members of a collective begin at one step, unless
+/// that would make a message point backward, as when the root of a broadcast sends to a member that has not
+/// entered it yet. The diagram's model or a verb owns it, and the timeline must outlive it.
 class LogicalClock {
   public:
     explicit LogicalClock(const Timeline& timeline);
@@ -22,7 +23,7 @@ class LogicalClock {
     [[nodiscard]] bool done() const { return m_remaining == 0; }
     [[nodiscard]] double progress() const;
 
-    /// Counted from 1. Events after computedUpTo() follow it at one step each.
+    /// Steps count from 1. Events after computedUpTo() follow it at one step each.
     [[nodiscard]] std::uint64_t step(RankId rank, EventIndex event) const;
     [[nodiscard]] EventIndex computedUpTo(RankId rank) const;
     [[nodiscard]] std::size_t bytes() const;
@@ -32,12 +33,14 @@ class LogicalClock {
         PackedArray<std::uint64_t> steps;
         std::uint64_t first = 1;
         std::uint64_t last = 0;
-        std::uint64_t now = 0;                        ///< the last of `steps`
-        std::size_t firm = 0;                         ///< steps that more events cannot change
-        std::optional<RankId> sender;                 ///< blocked until this rank has sent
-        std::optional<CollectiveIndex> collective;    ///< blocked until all members have arrived
-        std::multimap<std::uint64_t, RankId> waiters; ///< by the event of this rank that they wait for
-        std::vector<Message> posted;                  ///< receives that have not completed
+        std::uint64_t now = 0;        ///< This is the last of `steps`.
+        std::size_t firm = 0;         ///< This many steps cannot be changed by further events.
+        std::optional<RankId> sender; ///< The rank is blocked until this sender has sent.
+        /// The rank is blocked until all members of this collective have arrived.
+        std::optional<CollectiveIndex> collective;
+        /// They are indexed by the event of this rank that they wait for.
+        std::multimap<std::uint64_t, RankId> waiters;
+        std::vector<Message> posted; ///< These are the receives that have not completed.
 
         [[nodiscard]] EventIndex next() const { return EventIndex{first + steps.size()}; }
     };

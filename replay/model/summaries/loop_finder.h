@@ -24,7 +24,7 @@ struct MajorityVote {
     std::uint64_t leader = 0;
     std::uint32_t lead = 0;
 
-    /// True if the value has just taken the lead.
+    /// Returns true if the value has just taken the lead.
     bool add(std::uint64_t value) {
         const bool vacant = lead == 0;
         leader = vacant ? value : leader;
@@ -38,24 +38,27 @@ struct MajorityVote {
 struct Loop {
     std::uint64_t site = 0;
     std::uint32_t pause = 0;
-    std::uint32_t firstCall = 0; ///< of the first iteration
-    std::uint32_t lastCall = 0;  ///< the first call of the last iteration
+    std::uint32_t firstCall = 0; ///< This is the first call of the first iteration.
+    std::uint32_t lastCall = 0;  ///< This is the first call of the last iteration.
     std::uint32_t iterations = 0;
-    std::uint32_t typicalCall = 0; ///< the first call of an iteration with the most common sequence
-    std::uint32_t length = 0;      ///< calls in that iteration
-    double coverage = 0;           ///< share of the rank's calls in such iterations
-    std::uint32_t lastPiece = 0;   ///< calls between the last two markers
-    std::uint32_t tail =
-        0; ///< calls from a marker to the next iteration; 0 if iterations begin with their markers
-    bool varies = false; ///< no sequence is typical, as around a solver; `length` is then the mean
+    std::uint32_t typicalCall = 0; ///< This is the first call of an iteration with the most common sequence.
+    std::uint32_t length = 0;      ///< This is the number of calls in that iteration.
+    double coverage = 0;           ///< This is the share of the rank's calls that lie in such iterations.
+    std::uint32_t lastPiece = 0;   ///< This counts the calls between the last two markers.
+    /// This is the number of calls from a marker to the next iteration. It is 0 if iterations begin with
+    /// their markers.
+    std::uint32_t tail = 0;
+    bool varies = false; ///< No sequence is typical, as around a solver; `length` is then the mean.
 };
 
+/// Finds the loops of one rank in two passes over its calls. A search owns it, and reads loops() after
+/// advance() has returned true. The timeline must outlive it.
 class LoopFinder {
   public:
     LoopFinder(const Timeline& timeline, RankId rank);
 
     bool advance(Deadline deadline);
-    /// The main loop first, then inner, outer and separate ones.
+    /// Returns the main loop first, and then the inner, outer and separate ones.
     [[nodiscard]] std::vector<Loop> loops() const;
 
   private:
@@ -73,7 +76,7 @@ class LoopFinder {
         std::uint32_t lastCall = 0;
         std::uint32_t lastPiece = 0;
         std::uint64_t lastHash = 0;
-        std::array<Shape, 12> shapes{}; ///< the most frequent ones
+        std::array<Shape, 12> shapes{}; ///< These are the most frequent shapes.
 
         void cut(std::uint32_t call, std::uint64_t prefixHash);
     };
@@ -88,18 +91,19 @@ class LoopFinder {
     [[nodiscard]] Site& siteOf(std::uint32_t call);
     void measurePause(std::uint32_t call);
     void cutAt(std::uint32_t call);
-    /// A loop whose iterations go through `inner` a varying number of times.
+    /// Returns a loop whose iterations go through `inner` a varying number of times.
     [[nodiscard]] std::optional<Loop> varyingLoopAround(const Loop& inner) const;
     [[nodiscard]] std::optional<Loop> loopOf(const Cutting& cutting, std::uint64_t site,
                                              std::uint32_t pause) const;
 
     CallReader m_reader;
     std::uint32_t m_calls;
-    std::uint64_t m_position = 0; ///< runs over the calls twice
+    std::uint64_t m_position = 0; ///< It runs over the calls twice.
     std::map<std::uint64_t, Site> m_sites;
     std::vector<Site*> m_siteOfDetails;
     std::uint64_t m_previousSite = 0;
-    std::uint64_t m_prefixHash = 0; ///< a sum over neighbouring sites, so a difference hashes a piece
+    /// This is a sum over neighbouring sites, so a difference hashes a piece.
+    std::uint64_t m_prefixHash = 0;
 };
 
 } // namespace stopline::replay

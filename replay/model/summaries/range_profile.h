@@ -28,8 +28,9 @@ struct SiteTime {
     void add(const SiteTime& other);
 };
 
-/// The message matrix and the time per call site of a range. A message counts where its send begins. An
-/// unfinished call lasts until the last event of any rank.
+/// Computes the message matrix and the time per call site of a range. A message counts where its send begins.
+/// An unfinished call lasts until the last event of any rank. A panel or a verb owns it, and the timeline
+/// must outlive it.
 class RangeProfile {
   public:
     RangeProfile(const Timeline& timeline, const RunRange& range, CallFilter filter);
@@ -37,16 +38,17 @@ class RangeProfile {
     bool advance(Deadline deadline);
     [[nodiscard]] double progress() const { return m_total == 0 ? 1 : double(m_seen) / double(m_total); }
 
-    /// By sender, then receiver; only pairs with messages.
+    /// Returns the pairs of ranks that have messages, sorted by sender and then by receiver.
     [[nodiscard]] const std::vector<Traffic>& traffic() const { return m_traffic; }
-    /// Longest total first. Addresses for which `place` gives the same text are one site.
+    /// Returns the sites, with the longest total first. Addresses for which `place` gives the same text are
+    /// one site.
     [[nodiscard]] std::vector<SiteTime> sites(const std::function<std::string(CallRef)>& place) const;
 
   private:
     struct Rank {
         RunRange::Calls calls;
         std::uint32_t next = 0;
-        std::map<RankId, Traffic> sent{}; ///< by receiver
+        std::map<RankId, Traffic> sent{}; ///< They are indexed by receiver.
     };
     void addCall(CallRef ref, bool atEdge);
     void addMessages(CallRef ref, const trace::EventDetails& begin);

@@ -4,17 +4,17 @@
 
 namespace stopline::replay {
 
-/// Whose code a frame runs, as far as the path of its file tells.
+/// Says whose code a frame runs, as far as the path of its file tells.
 enum class CodeOwner {
     User,
-    Library, ///< installed by the system or a package manager
-    Binding, ///< it passes the user's arguments on to MPI, as mpi4py does
-    Runtime, ///< MPI, libc, the compiler's libraries, Python's interpreter and Stopline
+    Library, ///< The system or a package manager has installed it.
+    Binding, ///< It passes the user's arguments on to MPI, as mpi4py does.
+    Runtime, ///< It belongs to MPI, libc, the compiler's libraries, Python's interpreter or Stopline.
 };
 
-/// Of a program or shared library. Thread-safe.
+/// Classifies a program or a shared library. It is thread-safe.
 [[nodiscard]] CodeOwner ownerOfModule(const QString& path);
-/// Of a Python script or a header.
+/// Classifies a Python script or a header.
 [[nodiscard]] CodeOwner ownerOfSource(const QString& path);
 
 } // namespace stopline::replay

@@ -1,3 +1,4 @@
+// These are the QString forms of debuginfo::functionLabel().
 #pragma once
 
 #include "gdbmi/debuginfo/function_labels.h"

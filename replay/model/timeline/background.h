@@ -1,3 +1,4 @@
+// Starts threads in a way that still works at the limit of processes.
 #pragma once
 
 #include <system_error>
@@ -20,7 +21,7 @@ template <typename Thread = std::thread, typename Work>
     }
 }
 
-/// QThreadPool loses a task if it cannot start a thread for it.
+/// Returns false at the limit of processes. QThreadPool loses a task if it cannot start a thread for it.
 [[nodiscard]] inline bool canStartThread() {
     return inBackground<std::jthread>([] {}).joinable();
 }

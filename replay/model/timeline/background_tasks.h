@@ -12,7 +12,8 @@ namespace stopline::replay {
 /// it does the work at once, where a QThreadPool would wait for ever. Only one thread may use it.
 class BackgroundTasks {
   public:
-    /// For tasks that own their data. They can outlive the window.
+    /// Returns the instance that lives as long as the program. Its tasks must own their data, because they
+    /// can outlive the window.
     [[nodiscard]] static BackgroundTasks& ofProgram() {
         static BackgroundTasks tasks;
         return tasks;

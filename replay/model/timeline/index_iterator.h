@@ -6,7 +6,7 @@
 
 namespace stopline::replay {
 
-/// Iterates over a list whose operator[] returns values.
+/// Iterates over a list whose operator[] returns values. The list must outlive the iterator.
 template <typename List, typename Value>
 class IndexIterator {
   public:

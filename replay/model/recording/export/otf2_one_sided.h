@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// Writes the RMA records of one rank. Must be given all its events, in order.
+/// Writes the RMA records of one rank during an export to OTF2. The exporter must pass it all events of the
+/// rank in order. The timeline and the definitions must outlive it.
 class Otf2OneSided {
   public:
     /// Where a record goes.
@@ -26,12 +27,12 @@ class Otf2OneSided {
         bool remote;
     };
     struct WindowState {
-        bool allocated = false; ///< MPI owns its memory
+        bool allocated = false; ///< MPI owns its memory.
         OTF2_GroupRef access = OTF2_UNDEFINED_GROUP;
         OTF2_GroupRef exposure = OTF2_UNDEFINED_GROUP;
     };
 
-    /// Undefined unless the call makes or uses a window, and has not failed.
+    /// The result is undefined unless the call makes or uses a window, and has not failed.
     [[nodiscard]] OTF2_RmaWinRef windowOf(const Call& call) const;
     [[nodiscard]] OTF2_GroupRef groupOf(const trace::EventDetails& arguments);
     void startTransfer(Stamp at, OTF2_RmaWinRef window, TransferIndex index,
@@ -42,7 +43,8 @@ class Otf2OneSided {
     const Timeline& m_timeline;
     Otf2Definitions& m_definitions;
     RankId m_rank;
-    std::multimap<CallIndex, Completion> m_completions; ///< by the call whose end they belong to
+    /// The key is the call at whose end they are written.
+    std::multimap<CallIndex, Completion> m_completions;
     std::map<OTF2_RmaWinRef, WindowState> m_windows;
 };
 

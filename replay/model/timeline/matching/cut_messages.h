@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// See Timeline::messagesAcross(). Takes a few binary searches in each channel.
+/// Implements Timeline::messagesAcross(). It takes a few binary searches in each channel.
 [[nodiscard]] std::vector<MessageIndex> findMessagesAcross(const TimelineData& data,
                                                            std::span<const EventIndex> last);
 

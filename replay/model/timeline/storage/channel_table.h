@@ -20,20 +20,19 @@ struct ChannelKey {
 /// those that are missing before the start of a rank's history count.
 template <typename List>
 struct BasicChannel : ChannelKey {
-    List sends;  ///< ids, in order of sending (so ascending)
-    List recvs;  ///< ids, in order of posting (so ascending)
-    List probes; ///< ids, ascending, and so by position
-    /// Receives missing less sends missing.
+    List sends;  ///< These ids are in the order of sending, and therefore ascend.
+    List recvs;  ///< These ids are in the order of posting, and therefore ascend.
+    List probes; ///< These ids ascend, and are therefore sorted by position.
+    /// This is the number of missing receives minus the number of missing sends.
     std::int64_t shift = 0;
-    bool unknown = false; ///< how many are missing is not known: nothing can be paired
-    /// The messages of the first so many receives may have been seen by probes before the start of the
-    /// history.
+    bool unknown = false; ///< If true, the number of missing calls is not known, so nothing can be paired.
+    /// The messages of this many first receives may have been seen by probes before the start of the history.
     std::uint32_t seen = 0;
-    std::uint64_t longestReceive = 0; ///< most events from a post to its completion
+    std::uint64_t longestReceive = 0; ///< This is the largest number of events from a post to its completion.
 
     static constexpr std::int64_t kMissing = -1;
-    /// The place in `sends` of what belongs to a place in `recvs`, and the other way round; negative for one
-    /// that is missing, and beyond the end for one that has not come.
+    /// These convert an index in `recvs` to that of its partner in `sends`, and the other way round. The
+    /// result is negative for a missing partner, and beyond the end for one that has not come yet.
     [[nodiscard]] std::int64_t sendAt(std::size_t receive) const {
         return unknown ? kMissing : static_cast<std::int64_t>(receive) + shift;
     }
@@ -48,11 +47,12 @@ struct BasicChannel : ChannelKey {
     }
 };
 
-/// Refers to an IdList, or holds the few ids of a packed channel.
+/// Refers to an IdList, or holds the few ids of a packed channel. In the first case, the list must outlive
+/// the view.
 class IdView {
   public:
     using Iterator = IndexIterator<IdView, std::uint32_t>;
-    /// The ids plus 1, followed by zeros.
+    /// It holds the ids plus 1, followed by zeros.
     using Few = std::array<std::uint32_t, 4>;
 
     IdView() = default;
@@ -79,11 +79,11 @@ using OpenChannel = BasicChannel<IdList>;
 
 /// The channels of a timeline, numbered in the order of adding. A program with ever new tags has a channel
 /// for each message. A channel that has had only a few messages is therefore packed into a row when it has
-/// been idle for a while.
+/// been idle for a while. TimelineData owns the table.
 class ChannelTable {
   public:
     [[nodiscard]] std::size_t size() const { return m_places.size(); }
-    /// Valid until the table is next changed.
+    /// The result is valid until the table is next changed.
     [[nodiscard, gnu::always_inline]] Channel operator[](std::size_t id) const {
         if (m_places[id] == kPacked) {
             return unpacked(id);
@@ -120,13 +120,13 @@ class ChannelTable {
     void packIfSmall(std::uint32_t id);
     void growIndex();
 
-    GrowingArray<std::uint32_t> m_places; ///< by id: in m_open, or kPacked
+    GrowingArray<std::uint32_t> m_places; ///< For each id, this is the index in m_open, or kPacked.
     std::vector<OpenChannel> m_open;
     std::vector<std::uint32_t> m_freePlaces;
-    std::deque<std::uint32_t> m_recent; ///< ids, in the order of opening
-    PackedArray<Row> m_rows{16};        ///< by id, up to the last that was packed
-    /// Open addressing. The low bits of a cell are the id plus 1, and the others are those of the key's hash,
-    /// which saves most looks at packed rows.
+    std::deque<std::uint32_t> m_recent; ///< These are the ids, in the order of opening.
+    PackedArray<Row> m_rows{16};        ///< They are indexed by id, up to the last that was packed.
+    /// This hash table uses open addressing. The low bits of a cell are the id plus 1, and the others are
+    /// those of the key's hash, which saves most looks at packed rows.
     std::vector<std::uint32_t> m_index;
 };
 

@@ -9,7 +9,7 @@
 
 namespace stopline::replay {
 
-/// The details of one rank's events, numbered in the order of adding.
+/// The details of one rank's events, numbered in the order of adding. The timeline's data owns the table.
 ///
 /// Most programs repeat a few details, and the first kPlain are stored as they are. A program with varying
 /// tags or sizes has new details for almost every call. Those are stored as the fields that differ from a
@@ -22,9 +22,9 @@ class DetailsTable {
     std::uint32_t add(trace::EventDetails details);
     [[nodiscard]] std::size_t size() const { return m_size; }
 
-    /// The plain details, followed by the samples.
+    /// Returns the plain details, followed by the samples.
     [[nodiscard]] const std::deque<trace::EventDetails>& samples() const { return m_samples; }
-    /// The place in samples() of these details, or of their sample.
+    /// Returns the place in samples() of these details, or of their sample.
     [[nodiscard, gnu::always_inline]] std::uint32_t sampleOf(std::uint32_t id) const {
         return id < kPlain ? id : packedSampleOf(id);
     }
@@ -38,7 +38,7 @@ class DetailsTable {
         return id < kPlain ? m_samples[id] : unpack(id, buffer);
     }
     [[nodiscard]] trace::EventDetails operator[](std::uint32_t id) const;
-    /// Owns nothing for plain details, and then lasts as long as the table.
+    /// For plain details the pointer owns nothing, and is valid as long as the table.
     [[nodiscard]] std::shared_ptr<const trace::EventDetails> shared(std::uint32_t id) const;
 
     [[nodiscard]] std::size_t bytes() const;
@@ -54,11 +54,12 @@ class DetailsTable {
     std::size_t m_size = 0;
     std::deque<trace::EventDetails> m_samples;
     std::size_t m_sampleBytes = 0;
-    std::unordered_multimap<std::uint64_t, std::uint32_t> m_sampleByHash; ///< of the sort
-    /// Varints. An entry has its length, its sample, and for each differing field the number of equal fields
-    /// before it and the difference.
+    /// The key is the hash of the sort.
+    std::unordered_multimap<std::uint64_t, std::uint32_t> m_sampleByHash;
+    /// The entries consist of varints. An entry has its length, its sample, and for each differing field the
+    /// number of equal fields before it and the difference.
     GrowingArray<std::uint8_t> m_entries;
-    GrowingArray<std::uint64_t> m_groupStarts; ///< in m_entries, of every 16th entry
+    GrowingArray<std::uint64_t> m_groupStarts; ///< These are the offsets in m_entries of every 16th entry.
 };
 
 } // namespace stopline::replay

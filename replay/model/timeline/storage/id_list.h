@@ -9,8 +9,9 @@
 
 namespace stopline::replay {
 
-/// The sends, receives or probes of a channel. A program may have millions of channels with one message
-/// each, or a few with millions, so a list starts plain and is compressed once it is long.
+/// The sends, receives or probes of a channel. A program may have millions of channels with one message each,
+/// or a few with millions, so a list starts plain and is compressed once it is long. An open channel of the
+/// ChannelTable owns it.
 class IdList {
   public:
     using Iterator = IndexIterator<IdList, std::uint32_t>;
@@ -22,7 +23,7 @@ class IdList {
     }
     [[nodiscard]] Iterator begin() const { return {*this, 0}; }
     [[nodiscard]] Iterator end() const { return {*this, size()}; }
-    /// The position of the first id that is not below `id`. Fastest near the end.
+    /// Returns the position of the first id that is not below `id`. It is fastest near the end.
     [[nodiscard]] std::size_t lowerBound(std::uint32_t id) const;
     [[nodiscard]] std::size_t bytes() const { return m_long ? m_long->bytes() : m_short.bytes(); }
 

@@ -62,8 +62,8 @@ class PackedPages {
   private:
     static constexpr std::size_t kNoPage = ~std::size_t{0};
     struct Page {
-        PageMemory rows;        ///< of an open page
-        PageCache::Key key = 0; ///< of a packed page
+        PageMemory rows;        ///< Only an open page has rows.
+        PageCache::Key key = 0; ///< Only a packed page has a key.
         std::vector<std::uint8_t> encoded;
         std::size_t openings = 0;
     };
@@ -76,18 +76,19 @@ class PackedPages {
 
     std::vector<Page> m_pages;
     std::size_t m_size = 0;
-    std::size_t m_tailNumber = kNoPage; ///< the open page that was last appended to
+    std::size_t m_tailNumber = kNoPage; ///< This is the open page that was last appended to.
     void* m_tail = nullptr;
-    std::size_t m_width;             ///< words in a row
-    std::vector<std::size_t> m_open; ///< page numbers, in the order of opening
+    std::size_t m_width;             ///< This counts the words in a row.
+    std::vector<std::size_t> m_open; ///< These are the page numbers, in the order of opening.
     std::size_t m_openLimit;
-    std::size_t m_extraOpen = 0; ///< grows while writes keep returning to packed pages
+    std::size_t m_extraOpen = 0; ///< It grows while writes keep returning to packed pages.
     std::size_t m_encodedBytes = 0;
     PageEncoder m_encoder;
 };
 
-/// Const access returns copies and is safe from several threads at once. Non-const access opens the row's
-/// page, and the reference stays valid until the owner calls compact(), packAll() or growTo().
+/// An array of trivially copyable rows, which owns its pages. Const access returns copies and is safe from
+/// several threads at once. Non-const access opens the row's page, and the reference stays valid until the
+/// owner calls compact(), packAll() or growTo().
 template <typename T>
 class PackedArray : public PackedPages {
   public:
@@ -106,14 +107,15 @@ class PackedArray : public PackedPages {
     }
     [[nodiscard]] IndexIterator<PackedArray, T> begin() const { return {*this, 0}; }
     [[nodiscard]] IndexIterator<PackedArray, T> end() const { return {*this, size()}; }
-    /// The rows from `index` to the end of its page. Valid until this thread next uses any PackedArray.
+    /// Returns the rows from `index` to the end of its page. The result is valid until this thread next uses
+    /// any PackedArray.
     [[nodiscard]] std::span<const T> run(std::size_t index) const {
         return {static_cast<const T*>(readable(index / kPageRows)) + index % kPageRows,
                 std::min(kPageRows - index % kPageRows, size() - index)};
     }
     [[gnu::always_inline]] void push_back(const T& value) { *newRow() = value; }
-    /// For a row that is filled in field by field. Unlike push_back(), it clears any padding, which would
-    /// otherwise compress badly.
+    /// Appends a row that the caller fills in field by field. Unlike push_back(), it clears any padding,
+    /// which would otherwise compress badly.
     [[gnu::always_inline]] T& emplace_back() {
         static constexpr T kFresh{};
         return *static_cast<T*>(std::memcpy(newRow(), &kFresh, sizeof(T)));

@@ -16,10 +16,11 @@ using PageWord [[gnu::may_alias]] = std::uint32_t;
 
 struct RowPredictor {
     std::uint32_t period = 1;
-    std::uint32_t step = 0; ///< 0: rows repeat unchanged
+    std::uint32_t step = 0; ///< Zero means that rows repeat unchanged.
 };
 
-/// Encodes the pages of one table. Remembers the last predictor, which usually fits the next page too.
+/// Encodes the pages of one table, whose PackedPages owns it. It remembers the last predictor, which usually
+/// fits the next page too.
 class PageEncoder {
   public:
     [[nodiscard]] std::vector<std::uint8_t> encode(const PageWord* words, std::size_t rows,
@@ -29,7 +30,8 @@ class PageEncoder {
     void choosePredictor(const PageWord* words, std::size_t rows, std::size_t width);
 
     RowPredictor m_predictor;
-    /// Rows that the search for a predictor may still sample. Bounds the time spent on irregular data.
+    /// The search for a predictor may still sample this many rows. That bounds the time spent on irregular
+    /// data.
     std::int64_t m_credit = 0;
 };
 

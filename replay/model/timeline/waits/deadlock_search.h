@@ -8,21 +8,24 @@ namespace stopline::replay {
 
 /// What a rank does at the end of the timeline.
 enum class RankActivity {
-    Free,    ///< it computes, the debugger holds it, or nothing is known
-    InCall,  ///< inside its last recorded call
-    Stuck,   ///< the same, and it has been seen to stay there while it ran
-    Exiting, ///< it leaves without MPI_Finalize
+    Free,    ///< It computes, the debugger holds it, or nothing is known.
+    InCall,  ///< It is inside its last recorded call.
+    Stuck,   ///< It is inside that call, and has been seen to stay there while it ran.
+    Exiting, ///< It leaves without MPI_Finalize.
 };
 
 /// Finds the ranks whose calls cannot return, whatever the other ranks do. It looks only at the end of the
-/// timeline, so it is quick. Both the findings and the list of open messages report its result.
+/// timeline, so it is quick. Both the findings and the list of open messages report its result. It lives for
+/// one query, during which the timeline must not change.
 class DeadlockSearch {
   public:
     struct Assumptions {
-        std::vector<RankActivity> activities; ///< by rank
-        /// Counts waits that MPI may end by itself also for a rank that is not stuck; see WaitDoubts.
+        std::vector<RankActivity> activities; ///< They are indexed by rank.
+        /// If true, a wait that MPI may end by itself counts even for a rank that is not stuck; see
+        /// WaitDoubts.
         bool keepsDoubtfulWaits = false;
-        /// Whether the members of a collective disagree. Without it, only functions and roots are compared.
+        /// Tells whether the members of a collective disagree. Without it, only functions and roots are
+        /// compared.
         std::function<bool(const Collective&)> mismatched = {};
         /// The ranks that do nothing but poll. The trace shows only the first of their polls, so any rank
         /// that can go on counts as able to help them. They are in order.
@@ -31,18 +34,19 @@ class DeadlockSearch {
 
     DeadlockSearch(const Timeline& timeline, Assumptions assumptions);
 
-    /// The conditions of the rank's last call that no rank can meet. Empty if the rank can go on.
+    /// Returns the conditions of the rank's last call that no rank can meet. The list is empty if the rank
+    /// can go on.
     [[nodiscard]] std::vector<SharedClause> unmet(RankId rank);
     [[nodiscard]] WaitFinder& finder() { return m_finder; }
     [[nodiscard]] bool blocked(RankId rank) const {
         return !m_ranks[std::size_t(rank.value())].clauses.empty();
     }
-    /// The rank has left MPI for good, and not by a failure.
+    /// Returns true if the rank has left MPI for good, and not by a failure.
     [[nodiscard]] bool gone(RankId rank) const { return m_ranks[std::size_t(rank.value())].gone; }
 
   private:
     struct State {
-        std::vector<SharedClause> clauses; ///< empty: it does not wait
+        std::vector<SharedClause> clauses; ///< Empty means that it does not wait.
         bool gone = false;
     };
 
@@ -63,7 +67,8 @@ class DeadlockSearch {
     WaitFinder m_finder;
     std::vector<State> m_ranks;
     std::optional<std::map<RankId, std::vector<Message>>> m_wildcardReceives;
-    std::map<SharedClause::ListId, RankList> m_helpless; ///< the ranks of a list that cannot go on
+    /// For each list, these are its ranks that cannot go on.
+    std::map<SharedClause::ListId, RankList> m_helpless;
 };
 
 } // namespace stopline::replay

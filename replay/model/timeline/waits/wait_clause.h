@@ -10,17 +10,18 @@
 
 namespace stopline::replay {
 
-/// What would let a rank go on that seems to wait.
+/// The reasons why a rank that seems to wait might still go on.
 struct WaitDoubts {
-    /// Bytes of a send that MPI may yet take along without a receive (standard mode, and not large for every
-    /// transport); 0: of none.
+    /// This is the size of a send that MPI may still buffer without a receive, or 0 if there is none. Such a
+    /// send is in standard mode, and is not large for every transport.
     std::uint64_t bufferedBytes = 0;
-    bool emptyPiece =
-        false; ///< a collective with a list of pieces, where MPI may let those go on who have none
-    bool neighbours = false; ///< a collective of neighbours, and who they are is not recorded
-    bool fence = false;      ///< a fence that nothing precedes (MPI_MODE_NOPRECEDE)
-    bool opensEarly = false; ///< MPI_Win_start or _lock: may return before the other rank has done its part
-    /// What is done under a lock: its rank may have it, and not the one that is taken for its holder.
+    /// The call is a collective with a list of pieces, and MPI may let members with empty pieces go on.
+    bool emptyPiece = false;
+    bool neighbours = false; ///< The call is a neighbourhood collective, whose neighbours are not recorded.
+    bool fence = false;      ///< The call is a fence with MPI_MODE_NOPRECEDE.
+    /// MPI_Win_start and MPI_Win_lock may return before the other rank has done its part.
+    bool opensEarly = false;
+    /// The call is made under a lock. Its rank may hold that lock in place of the presumed holder.
     bool hasLock = false;
 
     void add(const WaitDoubts& other);
@@ -28,29 +29,30 @@ struct WaitDoubts {
 
 using RankList = std::span<const std::int32_t>;
 
-/// One of these ranks has to do something, or each of them. The ranks that wait in one collective share their
-/// list. Work that is done once per list therefore stays linear in the size of the job.
+/// One condition of a wait: one of these ranks has to act, or with `needsAll` each of them. The ranks that
+/// wait in one collective share their list. Work that is done once per list therefore stays linear in the
+/// size of the job.
 struct SharedClause {
     static constexpr std::int32_t kNobody = -2;
     using ListId = std::pair<const std::int32_t*, std::size_t>;
 
-    RankList ranks; ///< owned by a RankLists
+    RankList ranks; ///< A RankLists owns the list.
     WaitDoubts doubts = {};
     bool needsAll = false;
-    std::int32_t except = kNobody; ///< the waiting rank, if it does not count
+    std::int32_t except = kNobody; ///< This is the waiting rank, if it does not count.
 
     [[nodiscard]] ListId list() const { return {ranks.data(), ranks.size()}; }
     [[nodiscard]] bool empty() const { return ranks.empty() || (ranks.size() == 1 && ranks[0] == except); }
     [[nodiscard]] bool contains(std::int32_t rank) const;
 };
 
-/// All ranks that the clauses name, in order.
+/// Returns all ranks that the clauses name, in order.
 [[nodiscard]] std::vector<std::int32_t> ranksOfClauses(std::span<const SharedClause> clauses);
 
-/// Owns the lists of clauses.
+/// Owns the rank lists that clauses refer to, and so must outlive those clauses.
 class RankLists {
   public:
-    /// With a collective or a communicator, it names a list.
+    /// Together with a collective or a communicator, a role names a list.
     enum class Role : std::uint8_t { Senders, Members, AbsentNeighbours, NeededPositions, Needed, Job };
 
     RankLists() = default;
@@ -58,10 +60,10 @@ class RankLists {
     RankLists& operator=(const RankLists&) = delete;
 
     [[nodiscard]] RankList keep(std::vector<std::int32_t> ranks);
-    /// `make` is called the first time only.
+    /// Returns the list with this name. `make` is called only the first time.
     [[nodiscard]] RankList shared(Role role, std::uint64_t of,
                                   const std::function<std::vector<std::int32_t>()>& make);
-    /// A clause that any rank of these clauses can meet.
+    /// Returns a clause that any rank of these clauses can meet.
     [[nodiscard]] SharedClause anyOf(std::span<const SharedClause> clauses);
 
   private:

@@ -8,17 +8,17 @@
 
 namespace stopline::replay {
 
-/// Tells what unfinished calls wait for. The timeline must not change while it lives, and its clauses end
-/// with it.
+/// Tells what unfinished calls wait for. It lives for one query, during which the timeline must not change.
+/// It owns the rank lists of the clauses that it returns.
 class WaitFinder {
   public:
     explicit WaitFinder(const Timeline& timeline) : m_timeline(timeline) {}
 
-    /// The call needs all of these. Empty if it can return, or nothing is known. A poll counts as the call
-    /// that would block for its result.
+    /// Returns the clauses that must all be met before the call can return. The result is empty if it can
+    /// return, or nothing is known. A poll counts as the call that would block for its result.
     [[nodiscard]] std::vector<SharedClause> of(CallRef call);
     [[nodiscard]] RankLists& lists() { return m_lists; }
-    /// The messages to this rank that have been sent and not received.
+    /// Returns the messages to this rank that have been sent and not received.
     [[nodiscard]] std::span<const Message> unreceived(RankId receiver);
 
   private:
