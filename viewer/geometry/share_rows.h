@@ -11,7 +11,7 @@ namespace stopline::viewer {
 void draftShares(const DiagramModel& model, Geometry& geometry);
 /// Gives drafts their full detail. Returns true when none is left.
 bool refineShares(const DiagramModel& model, Geometry& geometry, replay::Deadline deadline = {});
-/// The mean over all ranks that the filter shows, as a draft.
+/// Returns the mean over all ranks that the filter shows, as a draft.
 [[nodiscard]] ShareRow meanShares(const DiagramModel& model, const AxisView& view, Axis axis);
 
 } // namespace stopline::viewer

@@ -1,4 +1,4 @@
-// What the diagram shows besides the timeline.
+// These plain types describe what the diagram shows besides the timeline.
 #pragma once
 
 #include "replay/model/timeline/timeline.h"
@@ -14,10 +14,10 @@ namespace stopline::viewer {
 enum class Axis { Time, Events, Logical };
 inline constexpr std::array kAxes{Axis::Time, Axis::Events, Axis::Logical};
 
-/// Events per rank that are shown after a stop.
+/// This many events per rank are shown after a stop.
 inline constexpr std::uint64_t kRecentEvents = 72;
 
-/// Why a rank stands where it stands; decides the cap of its stop post.
+/// The reason for a rank's stop, which decides the cap of its stop post.
 enum class StopMark { None, Pause, Breakpoint, Step, Signal, Stopline, Error };
 
 /// The state of a rank as a small picture.
@@ -39,32 +39,35 @@ enum class StateIcon {
 
 /// What a row shows besides its events.
 struct RowState {
-    replay::Place place; ///< where the rank is now (execution); may be before the end of the recording
+    replay::Place place; ///< The rank is now at this place, which may be before the end of the recording.
     StopMark mark = StopMark::None;
-    bool running = false; ///< the row is open to the right
+    bool running = false; ///< The row is open to the right.
     bool ended = false;
-    QString stateLetter;     ///< shown if there is no `icon`
-    QString label;           ///< short, e.g. the function stopped in
-    EventIndex freshFrom{0}; ///< events after this one are new since the last stop
-    std::vector<EventIndex>
-        checkpoints{}; ///< ascending; from the first one to `logEnd` the rank can go back at once
+    QString stateLetter;     ///< The letter is shown if there is no `icon`.
+    QString label;           ///< This is a short text, such as the function in which the rank has stopped.
+    EventIndex freshFrom{0}; ///< Events after this one are new since the last stop.
+    /// The events ascend. The rank can go back at once to any place from the first one to `logEnd`.
+    std::vector<EventIndex> checkpoints{};
     replay::Place logEnd{};
     StateIcon icon = StateIcon::None;
-    bool betweenTries = false; ///< its unfinished poll has returned to the program
+    bool betweenTries = false; ///< Its unfinished poll has returned to the program.
 };
 
 /// One stop of the job, for the posts.
 struct StopPost {
     int number = 0;
     replay::Cut places;
-    std::vector<StopMark> marks; ///< by rank; None where this stop did not stop the rank
+    /// The marks are indexed by rank. A rank that this stop did not stop has None.
+    std::vector<StopMark> marks;
 };
 
 /// A receive or probe that could have got another message than it did.
 struct RaceMark {
-    replay::CallRef call;           ///< posts the receive (or blocks in it), or probes
-    replay::MaybeCall done;         ///< at whose end the outcome was known; empty: at the end of `call`
-    std::uint32_t alternatives = 0; ///< other messages that it could have had, at least 1
+    replay::CallRef call; ///< This call probes, posts the receive, or blocks in it.
+    /// The outcome was known at the end of this call. If it is empty, that is the end of `call`.
+    replay::MaybeCall done;
+    /// This is the number of other messages that it could have got, at least 1.
+    std::uint32_t alternatives = 0;
 };
 
 /// One step of a numbered chain through the diagram, such as the origin of a value.
@@ -72,15 +75,15 @@ struct ChainLink {
     RankId rank;
     EventIndex event;
     QString label;
-    QString badge = {};       ///< in place of its number
-    bool standsAlone = false; ///< no arrow leads to it or from it
+    QString badge = {};       ///< The badge is shown in place of the link's number.
+    bool standsAlone = false; ///< No arrow leads to it or from it.
 };
 
 /// The place from which a rank is affected by a difference.
 struct SpreadMark {
     RankId rank;
     EventIndex event;
-    RankId sender{-1}; ///< -1: the difference begins on this rank
+    RankId sender{-1}; ///< -1 means that the difference begins on this rank.
     EventIndex sent{0};
 };
 

@@ -13,7 +13,8 @@ struct StatePoint {
     CallStyle state = CallStyle::Compute;
 };
 
-/// Decodes events of the timeline into the coordinates and styles of the diagram.
+/// Decodes events of the timeline into the coordinates and styles of the diagram. DiagramModel owns it. Only
+/// one thread may use it, because its const functions fill buffers.
 class EventReader {
   public:
     explicit EventReader(const replay::Timeline* timeline = nullptr) : m_timeline(timeline) {}
@@ -26,7 +27,7 @@ class EventReader {
     [[nodiscard]] std::int64_t position(RankId rank, EventIndex event, Axis axis) const;
     /// Calls that end after `last` count as unfinished.
     void readCalls(replay::CallRef first, EventIndex last, std::span<TrackCall> calls) const;
-    /// Valid until the next call. Calls that the filter rejects count as time outside MPI.
+    /// The result is valid until the next call. Calls that the filter rejects count as time outside MPI.
     [[nodiscard]] std::span<const StatePoint> readStates(RankId rank, EventIndex first, std::size_t count,
                                                          Axis axis) const;
 
@@ -38,18 +39,19 @@ class EventReader {
         CallStyle style = CallStyle::Other;
         Severity severity = Severity::Compute;
         std::uint8_t pollMode = 0;
-        bool gaveUp = false; ///< the end of a poll that has not succeeded
+        bool gaveUp = false; ///< This is the end of a poll that has not succeeded.
     };
     [[nodiscard]] Kind kindOf(RankId rank, DetailsId id) const;
     [[nodiscard]] Kind classify(RankId rank, DetailsId id) const;
-    /// The axis counts a stop after the last try of a poll as part of it. This is its length without that.
+    /// Returns the length of a failed poll without a stop after its last try, which the axis counts as part
+    /// of it.
     [[nodiscard]] TimeNs lengthOfFailedPoll(RankId rank, EventIndex end, TimeNs onAxis) const;
     void load(RankId rank, EventIndex first, std::size_t count) const;
 
     const replay::Timeline* m_timeline;
     const replay::LogicalClock* m_clock = nullptr;
     replay::CallFilter m_filter;
-    mutable std::vector<std::vector<Kind>> m_kinds; ///< by rank and details
+    mutable std::vector<std::vector<Kind>> m_kinds; ///< They are indexed by rank and details.
     mutable std::vector<replay::AxisEvent> m_events;
     mutable std::vector<StatePoint> m_states;
 };

@@ -13,7 +13,7 @@ struct IterationRuler {
         double right = 0;
     };
     RankId rank;
-    std::vector<RulerTick> ticks; ///< where numbered iterations begin
+    std::vector<RulerTick> ticks; ///< The numbered iterations begin at these ticks.
     Span loop;
     std::vector<Span> differing;
     bool showsTimeSteps = false;
@@ -21,7 +21,7 @@ struct IterationRuler {
 
 [[nodiscard]] IterationRuler iterationRuler(const DiagramModel& model, const replay::Iterations& iterations,
                                             const AxisView& view, Axis axis, double digitWidth);
-/// The last iteration that begins at or before a unit; 0 before the loop.
+/// Returns the last iteration that begins at or before a unit, or 0 before the loop.
 [[nodiscard]] std::uint32_t iterationAt(const DiagramModel& model, const replay::Iterations& iterations,
                                         std::int64_t unit, Axis axis);
 

@@ -1,11 +1,12 @@
+// Chooses the part of the axis that the diagram shows after a stop or a move.
 #pragma once
 
 #include "viewer/model/diagram_model.h"
 
 namespace stopline::viewer {
 
-/// A view of the last few dozen calls before the ranks' places. If the ranks are far apart, it shows those of
-/// the `focus` rank. Nothing if the whole run is hardly longer.
+/// Returns a view of the last few dozen calls before the ranks' places. If the ranks are far apart, it shows
+/// those of the `focus` rank. Returns nothing if the whole run is hardly longer.
 [[nodiscard]] std::optional<AxisView> recentView(const DiagramModel& model, std::span<const RowState> rows,
                                                  std::optional<RankId> focus, Axis axis, int width);
 
@@ -17,8 +18,8 @@ namespace stopline::viewer {
 /// small.
 [[nodiscard]] AxisView withCut(const replay::Cut& cut, AxisView view, const DiagramModel& model, Axis axis);
 
-/// Whether a view of the time axis has calls that are too close to click, and few enough for the logical
-/// axis.
+/// Returns whether a view of the time axis has calls that are too close to click, and few enough for the
+/// logical axis.
 [[nodiscard]] bool timeHidesCalls(const DiagramModel& model, const AxisView& view);
 
 } // namespace stopline::viewer

@@ -6,12 +6,12 @@ namespace stopline::viewer {
 
 /// How closely a view is sampled. Both widths are in columns.
 struct SampleDetail {
-    double splitWider = 0.5; ///< a wider block is replaced by its parts
-    double decodeWider = 1;  ///< a wider block without parts is replaced by its events
+    double splitWider = 0.5; ///< A wider block is replaced by its parts.
+    double decodeWider = 1;  ///< A wider block without parts is replaced by its events.
 };
 
 /// The share of each state in blocks of consecutive events, for one rank on one axis. Four blocks form one
-/// block of the next level.
+/// block of the next level. DiagramModel owns the indexes, and the reader that they point to.
 class StateIndex {
   public:
     StateIndex(const EventReader& reader, RankId rank, Axis axis, EventIndex first)
@@ -27,16 +27,17 @@ class StateIndex {
     /// Drops the blocks whose events have moved on the axis.
     void dropMoved();
 
-    /// The first event at or after `unit` lies between these two, inclusive. Decodes nothing.
+    /// Returns two events between which, inclusively, the first event at or after `unit` lies. It decodes
+    /// nothing.
     [[nodiscard]] std::pair<EventIndex, EventIndex> bracket(std::int64_t unit, EventIndex last) const;
     /// Returns false if a block was used that full detail would have split or decoded.
     bool sample(ShareSampler& sampler, SampleDetail detail) const;
-    /// End events of failed calls, ascending; at most one per block.
+    /// Returns the end events of failed calls in ascending order, at most one per block.
     [[nodiscard]] std::span<const EventIndex> failures() const { return m_failures; }
     [[nodiscard]] std::size_t bytes() const;
 
   private:
-    /// Begins where the block before it ends.
+    /// A block begins where the one before it ends.
     struct Block {
         std::int64_t end = 0;
         std::array<std::uint16_t, kStates> shares{};
@@ -56,10 +57,11 @@ class StateIndex {
     RankId m_rank;
     Axis m_axis;
     std::uint64_t m_first;
-    std::uint64_t m_gaps = 0; ///< intervals between events that are indexed
+    std::uint64_t m_gaps = 0; ///< This counts the intervals between events that are indexed.
     int m_shift = 4;
     std::int64_t m_origin = 0;
-    std::vector<std::vector<Block>> m_levels{1}; ///< finest first; the last has at most one block
+    /// The finest level comes first. The last one has at most one block.
+    std::vector<std::vector<Block>> m_levels{1};
     std::vector<EventIndex> m_failures;
 };
 

@@ -8,12 +8,13 @@ class QPainter;
 
 namespace stopline::viewer {
 
-/// A chain of numbered badges over the plot. Arrows lead from each link to the one before it.
+/// A chain of numbered badges over the plot. Arrows lead from each link to the one before it. The diagram
+/// widget or a StillPicture owns it. linkAt() and paint() use the positions from the last place().
 class ChainOverlay {
   public:
     void setLinks(std::vector<ChainLink> links);
     void setCurrent(std::optional<int> index) { m_current = index; }
-    /// Null if there is no such link.
+    /// Returns null if there is no such link.
     [[nodiscard]] const ChainLink* link(std::optional<int> index) const;
 
     /// Positions the badges for a view. Badges that would overlap move sideways.

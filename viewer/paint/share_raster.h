@@ -10,7 +10,7 @@ class QPainter;
 namespace stopline::viewer {
 
 /// Paints shares of states as stacked columns, with the time outside MPI on top. A pixel that several states
-/// share has their mean colour.
+/// share has their mean colour. It lives for one painting, and reuses its image for all rows.
 class ShareRaster {
   public:
     explicit ShareRaster(const Palette& palette);
@@ -27,7 +27,7 @@ class ShareRaster {
 
     Colours m_colours{};
     Colours m_dimmed{};
-    std::vector<QRgb> m_columns; ///< one pixel per column
+    std::vector<QRgb> m_columns; ///< There is one pixel per column.
     QImage m_image;
 };
 

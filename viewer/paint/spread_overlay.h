@@ -9,7 +9,7 @@ class QPainter;
 namespace stopline::viewer {
 
 /// Shows how a difference spreads. Each affected row is underlined from where it is reached, and an arrow
-/// leads there from the call that brought the difference.
+/// leads there from the call that brought the difference. The diagram widget owns it.
 class SpreadOverlay {
   public:
     void setMarks(std::vector<SpreadMark> marks) { m_marks = std::move(marks); }

@@ -7,12 +7,13 @@
 namespace stopline::viewer {
 
 /// One view of the diagram with its frame, painted without a widget. The model must be prepared for the axis.
+/// The model must also outlive the picture. Call build() before paint().
 class StillPicture {
   public:
-    /// `stops`: the ruler has a line for their numbers.
+    /// With `stops`, the ruler has a line for the numbers of the stops.
     StillPicture(const DiagramModel& model, const QSize& size, const QFont& font, bool stops);
 
-    /// Where the rows are drawn. The geometry is relative to its top left.
+    /// Returns the area in which the rows are drawn. The geometry is relative to its top left.
     [[nodiscard]] QRect plot() const { return m_frame.plot; }
     /// Chooses the scene's layout itself. The scene's rows must last until paint().
     void build(Scene scene, std::vector<ChainLink> chain);

@@ -8,7 +8,8 @@
 
 namespace stopline::viewer {
 
-/// Runs a computation in short slices between the events of the window.
+/// Runs a computation in short slices between the events of the window. It is a member of the widget whose
+/// work it does, and runs in that widget's thread. Destroying it cancels the work.
 class IdleTask {
   public:
     /// `slice` returns true when the work is complete.
