@@ -1,6 +1,6 @@
 # A run as data. Nothing here starts a process of the job.
 stopline_component(stopline_source_lines symbols QT core USES stopline_debuginfo stopline_gdb)
-stopline_component(stopline_timeline timeline GROUPED APART waits USES stopline_trace_reader ALONE causality/data_order.cpp)
+stopline_component(stopline_timeline timeline GROUPED APART waits USES stopline_diagnostics stopline_trace_reader ALONE causality/data_order.cpp)
 # With -fPIC alone, GCC inlines none of the small functions that run for every event.
 target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)
 stopline_component(stopline_summaries summaries USES stopline_timeline)

@@ -1,5 +1,7 @@
 #include "viewer/model/state_shares.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 namespace stopline::viewer {
 
 namespace {
@@ -57,6 +59,7 @@ void ShareSampler::enter(std::span<const StatePoint> points) {
 }
 
 void ShareSampler::take(int ranks, std::vector<StateShares>& columns) {
+    STOPLINE_ASSERT(ranks > 0, "a mean is taken over at least one rank");
     // Rounds up from a tenth, so that a brief call leaves a trace and rounding noise does not.
     constexpr float kRounding = 0.9F;
     const float scale = 255 / float(ranks);

@@ -1,11 +1,15 @@
 #include "replay/model/recording/replay_logs_maker.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 #include <utility>
 
 namespace stopline::replay {
 
 ReplayLogsMaker::ReplayLogsMaker(Sources sources, ReplayLogs logs, std::vector<std::uint64_t> enough)
-    : m_sources(sources), m_logs(std::move(logs)), m_enough(std::move(enough)) {}
+    : m_sources(sources), m_logs(std::move(logs)), m_enough(std::move(enough)) {
+    STOPLINE_ASSERT(m_logs.ranks.empty(), "the maker starts without the log of any rank");
+}
 
 std::shared_ptr<const ReplayLogs> ReplayLogsMaker::step() {
     const std::size_t rank = m_logs.ranks.size();

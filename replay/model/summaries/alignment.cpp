@@ -1,5 +1,6 @@
 #include "replay/model/summaries/alignment.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/model/summaries/call_matching.h"
 #include "replay/model/summaries/loop_finder.h"
 
@@ -167,6 +168,7 @@ Place Alignment::placeAt(RankId rank, Step step) const {
 }
 
 Line Alignment::nearestCut() const {
+    STOPLINE_ASSERT(m_partner == m_partners.size(), "an alignment is complete before it is used");
     const Point point{m_moment.call, m_moment.side != Moment::Side::Before};
     const Cut past = m_timeline->pastFrontier(point).cut;
     Cut cut = m_timeline->futureFrontier(point).cut;
@@ -179,12 +181,14 @@ Line Alignment::nearestCut() const {
 }
 
 bool Alignment::isLevel(const Moment& other) const {
+    STOPLINE_ASSERT(m_partner == m_partners.size(), "an alignment is complete before it is used");
     const auto [first, last] = stepsOf(other.call.call.value(), other.side);
     const Step step = m_partners.at(std::size_t(other.call.rank.value())).step;
     return first <= step + (m_moment.side == Moment::Side::Between ? 1 : 0) && step <= last;
 }
 
 int Alignment::iterationOrder(const Moment& other) const {
+    STOPLINE_ASSERT(m_partner == m_partners.size(), "an alignment is complete before it is used");
     const RankId rank = other.call.rank;
     const Partner& partner = m_partners.at(std::size_t(rank.value()));
     const auto [first, last] = stepsOf(other.call.call.value(), other.side);

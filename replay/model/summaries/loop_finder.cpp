@@ -1,5 +1,7 @@
 #include "replay/model/summaries/loop_finder.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -199,6 +201,8 @@ std::optional<Loop> LoopFinder::varyingLoopAround(const Loop& inner) const {
 }
 
 std::vector<Loop> LoopFinder::loops() const {
+    STOPLINE_ASSERT(m_position == 2 * std::uint64_t{m_calls},
+                    "both passes are complete before the loops are read");
     constexpr std::size_t kMostLoops = 6;
     constexpr double kLeastCoverage = 0.05;
     std::vector<Loop> candidates;

@@ -1,5 +1,7 @@
 #include "replay/model/timeline/storage/id_list.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 namespace stopline::replay {
 
 std::size_t IdList::lowerBound(std::uint32_t id) const {
@@ -12,6 +14,7 @@ std::size_t IdList::lowerBound(std::uint32_t id) const {
 }
 
 void IdList::insert(std::size_t at, std::uint32_t id) {
+    STOPLINE_ASSERT(at <= size(), "an id is inserted within the list or at its end");
     if (!m_long) {
         m_short.insert(at, id);
         packIfLong();
