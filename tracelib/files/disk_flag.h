@@ -9,11 +9,12 @@
 
 namespace stopline::files {
 
+/// One such flag. The object owns the socket, so a flag that it has raised is lowered when it is destroyed.
 class DiskFlag {
   public:
     enum class Meaning : std::uint8_t {
-        HoldsLog,  ///< an agent keeps a data log there
-        NeedsRoom, ///< a write of the program waits for space
+        HoldsLog,  ///< An agent keeps a data log there.
+        NeedsRoom, ///< A write of the program waits for space.
     };
 
     DiskFlag(Meaning meaning, dev_t device);

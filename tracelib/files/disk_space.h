@@ -1,4 +1,4 @@
-// The room on a file system, and the part of it that Stopline may take.
+// Measures the room on a file system, and the part of it that Stopline may take.
 #pragma once
 
 #include "tracelib/files/store.h"
@@ -17,7 +17,7 @@ struct DiskSpace {
 
     /// `path` is any file or directory on the file system.
     [[nodiscard]] static DiskSpace of(const char* path);
-    /// The free bytes that remain when the job has filled its mapped files. `store` can be null.
+    /// Returns the free bytes that remain when the job has filled its mapped files. `store` can be null.
     [[nodiscard]] std::uint64_t unclaimedBytes(const Store* store) const;
 };
 

@@ -7,21 +7,23 @@ namespace stopline::files {
 
 /// The effect of an operation on the existing contents of a file.
 enum class Change : std::uint8_t {
-    Keep,     ///< create, append, or set attributes
-    Update,   ///< overwrite in place, or make the contents available under another name
-    Truncate, ///< discard the contents and keep the inode
-    Remove,   ///< unlink, or rename another file over it
-    Publish,  ///< replace it with a replay's file
+    Keep,     ///< The operation creates the file, appends to it, or sets its attributes.
+    Update,   ///< It overwrites in place, or makes the contents available under another name.
+    Truncate, ///< It discards the contents and keeps the inode.
+    Remove,   ///< It unlinks the file, or renames another one over it.
+    Publish,  ///< It replaces the file with a replay's file.
 };
 
-/// Libraries and system configuration. Reads of these files are not journaled.
+/// Returns true for libraries and system configuration. Reads of these files are not journaled.
 bool isSystemFile(std::string_view path);
 
-/// A process's value of FileState::writer. `host` is as in Settings.
+/// Returns a process's value of FileState::writer. `host` is as in Settings.
 inline std::uint32_t writerOfProcess(std::string_view host, std::int64_t pid) {
     return static_cast<std::uint32_t>(hashOf(host) + static_cast<std::uint64_t>(pid));
 }
 
+/// The journal of one store. It keeps its state in the store alone, so all processes of a job can use it at
+/// once. A View or a Publisher owns it, and the store must outlive it.
 class Journal {
   public:
     explicit Journal(const Store& store) : m_store(store) {}
@@ -38,7 +40,8 @@ class Journal {
     /// Frees the space of the saved contents. Those files are no longer protected.
     void discardContents() const;
 
-    /// Finds the file whose first `original.size` bytes are the original contents. False if there is none.
+    /// Finds the file whose first `original.size` bytes are the original contents. Returns false if there is
+    /// none.
     bool findContents(const Path& path, const FileState& original, Path& source) const;
     /// Reads the original target of a symbolic link.
     bool readTarget(const Path& path, Path& target) const;

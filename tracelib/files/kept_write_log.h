@@ -8,14 +8,16 @@
 
 namespace stopline::files {
 
-/// The descriptor has a number far above the program's. The program can still close or replace it unseen, so
-/// it is recognised anew before each use. That also keeps the children of fork and vfork right.
+/// Each process has one instance, in own_writes.cpp. The descriptor has a number far above the program's. The
+/// program can still close or replace it unseen, so it is recognised anew before each use. That also keeps
+/// the children of fork and vfork right.
 class KeptWriteLog {
   public:
-    /// As appendToWriteLog(). Other hosts may see the record only after close(), or the end of the process.
+    /// Works like appendToWriteLog(). Other hosts may see the record only after close(), or the end of the
+    /// process.
     bool append(const Store& store, const WriteRecord& record);
     void close();
-    /// The program opens, closes or replaces this descriptor.
+    /// Call it when the program opens, closes or replaces this descriptor.
     void makeWayFor(int fd);
 
   private:
@@ -25,7 +27,8 @@ class KeptWriteLog {
     static constexpr int kUndecided = 0;
     static constexpr int kNever = -1;
     std::atomic<int> m_number = kUndecided;
-    std::atomic<bool> m_busy = false; ///< another thread or a signal handler then opens the log for itself
+    /// While it is set, another thread or a signal handler opens the log for itself.
+    std::atomic<bool> m_busy = false;
 };
 
 } // namespace stopline::files

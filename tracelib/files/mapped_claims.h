@@ -8,9 +8,10 @@
 
 namespace stopline::files {
 
-/// The part of a regular file that has no space on the disk yet.
+/// Returns the part of a regular file that has no space on the disk yet.
 [[nodiscard]] std::uint64_t holesOf(const sys::Status& file);
 
+/// A view of that list. It has no state of its own, and the store must outlive it.
 class MappedClaims {
   public:
     explicit MappedClaims(const Store& store) : m_store(store) {}
@@ -18,8 +19,8 @@ class MappedClaims {
     /// Lists an open file, and returns the key for remove().
     [[nodiscard]] std::uint64_t add(int fd) const;
     void remove(std::uint64_t key) const;
-    /// The holes of the listed files on a file system of this capacity. A file that could never
-    /// fit there is meant to stay sparse, and does not count.
+    /// Returns the holes of the listed files on a file system of this capacity. A file that could never fit
+    /// there is meant to stay sparse, and does not count.
     [[nodiscard]] std::uint64_t bytesOn(dev_t device, std::uint64_t capacity) const;
 
   private:

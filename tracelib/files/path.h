@@ -130,7 +130,7 @@ inline std::string_view nameOf(std::string_view path) {
     return path;
 }
 
-/// True for `directory` itself and for everything below it. Nothing is within "" or "/".
+/// Returns true for `directory` itself and for everything below it. Nothing is within "" or "/".
 inline bool isWithin(std::string_view path, std::string_view directory) {
     return directory.size() > 1 && path.starts_with(directory) &&
            (path.size() == directory.size() || path[directory.size()] == '/');

@@ -17,18 +17,19 @@ inline constexpr std::string_view kReplaySuffix = ".stopline-replay";
 
 struct PublishReport {
     std::vector<std::string> warnings;
-    bool complete = true; ///< false: some contents exist only in the store, which must be kept
+    bool complete = true; ///< False means that some contents exist only in the store, which must be kept.
 };
 
-/// A real file is replaced or removed only if no write of the replay has failed and reasonToKeep() finds
-/// nothing. Each change is one rename, so an interruption leaves the old or the new version. Publishing may
-/// be repeated, and may run beside the job, whose private files hide the real ones. It covers the run and the
-/// host that the store's settings name.
+/// Makes one pass over a run's private files. An instance exists only during publish(). A real file is
+/// replaced or removed only if no write of the replay has failed and reasonToKeep() finds nothing. Each
+/// change is one rename, so an interruption leaves the old or the new version. Publishing may be repeated,
+/// and may run beside the job, whose private files hide the real ones. It covers the run and the host that
+/// the store's settings name.
 class Publisher {
   public:
     enum class Pass : std::uint8_t {
-        Interim, ///< the job is alive: slow and doubtful cases wait
-        Exited,  ///< the program has ended, but the agents of other hosts may not have published yet
+        Interim, ///< The job is alive: slow and doubtful cases wait.
+        Exited,  ///< The program has ended, but the agents of other hosts may not have published yet.
         Final,
     };
     /// Acts as the run's Standing says.
@@ -39,9 +40,10 @@ class Publisher {
     struct Item {
         Path path;
         StorePath own;
-        FileState wanted; ///< of the private file
+        FileState wanted; ///< This is the state of the private file.
         FileState real;
-        FileState linked; ///< of the private file that was published by a hard link, if any
+        /// This is the state of the private file that was published by a hard link, if any.
+        FileState linked;
     };
 
     Publisher(const Store& store, Pass pass);
@@ -61,13 +63,13 @@ class Publisher {
     void revert(const Item& item);
     void keepBoth(const Item& item, std::string_view reason);
 
-    /// Empty if nothing is lost with the real file.
+    /// Returns why the real file must stay. The text is empty if nothing would be lost with it.
     std::string_view reasonToKeep(const Item& item);
-    /// The private file equals the real one or the original.
+    /// Returns true if the private file equals the real one or the original.
     [[nodiscard]] bool holdsNothingNew(const Item& item) const;
-    /// The real file also has a name that the job has never changed.
+    /// Returns true if the real file also has a name that the job has never changed.
     bool hasOutsideLinks(const Item& item);
-    /// False if the user has chosen the permissions of the real file.
+    /// Returns false if the user has chosen the permissions of the real file.
     bool takesReplaysMode(const Item& item);
     bool giveAttributes(const StagedFile& staged, const Item& item);
     void logAsOwn(FileState published, const Item& item) const;
@@ -83,9 +85,10 @@ class Publisher {
     Journal m_journal;
     Layer m_layer;
     bool m_final;
-    std::vector<std::string> m_changed; ///< sorted, so that a directory precedes its entries
+    std::vector<std::string> m_changed; ///< They are sorted, so that a directory precedes its entries.
     std::optional<Provenance> m_provenance;
-    std::map<std::uint64_t, std::int64_t> m_outsideLinks; ///< by inode; counted at the first use
+    /// The key is the inode. The links are counted at the first use.
+    std::map<std::uint64_t, std::int64_t> m_outsideLinks;
     PublishReport m_report;
 };
 

@@ -12,6 +12,7 @@ namespace stopline::files {
 
 /// Asks for Stopline's space on one file system, for as long as it exists. The caller repeats its operation
 /// after each step. The journal's copies go first, then the logs and histories, and last the journal itself.
+/// It lives on the stack of the failed operation.
 class RoomRequest {
   public:
     /// `journal` is the store of a first run, or null. A re-execution still needs its journal.

@@ -8,15 +8,16 @@ namespace stopline::files {
 inline constexpr const char* kDefaultAcl = "system.posix_acl_default";
 
 bool hasAcl(const char* path);
-/// Whether fopen creates files with these permissions.
+/// Returns whether fopen creates files with these permissions.
 bool isDefaultMode(std::uint32_t mode);
-/// Whether a process on this host has the file open for writing. False if the file system cannot tell.
+/// Returns whether a process on this host has the file open for writing. Returns false if the file system
+/// cannot tell.
 bool isOpenForWriting(const char* path);
-/// Whether both are regular files with the same first `bytes` bytes, or links with the same target.
+/// Returns whether both are regular files with the same first `bytes` bytes, or links with the same target.
 bool haveSameStart(const char* left, const char* right, std::uint64_t bytes);
 
 /// A new version of a file, in that file's directory. Its name hides it from the program's listings.
-/// Functions that fail set errno.
+/// Functions that fail set errno. The Publisher keeps it on its stack while it changes one file.
 class StagedFile {
   public:
     StagedFile(const Store& store, const Path& path);
@@ -36,7 +37,7 @@ class StagedFile {
     /// Takes the place of `path`. Fails with EBUSY unless that is still in the state `expected`, and nobody
     /// has it open for writing. The job itself may hold a file open that has the flag kLinked.
     bool replace(const char* path, const FileState& expected) const;
-    /// Removes `path` under the same condition. Nothing must be staged.
+    /// Removes `path` under the same condition. No file may be staged.
     bool remove(const char* path, const FileState& expected) const;
 
   private:

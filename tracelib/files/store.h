@@ -21,16 +21,18 @@
 
 namespace stopline::files {
 
-/// Holds Settings::encode() in the environment of a rank.
+/// This variable holds Settings::encode() in the environment of a rank.
 inline constexpr const char* kFilesVariable = "STOPLINE_FILES";
 inline constexpr std::string_view kStorePrefix = ".stopline-files-";
 inline constexpr std::uint64_t kDefaultCopyLimit = std::uint64_t{1} << 30U;
 
+/// Tells a process where the store is, and which execution the process belongs to.
 struct Settings {
-    std::uint64_t past = 0; ///< identifies a process forked from a checkpoint; 0 in a live job
-    std::uint64_t run = 0;  ///< 0 for the first run, which writes the real files; replays count from 1
+    /// This identifies a process that was forked from a checkpoint. It is 0 in a live job.
+    std::uint64_t past = 0;
+    std::uint64_t run = 0; ///< The first run has 0, and writes the real files. Replays count from 1.
     std::uint64_t copyLimit = kDefaultCopyLimit;
-    FixedText<HOST_NAME_MAX + 1> host; ///< empty on the debugger's host
+    FixedText<HOST_NAME_MAX + 1> host; ///< It is empty on the debugger's host.
     StorePath root;
 
     /// The numbers have a fixed width, because the size of the environment decides stack addresses.
@@ -48,19 +50,20 @@ enum class Problem : std::uint32_t {
     Unseen = 5
 };
 
+/// The state of a file at one moment, as the store's tables record it.
 struct FileState {
     enum Flag : std::uint32_t {
-        kDiscarded = 1, ///< the contents were destroyed unread, so a replay does not need them
-        kLinked = 2,    ///< the real file is a hard link to a replay's file
-        kArrived = 4,   ///< a replay found this version, which appeared after the first run had begun
+        kDiscarded = 1, ///< The contents were destroyed unread, so a replay does not need them.
+        kLinked = 2,    ///< The real file is a hard link to a replay's file.
+        kArrived = 4,   ///< A replay found this version, which appeared after the first run had begun.
     };
-    std::uint32_t mode = 0; ///< 0: the file does not exist
+    std::uint32_t mode = 0; ///< Zero means that the file does not exist.
     std::uint64_t size = 0;
     std::int64_t modifiedNs = 0;
     std::uint64_t inode = 0;
-    std::uint32_t flags = 0;  ///< Flag bits; in the table of problems, a Problem
-    std::uint32_t writer = 0; ///< the process that made the first change
-    std::uint32_t sample = 0; ///< sys::sampleHash(), or 0
+    std::uint32_t flags = 0;  ///< These are Flag bits. In the table of problems, the field holds a Problem.
+    std::uint32_t writer = 0; ///< This is the process that made the first change.
+    std::uint32_t sample = 0; ///< This is sys::sampleHash(), or 0.
 
     [[nodiscard]] static FileState of(const sys::Status& status);
     [[nodiscard]] static FileState of(const char* path);
@@ -77,9 +80,12 @@ struct FileState {
 using Name = FixedText<64>;
 
 inline constexpr std::string_view kDirectories = "directories";
-inline constexpr std::string_view kOriginals = "originals"; ///< state before the first change
-inline constexpr std::string_view kSaved = "saved";         ///< original contents, as regular files
-inline constexpr std::string_view kInputs = "inputs";       ///< state when first opened for reading
+/// This table has each file's state before its first change.
+inline constexpr std::string_view kOriginals = "originals";
+/// This table has the original contents, as regular files.
+inline constexpr std::string_view kSaved = "saved";
+/// This table has each file's state when it was first opened for reading.
+inline constexpr std::string_view kInputs = "inputs";
 inline constexpr std::string_view kProblems = "problems";
 /// A flag that is removed when an entry cannot be written. Removing works on a full disk.
 inline constexpr std::string_view kJournalComplete = "complete";
@@ -87,13 +93,13 @@ inline constexpr std::string_view kJournalComplete = "complete";
 /// How a replay relates to the run whose files are the real ones.
 enum class Standing : std::uint8_t {
     Behind,
-    Furthest, ///< its files replace the real ones
-    Repeats,  ///< it has repeated a finished run: its files are dropped
-    Differs,  ///< it has differed from a finished run, unasked: its files go beside the real ones
-    Kept,     ///< publishing has failed: its files stay in the store
+    Furthest, ///< Its files replace the real ones.
+    Repeats,  ///< It has repeated a finished run: its files are dropped.
+    Differs,  ///< It has differed from a finished run, unasked: its files go beside the real ones.
+    Kept,     ///< Publishing has failed: its files stay in the store.
 };
 
-/// The tables and flags of one execution.
+/// Names the tables and flags of one execution. It holds only the name, and does not access the disk.
 class Layer {
   public:
     static Layer ofRun(std::uint64_t run) { return Layer(Name("run-").hex(run)); }
@@ -130,6 +136,8 @@ class Layer {
     Name m_name;
 };
 
+/// Gives access to the tables and flags of a store. It holds only the settings, so it can be copied freely.
+/// StoreLease decides how long the directory exists.
 class Store {
   public:
     explicit Store(const Settings& settings) : m_settings(settings) {}
@@ -143,16 +151,16 @@ class Store {
     [[nodiscard]] StorePath at(std::string_view name) const {
         return StorePath(m_settings.root).descend(name);
     }
-    /// The directory of a table that holds the entries of the files in `directory`.
+    /// Returns the directory of a table that holds the entries of the files in `directory`.
     [[nodiscard]] StorePath bucket(std::string_view table, std::string_view directory) const;
     [[nodiscard]] StorePath entry(std::string_view table, std::string_view path) const {
         return bucket(table, parentOf(path)).descend(nameOf(path));
     }
     /// Creates the directories that entry() lies in.
     bool prepare(std::string_view table, std::string_view path) const;
-    /// An unused name in the store.
+    /// Returns an unused name in the store.
     [[nodiscard]] StorePath temporary() const;
-    /// The lock file that keeps several ranks from copying `path` at once.
+    /// Returns the lock file that keeps several ranks from copying `path` at once.
     [[nodiscard]] StorePath lockFor(std::string_view path) const {
         return at(Name("lock-").hex(hashOf(path) % 61));
     }
@@ -193,7 +201,7 @@ class Store {
         });
     }
 
-    /// This host's name for directories that each host has of its own, otherwise empty.
+    /// Returns this host's name for directories that each host has of its own, otherwise empty.
     [[nodiscard]] std::string_view hostOf(std::string_view directory) const;
 
   private:

@@ -10,6 +10,7 @@ namespace stopline::files {
 /// The agent's option, followed by the store's path, that makes it call StoreLease::recoverWhenUnused().
 inline constexpr const char* kRecoverOption = "--recover-store";
 
+/// Owns the keeper process. The StoreLease that has started the keeper owns this object.
 class StoreKeeper {
   public:
     /// Without a keeper, as at a limit of processes, the next job in the directory finishes the store.
@@ -21,7 +22,7 @@ class StoreKeeper {
 
   private:
     pid_t m_pid = -1;
-    int m_lifeline = -1; ///< a pipe to the keeper, which closes when this process dies
+    int m_lifeline = -1; ///< This is a pipe to the keeper, which closes when this process dies.
 };
 
 } // namespace stopline::files

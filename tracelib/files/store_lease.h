@@ -10,6 +10,7 @@
 
 namespace stopline::files {
 
+/// One process's hold on a store. It keeps a lock on the store until it is destroyed.
 class StoreLease {
   public:
     /// Creates a store in `directory`. Returns null and sets errno on failure.
@@ -30,11 +31,11 @@ class StoreLease {
     [[nodiscard]] const Settings& settings() const { return m_store.settings(); }
     /// Lets the program `agent` finish the store if this process is killed.
     void startKeeper(const std::string& agent) { m_keeper.emplace(agent, settings().root.c_str()); }
-    /// The store as one run sees it.
+    /// Returns the store as one run sees it.
     [[nodiscard]] Store ofRun(std::uint64_t run) const;
     /// Creates the layer of a run. Returns false and sets errno on failure.
     [[nodiscard]] bool beginRun(std::uint64_t run) const;
-    /// For a store whose replays never publish. Call it before the first run.
+    /// Turns the write log off, for a store whose replays never publish. Call it before the first run.
     void disableWriteLog() const { sys::erase(m_store.at(kWriteLogs).c_str()); }
     /// Returns false if the run has ended.
     bool setStanding(std::uint64_t run, Standing standing) const;
@@ -49,7 +50,7 @@ class StoreLease {
 
     Store m_store;
     sys::File m_lock;
-    bool m_alone; ///< holds the lock exclusively, so no leaving agent can take over
+    bool m_alone; ///< The lock is held exclusively, so no leaving agent can take over.
     bool m_creator = false;
     std::optional<StoreKeeper> m_keeper;
 };

@@ -64,14 +64,15 @@ inline std::int64_t nanoseconds(const timespec& time) {
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U) + time.tv_nsec;
 }
 
-/// False if growing a file to this size would raise SIGXFSZ. That also holds for files in memory.
+/// Returns false if growing a file to this size would raise SIGXFSZ. That also holds for files in memory.
 inline bool fitsSizeLimit(std::uint64_t bytes) {
     rlimit limit{};
     syscall(SYS_getrlimit, RLIMIT_FSIZE, &limit);
     return bytes <= limit.rlim_cur;
 }
 
-/// Keeps the thread's signal handlers from running, except those of its own faults.
+/// Keeps the thread's signal handlers from running, except those of its own faults. The destructor restores
+/// the previous mask.
 class DeferredSignals {
   public:
     DeferredSignals() {
@@ -89,7 +90,7 @@ class DeferredSignals {
     std::uint64_t m_before = 0;
 };
 
-/// An open file descriptor. Closing it keeps errno.
+/// Owns an open file descriptor. Closing it keeps errno.
 class File {
   public:
     File(const char* path, int flags, mode_t mode = 0600)
@@ -147,7 +148,7 @@ void forEachEntry(const char* directory, Visit visit) {
     }
 }
 
-/// The same without "." and "..".
+/// Does the same without "." and "..".
 template <typename Visit>
 void forEachName(const char* directory, Visit visit) {
     forEachEntry(directory, [&](const char* name) {
@@ -157,14 +158,14 @@ void forEachName(const char* directory, Visit visit) {
     });
 }
 
-/// "/proc/self/fd/N".
+/// Returns "/proc/self/fd/N".
 FixedText<32> descriptorLink(int fd);
 /// Copies the first `bytes` bytes into an empty file, by reflink where possible. The offset of `from` stays.
 /// It raises no SIGXFSZ.
 bool copyBytes(int from, int to, std::uint64_t bytes);
 /// Sets the permissions and the modification time.
 void setAttributes(int fd, mode_t mode, std::int64_t modifiedNs);
-/// A hash of the first and last block of the first `bytes` bytes; 0 if they cannot be read.
+/// Returns a hash of the first and last block of the first `bytes` bytes, or 0 if they cannot be read.
 std::uint32_t sampleHash(int fd, std::uint64_t bytes);
 /// Removes a part of the store. It never follows a symbolic link.
 void eraseTree(const StorePath& path);

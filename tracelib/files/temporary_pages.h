@@ -9,7 +9,7 @@
 
 namespace stopline::files {
 
-/// Zeroed memory straight from the kernel. Signal handlers may use it.
+/// Owns zeroed memory that comes straight from the kernel. Signal handlers may use it.
 class TemporaryPages {
   public:
     TemporaryPages() = default;
@@ -22,7 +22,7 @@ class TemporaryPages {
     TemporaryPages(const TemporaryPages&) = delete;
     TemporaryPages& operator=(const TemporaryPages&) = delete;
 
-    /// For an object that has no memory yet. Returns false and sets errno on failure.
+    /// The object must have no memory yet. Returns false and sets errno on failure.
     bool map(std::size_t bytes) {
         const long address = syscall(SYS_mmap, nullptr, bytes, long{PROT_READ | PROT_WRITE},
                                      long{MAP_PRIVATE | MAP_ANONYMOUS}, -1L, 0L);
@@ -30,7 +30,7 @@ class TemporaryPages {
         m_bytes = bytes;
         return m_data != nullptr;
     }
-    /// Null without memory.
+    /// Returns null without memory.
     [[nodiscard]] char* data() const { return m_data; }
 
   private:
