@@ -20,7 +20,7 @@ inline constexpr const char* kUnhandledFile = "unhandled";
 /// Stopline's own loader variables, each ended by a null byte. It starts with these, whatever the command has
 /// set.
 inline constexpr const char* kLoaderFile = "loader";
-/// Removed when a job runs without a number. That works on a full disk too.
+/// This file is removed when a job runs without a number. That works on a full disk too.
 inline constexpr const char* kAllCountedFile = "all-counted";
 /// NUMBER.claim exists for each job. If Stopline could not start, it has the job's words, each ended by a
 /// null byte.

@@ -6,7 +6,7 @@
 
 namespace stopline {
 
-/// It lies beside the copy of the program.
+/// The folder lies beside the copy of the program.
 inline constexpr std::string_view kInstalledCopiesFolder = "/stopline-installed/";
 
 } // namespace stopline

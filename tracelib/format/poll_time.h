@@ -15,7 +15,7 @@ inline constexpr std::int32_t kMostlyWorkMode = 4;
 
 inline constexpr std::int32_t kLargestPollMode = 128;
 
-/// 2^(-1/4) of a time. Arithmetic on reals would change the program's exception flags.
+/// Multiplies a time by 2^(-1/4). Arithmetic on reals would change the program's exception flags.
 [[nodiscard]] constexpr TimeNs shrunkByOneMode(TimeNs time) {
     return time / 1024 * 861 + time % 1024 * 861 / 1024;
 }
@@ -29,7 +29,7 @@ inline constexpr std::int32_t kLargestPollMode = 128;
     return mode;
 }
 
-/// Within 9%.
+/// Returns the part of a poll's length that was spent in MPI, to within 9%.
 [[nodiscard]] constexpr TimeNs timeInsidePoll(TimeNs length, std::int32_t mode) {
     for (std::int32_t step = 0; step < mode && step < kLargestPollMode; ++step) {
         length = shrunkByOneMode(length);

@@ -14,14 +14,14 @@
 
 namespace stopline::trace {
 
-/// Numbered as in proc(5). Times are in clock ticks.
+/// The fields are numbered as in proc(5). Times are in clock ticks.
 enum class StatField {
     State = 3,
     Parent = 4,
     Flags = 9,
     UserTime = 14,
     SystemTime = 15,
-    StartTime = 22, ///< since the host's start
+    StartTime = 22, ///< It counts from the host's start.
     CodeBegin = 26,
     CodeEnd = 27,
     StackBegin = 28,
@@ -36,14 +36,15 @@ enum class StatField {
     ExitStatus = 52,
 };
 
-/// The text may be cut off anywhere after the name. It is empty for a process that has gone.
+/// Parses one reading of the file. The text may be cut off anywhere after the name. It is empty for a process
+/// that has gone.
 template <typename Text>
 class BasicProcessStat {
   public:
     explicit BasicProcessStat(Text text) : m_text(std::move(text)) {}
 
     [[nodiscard]] bool exists() const { return !word(StatField::State).empty(); }
-    /// The kernel's letter; 'X' (dead) for a process that has gone.
+    /// Returns the kernel's letter for the state, or 'X' (dead) for a process that has gone.
     [[nodiscard]] char state() const { return exists() ? word(StatField::State).front() : 'X'; }
     [[nodiscard]] bool hasEnded() const {
         const char letter = state();
@@ -59,7 +60,7 @@ class BasicProcessStat {
         return {m_text.data() + opening + 1, closing - opening - 1};
     }
 
-    /// Nothing if the field is missing, cut off, or not an unsigned number.
+    /// Returns nothing if the field is missing, cut off, or not an unsigned number.
     [[nodiscard]] std::optional<std::uint64_t> find(StatField field) const {
         const std::string_view digits = word(field);
         std::uint64_t value = 0;
@@ -70,7 +71,7 @@ class BasicProcessStat {
         return value;
     }
     [[nodiscard]] std::uint64_t numberOrZero(StatField field) const { return find(field).value_or(0); }
-    /// 0 for a process that has gone.
+    /// Returns 0 for a process that has gone.
     [[nodiscard]] pid_t parent() const { return static_cast<pid_t>(numberOrZero(StatField::Parent)); }
 
   private:
@@ -93,11 +94,12 @@ class BasicProcessStat {
     Text m_text;
 };
 
-/// For the preload library, which reads the file with its own system calls. It neither allocates nor throws.
+/// The preload library uses this form, because it reads the file with its own system calls. It neither
+/// allocates nor throws.
 using ProcessStatView = BasicProcessStat<std::string_view>;
 using ProcessStat = BasicProcessStat<std::string>;
 
-/// `folder` is that of a process or a thread, such as "/proc/self".
+/// Reads the file in the `folder` of a process or a thread, such as "/proc/self".
 [[nodiscard]] inline ProcessStat statInFolder(const std::string& folder) {
     char text[2048]; // 52 numbers of 20 digits and the name fit, and the kernel delivers them in one read
     ssize_t size = 0;
@@ -112,7 +114,7 @@ using ProcessStat = BasicProcessStat<std::string>;
     return statInFolder("/proc/" + std::to_string(pid));
 }
 
-/// Its times are those of the thread alone.
+/// The times in the result are those of the thread alone.
 [[nodiscard]] inline ProcessStat statOfThread(pid_t thread) {
     const std::string id = std::to_string(thread);
     return statInFolder("/proc/" + id + "/task/" + id);

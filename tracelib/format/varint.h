@@ -19,7 +19,7 @@ void appendVarint(Bytes& out, std::uint64_t value) {
     writeVarint(value, [&out](std::uint8_t byte) { out.push_back(typename Bytes::value_type(byte)); });
 }
 
-/// Checks no bounds, so it is only for bytes that this process wrote.
+/// Reads one number and advances `in`. It checks no bounds, so it is only for bytes that this process wrote.
 [[gnu::always_inline]] inline std::uint64_t takeVarint(const std::uint8_t*& in) {
     std::uint64_t value = 0;
     for (unsigned shift = 0;; shift += 7) {

@@ -13,7 +13,8 @@ inline constexpr const char* kAllocatorNames[] = {"malloc",         "calloc",   
                                                   "posix_memalign", "aligned_alloc", "memalign"};
 
 struct BlockWatch {
-    static constexpr std::uint64_t kReleased = UINT64_MAX; ///< in place of a size
+    /// In place of a size, this value marks a release.
+    static constexpr std::uint64_t kReleased = UINT64_MAX;
     static constexpr unsigned kSlotBits = 16;
     /// L stores a key in one of these words after each allocation and before each release. A watchpoint on
     /// its slot leads to that call in every probe, and stops at few others. Only probes map them.
@@ -21,13 +22,14 @@ struct BlockWatch {
 
     /// The last allocation that has covered an address.
     struct Record {
-        std::uint64_t address; // S: 0: nothing is recorded
-        std::uint64_t count;   // L: of such allocations. L also writes the rest.
+        std::uint64_t address; // S: The address to watch. Zero means that nothing is recorded.
+        std::uint64_t count;   // L: The number of such allocations. L also writes the remaining fields.
         std::uint64_t begin;
         std::uint64_t bytes;
-        std::uint64_t old; ///< the argument of realloc
+        std::uint64_t old; ///< This is the argument of realloc.
         Allocator allocator;
-        std::uint64_t nearestRelease; ///< the highest pointer up to `address` that was released since then
+        /// This is the highest pointer up to `address` that was released since then.
+        std::uint64_t nearestRelease;
     };
 
     [[nodiscard]] static constexpr std::uint64_t keyOf(std::uint64_t begin, std::uint64_t bytes) {

@@ -15,7 +15,7 @@
 namespace stopline::trace {
 
 struct ProcessDescriptor {
-    /// In place of a descriptor: the process's executable.
+    /// In place of a descriptor, this stands for the process's executable.
     static constexpr std::int32_t kExecutable = -1;
 
     std::int32_t pid = 0;
@@ -26,7 +26,7 @@ struct ProcessDescriptor {
 
 struct DescriptorRequest {
     ProcessDescriptor file;
-    std::int32_t flags = 0; ///< of open
+    std::int32_t flags = 0; ///< These are the flags for open().
 };
 
 /// Parses "/proc/PID/fd/N". The pid may follow several slashes.
@@ -59,7 +59,8 @@ struct DescriptorRequest {
     return address;
 }
 
-/// One byte, and the descriptor as ancillary data unless the agent refuses.
+/// One byte, and the descriptor as ancillary data unless the agent refuses. It points into itself, and so
+/// cannot be copied.
 struct DescriptorReply {
     DescriptorReply() {
         message.msg_iov = &part;

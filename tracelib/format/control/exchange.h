@@ -20,12 +20,12 @@ struct MessageName {
 };
 
 struct alignas(64) MessageBlock {
-    std::uint64_t next; ///< the offset of a block; 0: none
+    std::uint64_t next; ///< This is the offset of the next block, or 0.
     MessageName name;
     std::uint64_t bytes;
     std::int32_t owner;
-    std::uint32_t sizeClass; ///< the block has 2^sizeClass bytes
-    bool isRefusal;          ///< it stands for a message that is to be dropped when it arrives
+    std::uint32_t sizeClass; ///< The block has 2^sizeClass bytes.
+    bool isRefusal;          ///< It stands for a message that is to be dropped when it arrives.
 
     [[nodiscard]] std::byte* data() { return reinterpret_cast<std::byte*>(this + 1); }
 };
@@ -36,33 +36,36 @@ struct alignas(64) Mailbox {
 
     std::atomic<std::uint64_t> arrivals;
     std::atomic<std::uint64_t> returns;
-    std::atomic<std::uint64_t> unconsumedBytes; ///< of the messages that this rank has sent
+    /// This is the size of the unconsumed messages that this rank has sent.
+    std::atomic<std::uint64_t> unconsumedBytes;
     std::atomic<Activity> activity;
-    std::atomic<std::uint32_t> bell; ///< futex word; it grows with each arrival
+    std::atomic<std::uint32_t> bell; ///< This futex word grows with each arrival.
 
-    // The rank's agent tells its group.
+    // The rank's agent publishes these to its group.
     alignas(64) std::atomic<std::uint64_t> doneCalls;
     std::atomic<std::uint64_t> wantedCalls;
-    std::atomic<std::uint32_t> hasFinished; ///< 1: a saved rank has reached the end of the wanted time
+    /// It is 1 once a saved rank has reached the end of the wanted time.
+    std::atomic<std::uint32_t> hasFinished;
 
     // Only the rank's replay uses the rest, or its agent while no replay runs.
     MessageName awaited;
     std::uint64_t comparedMessages;
     std::uint64_t sentHashes;
-    std::uint64_t wrongReductionEvent; ///< the first contribution that differs; 0: none
+    std::uint64_t wrongReductionEvent; ///< This is the event of the first contribution that differs, or 0.
     std::uint64_t wrongReductionSite;
-    std::uint64_t freeBlocks[64]; ///< by their size class
+    std::uint64_t freeBlocks[64]; ///< They are indexed by their size class.
     std::uint64_t buckets[kBuckets];
 };
 
 struct alignas(64) ExchangeHeader {
     std::uint64_t bytes;
     std::int32_t ranks;
-    std::atomic<std::uint32_t> isOver; ///< 1: all replays are to end
+    std::atomic<std::uint32_t> isOver; ///< 1 means that all replays are to end.
     std::atomic<std::uint64_t> usedBytes;
 };
 
-/// A view of the memory for one rank.
+/// One rank's view of the memory, which it does not own. The rank's replay, its agent and a relay each make
+/// their own view.
 class Exchange {
   public:
     /// A sender with more than this lets the other ranks catch up.
@@ -71,7 +74,7 @@ class Exchange {
     constexpr Exchange() = default;
     Exchange(void* memory, std::int32_t rank) : m_memory(static_cast<std::byte*>(memory)), m_rank(rank) {}
 
-    /// Of the header and the mailboxes.
+    /// Returns the size of the header and the mailboxes.
     [[nodiscard]] static constexpr std::uint64_t fixedBytes(std::int32_t ranks) {
         return sizeof(ExchangeHeader) + std::uint64_t(ranks) * sizeof(Mailbox);
     }
@@ -85,19 +88,19 @@ class Exchange {
     }
     [[nodiscard]] Mailbox& own() const { return mailbox(m_rank); }
 
-    /// Null if the memory is used up.
+    /// Returns null if the memory is used up.
     [[nodiscard]] MessageBlock* allocate(const MessageName& name, std::uint64_t bytes) const;
     /// Returns true if the receiver may be waiting on its bell.
     [[nodiscard]] bool post(MessageBlock& block, std::int32_t receiver) const;
 
     /// Files the arrivals.
     void collect() const;
-    /// Null if the message has not arrived. release() must follow.
+    /// Returns null if the message has not arrived. release() must follow.
     [[nodiscard]] MessageBlock* take(const MessageName& name) const;
     void release(MessageBlock& block) const;
-    /// Drops a message, now or when it arrives. False if the memory is used up.
+    /// Drops a message, now or when it arrives. Returns false if the memory is used up.
     [[nodiscard]] bool refuse(const MessageName& name) const;
-    /// For a relay, which stands in for a rank of another group. Pass each block to release().
+    /// Use it for a relay, which stands in for a rank of another group. Pass each block to release().
     template <typename Visit>
     void takeArrivals(Visit visit) const {
         for (MessageBlock* block = blockAt(own().arrivals.exchange(0)); block != nullptr;) {
@@ -106,10 +109,10 @@ class Exchange {
             visit(taken);
         }
     }
-    /// For a closed mailbox. Repeat it, because a sender may not have seen that yet.
+    /// Use it for a closed mailbox. Repeat it, because a sender may not have seen that yet.
     void dropAll() const;
 
-    /// False if the rank is throttled, waits for a message that has not been sent, or sends no more.
+    /// Returns false if the rank is throttled, waits for a message that has not been sent, or sends no more.
     [[nodiscard]] bool advances(std::int32_t rank) const;
     [[nodiscard]] bool othersAdvance() const;
 

@@ -11,14 +11,14 @@
 namespace stopline::trace {
 
 inline constexpr const char* kLacksAssignment = "may have passed the place of your assignment without it";
-/// A printf format for the line.
+/// This is a printf format, which takes the line.
 inline constexpr char kOtherOutput[] = "prints \"%.*s\", which the live run did not print";
 
-/// Where the user has changed the live process. Written by the library.
+/// Where the user has changed the live process. The library writes it.
 struct AssignmentTable {
-    static constexpr std::uint32_t kEntries = 1024; ///< the last one stands for all later assignments
+    static constexpr std::uint32_t kEntries = 1024; ///< The last one stands for all later assignments.
     struct Entry {
-        std::uint64_t calls; ///< completed before it
+        std::uint64_t calls; ///< This many calls were completed before the assignment.
         bool inCall;
     };
     std::atomic<std::uint32_t> count;
@@ -30,23 +30,24 @@ struct LiveOutput {
     static constexpr std::size_t kStreams = 2;
     static constexpr std::size_t kMostBytes = std::size_t{16} << 20;
     struct Stream {
-        std::int32_t descriptor; // A: of the copy; 0: none
-        std::uint64_t device;    // A: of the rank's end of the pipe or terminal, as the next one
+        std::int32_t descriptor; // A: The descriptor of the copy, or 0 if there is none.
+        std::uint64_t device;    // A: The device and the inode of the rank's end of the pipe or terminal.
         std::uint64_t inode;
         std::atomic<std::uint64_t> length; // A
     };
     Stream streams[kStreams];
-    std::atomic<std::uint64_t> throughCall; // A: the copies have all that was printed before this call
-    std::uint64_t stdoutAddress;            // L: of libc's FILE
+    std::atomic<std::uint64_t> throughCall; // A: The copies have all that was printed before this call.
+    std::uint64_t stdoutAddress;            // L: The address of libc's FILE for stdout.
 };
 
 /// How far one stream of a replay has been compared.
 struct OutputCursor {
     static constexpr std::size_t kChunkBytes = 4096;
     static constexpr std::size_t kQuotedBytes = 80;
-    std::uint64_t inode = 0; ///< of the file that receives the stream; 0: it is not compared
+    /// This is the inode of the file that receives the stream, or 0 if the stream is not compared.
+    std::uint64_t inode = 0;
     std::uint64_t compared = 0;
-    std::uint64_t inLive = 0; ///< the end of the last match
+    std::uint64_t inLive = 0; ///< This is the end of the last match.
 
     /// Looks for each complete line of `chunk`, the next output of the replay, among the line ends of `live`,
     /// and returns the start of the first one that is missing. A checkpoint can lie in the middle of a line,

@@ -13,10 +13,10 @@ enum class LibraryPart : std::uint8_t { None, Tracing, DataLog, Checks, SentHash
 
 /// Reports a fault inside the library. Recordings store the text, and are searched for it.
 struct FaultWords {
-    const char* text; ///< completes "Rank N ..."
+    const char* text; ///< It completes "Rank N ...".
     const char* remedy;
 };
-/// By LibraryPart.
+/// The entries are indexed by LibraryPart.
 inline constexpr std::array<FaultWords, 5> kFaultWords{{
     {"", ""},
     {"crashed inside Stopline's tracing library, not in the program.",
@@ -33,10 +33,12 @@ struct LibraryNotices {
     /// Keeps stray writes of the program from counting as a notice.
     static constexpr std::uint32_t kRaised = 0x4e4f'5400;
 
-    std::atomic<std::uint32_t> deviceMemory; ///< kRaised: MPI got a buffer that the processor cannot read
-    std::atomic<std::uint32_t> fault;        ///< kRaised plus a LibraryPart
+    /// It is kRaised if MPI got a buffer that the processor cannot read.
+    std::atomic<std::uint32_t> deviceMemory;
+    std::atomic<std::uint32_t> fault; ///< This is kRaised plus a LibraryPart.
 
-    static constexpr std::size_t kOffset = kHeaderBytes - 16; ///< before kDataDescriptorOffset
+    /// The notices lie before kDataDescriptorOffset.
+    static constexpr std::size_t kOffset = kHeaderBytes - 16;
     static LibraryNotices& of(MappingHeader& header) {
         return *reinterpret_cast<LibraryNotices*>(reinterpret_cast<std::byte*>(&header) + kOffset);
     }

@@ -21,7 +21,7 @@ struct ChunkSet {
     [[nodiscard]] static ChunkSet smallOf(StreamRing& ring) {
         return {ring.chunks, reinterpret_cast<std::byte*>(ring.data), StreamRing::kChunkBytes};
     }
-    /// A stream's part of `count` large chunks, with the index of its first one.
+    /// Returns a stream's part of `count` large chunks, with the index of its first one.
     [[nodiscard]] static constexpr std::pair<std::size_t, std::size_t> largeRange(std::size_t stream,
                                                                                   std::size_t count) {
         constexpr std::size_t kForCalls = LargeChunks::kFewest / 2;
@@ -34,7 +34,7 @@ struct ChunkSet {
     [[nodiscard]] std::byte* addressOf(const StreamRing::Chunk& chunk, std::uint64_t position) const {
         return data + static_cast<std::size_t>(&chunk - chunks.data()) * chunkBytes + position % chunkBytes;
     }
-    /// From this position to the end of its chunk.
+    /// Returns the number of bytes from this position to the end of its chunk.
     [[nodiscard]] std::size_t roomAt(std::uint64_t position) const {
         return chunkBytes - position % chunkBytes;
     }

@@ -12,8 +12,8 @@ enum class MpiFamily : std::uint8_t { Unknown, OpenMpi, Mpich, StandardAbi };
 /// Names the module for a script or an interpreter: openmpi, openmpi5, mpich or abi.
 inline constexpr const char* kMpiVariable = "STOPLINE_MPI";
 
-/// For a library that defines PMPI_Init. `defines(name)` looks a symbol up in it. Vendors rename the file,
-/// except that of the standard ABI.
+/// Returns the family of a library that defines PMPI_Init. `defines(name)` looks a symbol up in it. Vendors
+/// rename the file, except that of the standard ABI.
 template <typename Defines>
 [[nodiscard]] MpiFamily familyOf(std::string_view path, Defines defines) {
     path.remove_prefix(path.rfind('/') + 1); // substr() can throw, and the module has no C++ runtime
@@ -28,7 +28,7 @@ template <typename Defines>
     return defines("MPIR_Dup_fn") ? MpiFamily::Mpich : MpiFamily::Unknown;
 }
 
-/// As in the module's file name. Empty for an unknown MPI.
+/// Returns the family as the module's file name has it. The text is empty for an unknown MPI.
 [[nodiscard]] constexpr const char* moduleNameOf(MpiFamily family) {
     switch (family) {
     case MpiFamily::OpenMpi:

@@ -6,17 +6,18 @@
 
 namespace stopline::trace::varied {
 
-/// A symbolic link beside the copy. MPI_File_open keeps the old contents, which are zeros in the copy.
+/// This names a symbolic link beside the copy. MPI_File_open keeps the old contents, which are zeros in the
+/// copy.
 inline constexpr const char* kOverlaySuffix = ".overlay";
-/// A file beside the copy, with the rank's writes before its first MPI_File_open.
+/// This names a file beside the copy, with the rank's writes before its first MPI_File_open.
 inline constexpr const char* kEarlierSuffix = ".earlier";
-/// Another one, with a FileStep for each call.
+/// This names another such file, with a FileStep for each call.
 inline constexpr const char* kStepsSuffix = ".steps";
 
 struct FileStep {
     enum class Kind : std::int64_t {
         Write,
-        Epoch, ///< a collective open or sync, which orders the writes of different ranks
+        Epoch, ///< This is a collective open or sync, which orders the writes of different ranks.
         OpenAlone,
     };
     Kind kind = Kind::Write;

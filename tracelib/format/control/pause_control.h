@@ -16,12 +16,15 @@ struct ProgramTimer {
 
     std::atomic<std::uint64_t> key; ///< see keyOf(); 0 if the slot is free
     std::atomic<TimeNs> armedNs;
-    std::atomic<TimeNs> lengthNs;   ///< until its first expiry; 0 if it does not limit a pause
-    std::atomic<TimeNs> intervalNs; ///< 0 if it expires once
-    std::atomic<TimeNs> endedNs;    ///< 0 while it is armed
-    std::atomic<TimeNs> neededNs;   ///< how long the program has recently taken to cancel or restart it
+    /// This is the time until its first expiry, or 0 if it does not limit a pause.
+    std::atomic<TimeNs> lengthNs;
+    std::atomic<TimeNs> intervalNs; ///< It is 0 if it expires once.
+    std::atomic<TimeNs> endedNs;    ///< It is 0 while it is armed.
+    /// This is how long the program has recently taken to cancel or restart it.
+    std::atomic<TimeNs> neededNs;
     std::atomic<std::int32_t> signal;
-    std::atomic<std::uint32_t> isExempt; ///< 1: it counts processor time, or belongs to MPI or a profiler
+    /// 1 means that it counts processor time, or belongs to MPI or a profiler.
+    std::atomic<std::uint32_t> isExempt;
 
     /// `id` is the thread's id, the descriptor or the timer_t.
     [[nodiscard]] static constexpr std::uint64_t keyOf(TimerKind kind, std::uint64_t id) {
@@ -45,7 +48,7 @@ struct TimerTable {
 struct LentRange {
     std::uint64_t begin;
     std::uint64_t end;
-    std::uint64_t mapping; ///< the address at which their mapping begins
+    std::uint64_t mapping; ///< This is the address at which their mapping begins.
 };
 
 struct ChangedRange {
@@ -59,25 +62,26 @@ enum class PauseEnd : std::uint32_t { None, Released, LongestPause, Signal, Time
 struct PauseControl {
     static constexpr std::uint32_t kChangedRanges = 256;
 
-    std::atomic<TimeNs> limitNs;              // A: the program's timers need the rank to go on by then
-    std::atomic<std::uint32_t> urgentSignals; // L: counts those that end a pause
-    std::atomic<PauseEnd> end;                // L: of the pause of HistoryControl::takenCut
-    std::atomic<std::int32_t> imagePid;       // L: the checkpoint's fork, whose memory is read
-    std::atomic<std::uint32_t> writtenCut;    // A: stored before the rank is released
-    std::uint64_t lentAddress;                // L: of LentRange entries in the rank's memory
+    std::atomic<TimeNs> limitNs;              // A: The program's timers need the rank to go on by then.
+    std::atomic<std::uint32_t> urgentSignals; // L: Counts those that end a pause.
+    std::atomic<PauseEnd> end;                // L: Why the pause of HistoryControl::takenCut has ended.
+    std::atomic<std::int32_t> imagePid;       // L: The checkpoint's fork, whose memory is read.
+    std::atomic<std::uint32_t> writtenCut;    // A: Stored before the rank is released.
+    std::uint64_t lentAddress;                // L: The address of the LentRange entries in the rank's memory.
     std::uint64_t lentCount;                  // L
     std::uint32_t changedCount;               // W
-    ChangedRange changed[kChangedRanges];     // W: lent pages that no longer have the contents of the image
+    ChangedRange changed[kChangedRanges];     // W: Lent pages that no longer have the contents of the image.
 };
 
 /// The live rank asks before a fork that needs room at once.
 struct RoomControl {
-    std::uint32_t commitIsLimited;       // A: 1: every fork needs room, because of vm.overcommit_memory=2
+    /// A: 1 means that every fork needs room, because of vm.overcommit_memory=2.
+    std::uint32_t commitIsLimited;
     std::uint32_t forks;                 // L
-    std::uint64_t copiedBytes;           // L: of shared memory, which the rank will copy
-    std::uint64_t reservedBytes;         // L: of address space for the copies
-    std::atomic<std::uint32_t> asked;    // L: counts the questions, and is stored after their fields
-    std::atomic<std::uint32_t> answered; // A: futex word, stored after `refusal`
+    std::uint64_t copiedBytes;           // L: The size of the shared memory that the rank will copy.
+    std::uint64_t reservedBytes;         // L: The address space that the copies need.
+    std::atomic<std::uint32_t> asked;    // L: Counts the questions, and is stored after their fields.
+    std::atomic<std::uint32_t> answered; // A: A futex word, stored after `refusal`.
     DataLimit refusal;                   // A
 };
 
@@ -85,7 +89,7 @@ struct RoomControl {
 struct ResidencyControl {
     static constexpr std::size_t kPages = std::size_t{1} << 16;
 
-    std::uint64_t systemCallEnd; // L: the address after a system call instruction; 0 in an older library
+    std::uint64_t systemCallEnd; // L: The address after a system call instruction; 0 in an older library.
     std::uint8_t pages[kPages];
 };
 

@@ -15,12 +15,12 @@ inline constexpr std::uint64_t kPythonControlMagic = 0x31'4e'4f'48'54'59'50; ///
 
 /// A call site with this bit is no address. A CheckRecord::Kind::Site gives its Python line.
 inline constexpr std::uint64_t kPythonSiteBit = std::uint64_t{1} << machine::kAddressBits;
-/// For a site of a job on this processor.
+/// Use it only for a site of a job on this processor.
 [[nodiscard]] constexpr bool isPythonSite(std::uint64_t site) {
     return site >> machine::kAddressBits == 1;
 }
-/// For a recorded site. The Python sites of x86-64 have bit 47, and so do most addresses of AArch64, whose
-/// Python sites have bit 48. So such a site is Python's if it lies in none of the rank's modules.
+/// Use it for a recorded site. The Python sites of x86-64 have bit 47, and so do most addresses of AArch64,
+/// whose Python sites have bit 48. So such a site is Python's if it lies in none of the rank's modules.
 [[nodiscard]] constexpr bool mayBePythonSite(std::uint64_t site) {
     return site >> 47U != 0 && site >> 49U == 0;
 }
@@ -29,16 +29,16 @@ inline constexpr std::uint64_t kPythonSiteBit = std::uint64_t{1} << machine::kAd
 struct PythonLayout {
     static constexpr std::uint64_t kNone = UINT64_MAX;
 
-    std::uint64_t minor;       ///< of the version 3.x
-    std::uint64_t threadFrame; ///< in a thread state, as the next one
+    std::uint64_t minor;       ///< This is the x of version 3.x.
+    std::uint64_t threadFrame; ///< `threadFrame` and `threadTracer` are offsets in a thread state.
     std::uint64_t threadTracer;
-    std::uint64_t cFrameFrame; ///< if `threadFrame` leads to a C frame
+    std::uint64_t cFrameFrame; ///< This applies if `threadFrame` leads to a C frame.
     std::uint64_t frameCode;
     std::uint64_t frameCaller;
-    std::uint64_t frameInstruction; ///< a pointer, or before 3.11 an index
+    std::uint64_t frameInstruction; ///< This is a pointer, or before 3.11 an index.
     std::uint64_t frameOwner;
     std::uint64_t frameVariables;
-    std::uint64_t codeFile; ///< the name follows it
+    std::uint64_t codeFile; ///< The name follows it.
     std::uint64_t codeFirstLine;
     std::uint64_t codeInstructions;
 
@@ -63,9 +63,10 @@ struct PythonLayout {
 
 /// Leads to a later execution of a line.
 struct PythonHop {
-    std::uint64_t line;        ///< a hash of its function and number
-    std::uint64_t visits;      ///< 0: unknown, so it is the first visit with the fingerprint
-    std::uint64_t fingerprint; ///< of the numbers in all frames
+    std::uint64_t line; ///< This is a hash of its function and number.
+    /// If it is 0, the number is unknown, and the hop ends at the first visit with the fingerprint.
+    std::uint64_t visits;
+    std::uint64_t fingerprint; ///< This is a hash of the numbers in all frames.
 };
 
 /// The rank's fixed-size form of a seek::PythonLine: the way from the return of an MPI call to a stop.
@@ -73,7 +74,7 @@ struct PythonHopBuffer {
     static constexpr std::size_t kMostHops = 256;
 
     std::uint64_t event;
-    std::uint64_t calls; ///< in the data log
+    std::uint64_t calls; ///< This is the number of calls in the data log.
     std::uint64_t length;
     PythonHop hops[kMostHops];
 };
@@ -84,25 +85,25 @@ struct PythonRule {
     enum class Outcome : std::uint64_t { None, Hit, Failed };
 
     std::int64_t id;            // D
-    std::uint64_t line;         // D: 0 if the entry is free; see also python_stops.h
+    std::uint64_t line;         // D: 0 if the entry is free; see also python_stops.h.
     Outcome outcome;            // L
-    char file[kTextBytes];      // D: absolute, or the end of a path
+    char file[kTextBytes];      // D: Absolute, or the end of a path.
     char condition[kTextBytes]; // D
     char message[kTextBytes];   // D
-    char text[kTextBytes];      // L: the formatted message, or why the condition has failed
+    char text[kTextBytes];      // L: The formatted message, or why the condition has failed.
 };
 
 enum class PythonStep : std::uint64_t {
     None,
-    Into, ///< to a line of any frame
-    Over, ///< to a line of one of `stepFrames`
+    Into, ///< The step ends at a line of any frame.
+    Over, ///< The step ends at a line of one of `stepFrames`.
 };
 
 /// A line's execution in a probe, which counts all lines of its main thread.
 struct PythonVisit {
     std::uint64_t calls;
-    std::uint64_t number; ///< since that call, from 1; 0: none
-    std::uint64_t line;   ///< as in PythonHop
+    std::uint64_t number; ///< Visits count from 1 since that call. Zero means that there is no visit.
+    std::uint64_t line;   ///< This is a hash, as in PythonHop.
 
     friend bool operator==(const PythonVisit&, const PythonVisit&) = default;
 };
@@ -115,24 +116,24 @@ struct PythonControl {
 
     std::uint64_t magic;
     // Functions of the library.
-    std::uint64_t stopFunction;     ///< is called at a line that stops, and in a probe at every line
-    std::uint64_t uncaughtFunction; ///< is called at an uncaught exception
-    std::uint64_t wakeFunction;     ///< D calls it after a change, unless `atLine` or `inCall` is set
-    std::uint64_t queryFunction;    ///< D calls it to replace the script in `query` by its reply
-    std::uint64_t returnTrap;       ///< a breakpoint instruction to which those calls return
+    std::uint64_t stopFunction;     ///< The rank calls it at a line that stops, and a probe at every line.
+    std::uint64_t uncaughtFunction; ///< The rank calls it at an uncaught exception.
+    std::uint64_t wakeFunction;     ///< D calls it after a change, unless `atLine` or `inCall` is set.
+    std::uint64_t queryFunction;    ///< D calls it to replace the script in `query` by its reply.
+    std::uint64_t returnTrap;       ///< This is a breakpoint instruction to which those calls return.
 
-    std::uint64_t generation; // D: incremented after each change
-    std::uint64_t atLine;     // L: the thread pointer of the thread in the stop function
-    std::uint64_t inCall;     // L: the main thread is in a traced MPI call
-    std::uint64_t uncaught;   // L: it is in the function for uncaught exceptions
-    std::uint64_t reached;    // L: why this line stops apart from rules, see python_stops.h
-    std::uint64_t hasRoute;   // L: `route` leads to this line
+    std::uint64_t generation; // D: Incremented after each change.
+    std::uint64_t atLine;     // L: The thread pointer of the thread in the stop function.
+    std::uint64_t inCall;     // L: The main thread is in a traced MPI call.
+    std::uint64_t uncaught;   // L: It is in the function for uncaught exceptions.
+    std::uint64_t reached;    // L: Why this line stops apart from rules, see python_stops.h.
+    std::uint64_t hasRoute;   // L: `route` leads to this line.
 
     PythonStep step;                           // D
-    std::uint64_t stepThread;                  // D: its thread pointer
-    std::uint64_t stepsInLibraries;            // D: the step can end in installed code too
-    std::uint64_t stepDepth;                   // D: the number of `stepFrames`
-    std::uint32_t stepFrames[kMostStepFrames]; // D: the first lines of their functions, outermost first
+    std::uint64_t stepThread;                  // D: Its thread pointer.
+    std::uint64_t stepsInLibraries;            // D: The step can end in installed code too.
+    std::uint64_t stepDepth;                   // D: The number of `stepFrames`.
+    std::uint32_t stepFrames[kMostStepFrames]; // D: The first lines of their functions, outermost first.
 
     PythonHopBuffer route;  // L
     PythonHopBuffer wanted; // D
@@ -142,12 +143,12 @@ struct PythonControl {
     // The rest is for the seeker.
     PythonLayout layout;
     std::uint64_t mainThreadState;
-    std::uint64_t markFunction;    ///< a probe calls it after every kLinesPerMark lines
-    std::uint64_t arrivalFunction; ///< this one at the end of the wanted route
-    std::uint64_t passedFunction;  ///< and this one when it has decided whether a line matches
+    std::uint64_t markFunction;    ///< A probe calls it after every kLinesPerMark lines.
+    std::uint64_t arrivalFunction; ///< A probe calls it at the end of the wanted route.
+    std::uint64_t passedFunction;  ///< A probe calls it when it has decided whether a line matches.
     PythonVisit current;
-    PythonVisit lastOfUser; ///< the last one outside installed code
-    PythonVisit match;      ///< the last one at which a rule held or the step would end
+    PythonVisit lastOfUser; ///< This is the last visit outside installed code.
+    PythonVisit match;      ///< This is the last visit at which a rule held or the step would end.
     std::int64_t matchedRule;
     // The current line, or that of the MPI call in progress.
     std::uint64_t line;

@@ -12,14 +12,16 @@ namespace stopline::trace {
 enum class PythonEvent : std::uint8_t {
 
     Line,
-    Leave, ///< by a return, a yield or an exception; also for the callees of wanted code
+    /// A frame is left by a return, a yield or an exception. The callees of wanted code report it too.
+    Leave,
     Raise,
     MpiCall,
 };
 
 /// It takes the place of PythonControl::query, which only gdb uses.
 struct PythonObservation {
-    static constexpr std::uint64_t kRequested = 0x00'45'56'52'45'53'42'00; ///< no text starts so
+    /// No text starts with these bytes.
+    static constexpr std::uint64_t kRequested = 0x00'45'56'52'45'53'42'00;
     static constexpr std::uint64_t kFailed = kRequested + 1;
     static constexpr std::uint64_t kRunning = kRequested + 2;
     static constexpr std::size_t kScriptBytes = 64 << 10;

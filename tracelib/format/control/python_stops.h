@@ -13,10 +13,10 @@ inline constexpr std::uint32_t kPythonFromStart = 64;
 /// The user has a Python breakpoint, so an interpreter that is linked into the program is debugged too.
 inline constexpr std::uint32_t kEmbeddedPython = 1U << 12;
 
-// Values of PythonRule::line. The rule's `file` is then a name.
-/// The user's code gets an exception of that class.
+// These are special values of PythonRule::line. The rule's `file` is then a name.
+/// The rule stops where the user's code gets an exception of that class.
 inline constexpr std::uint64_t kPythonRaiseRule = std::uint64_t{1} << 32;
-/// The first line of each function of the user with that name.
+/// The rule stops at the first line of each function of the user with that name.
 inline constexpr std::uint64_t kPythonFunctionRule = kPythonRaiseRule + 1;
 
 /// The id of the seeker's rule for `values` and `when`. A probe calls PythonControl::arrivalFunction at each
@@ -28,7 +28,7 @@ inline constexpr char kPythonSurveyValue = '\1';
 inline constexpr char kPythonSurveyTruth = '\2';
 
 // Bits of PythonControl::reached.
-inline constexpr std::uint64_t kReachedGoal = 1;           ///< a step or the wanted route has ended
-inline constexpr std::uint64_t kReachedBreakpointCall = 2; ///< the program has called breakpoint()
+inline constexpr std::uint64_t kReachedGoal = 1;           ///< A step or the wanted route has ended.
+inline constexpr std::uint64_t kReachedBreakpointCall = 2; ///< The program has called breakpoint().
 
 } // namespace stopline::trace

@@ -7,11 +7,12 @@
 namespace stopline::trace {
 
 struct RecentControl {
-    std::uint32_t isOn; // A: 1: a full log forces no checkpoint
-    /// A: 1: it has no checkpoint or shadow, so the log may pause until the next checkpoint. L resets it.
+    std::uint32_t isOn; // A: 1 means that a full log forces no checkpoint.
+    /// A: 1 if the rank has no checkpoint or shadow, so the log may pause until the next checkpoint. L resets
+    /// it.
     std::atomic<std::uint32_t> logIsUnused;
-    std::uint64_t readingBytes;           // A: the value log takes no readings beyond this length
-    std::int32_t contributionsDescriptor; // A: of the ContributionRings; 0: none
+    std::uint64_t readingBytes;           // A: The value log takes no readings beyond this length.
+    std::int32_t contributionsDescriptor; // A: The descriptor of the ContributionRings, or 0.
 };
 
 } // namespace stopline::trace

@@ -7,14 +7,15 @@ namespace stopline::trace {
 
 /// Bits of DataControl::holdsFailure.
 inline constexpr std::uint32_t kHoldAtFailure = 1;
-inline constexpr std::uint32_t kHoldAtNan = 2; ///< after a reduction to which the rank has passed a NaN
+/// The rank waits after a reduction to which it has passed a NaN.
+inline constexpr std::uint32_t kHoldAtNan = 2;
 
 /// MappingHeader::stopCode of a rank that holds at a NaN. It is Stopping, without a StopReason.
 inline constexpr std::int32_t kNanStopCode = 0x4e614e;
-/// The same of a rank that holds at a fatal signal, whose number is added.
+/// This is the stop code of a rank that holds at a fatal signal, whose number is added.
 inline constexpr std::int32_t kSignalStopCode = 0x536900;
 
-/// 0 for any other code.
+/// Returns the signal of such a stop code, or 0 for any other code.
 [[nodiscard]] constexpr int signalOfStopCode(std::int32_t code) {
     constexpr int kLastSignal = 64;
     return code > kSignalStopCode && code <= kSignalStopCode + kLastSignal ? code - kSignalStopCode : 0;

@@ -7,21 +7,21 @@
 
 namespace stopline::trace {
 
-/// It lies on the stack of the task's thread.
+/// A task that is running. It lies on the stack of the task's thread.
 struct RunningTask {
-    std::uint64_t name; ///< the same in all processes of the rank; 0: the task is not logged
+    std::uint64_t name; ///< It is the same in all processes of the rank; 0 means that the task is not logged.
     std::uint64_t data;
     std::uint64_t bytes;
-    std::uint64_t outer; ///< address of the task that the thread has suspended, or 0
+    std::uint64_t outer; ///< This is the address of the task that the thread has suspended, or 0.
 };
 
 struct RunningTasks {
-    /// Below the threads' ranges of TaskMemory.
+    /// The table lies below the threads' ranges of TaskMemory.
     static constexpr std::uintptr_t kAddress =
         machine::kAsideBegin + machine::kAsideBytes - ((kThreadSlots + 2) << 30);
 
     struct alignas(64) Thread {
-        std::uint64_t innermost; ///< address of a RunningTask, or 0
+        std::uint64_t innermost; ///< This is the address of a RunningTask, or 0.
     };
     Thread threads[kThreadSlots];
 };

@@ -7,16 +7,18 @@
 
 namespace stopline::trace {
 
-/// "PID SENDS START". The last two are descriptors of that process: the file of SecondSend entries, and a
-/// pipe. The first replay writes a byte to the pipe when it needs the second one. In the second replay, START
-/// is -1.
+/// The value is "PID SENDS START". The last two are descriptors of that process: the file of SecondSend
+/// entries, and a pipe. The first replay writes a byte to the pipe when it needs the second one. In the
+/// second replay, START is -1.
 inline constexpr const char* kSecondReplayVariable = "STOPLINE_SECOND_REPLAY";
 
 /// A message of the second replay. Those that equal the recorded ones may be missing.
 struct SecondSend {
     static constexpr std::uint64_t kEnd = UINT64_MAX;
 
-    std::uint64_t calls = 0; ///< completed before it, in ascending order. kEnd: the second replay has ended
+    /// This many calls were completed before it. The entries ascend, and kEnd means that the second replay
+    /// has ended.
+    std::uint64_t calls = 0;
     std::uint64_t recordedHash = 0;
     std::uint64_t hash = 0;
 };

@@ -9,9 +9,9 @@ namespace stopline::trace {
 /// The values of ReplayControl::differs. The library of an older image knows only the first two.
 enum Doubt : std::uint32_t {
     kNoDoubt,
-    kDifferent,  ///< the replay has done something else than the live rank
-    kIncomplete, ///< the log lacks an input
-    kUnordered,  ///< the log lacks the order of atomic instructions, which often has no effect
+    kDifferent,  ///< The replay has done something else than the live rank.
+    kIncomplete, ///< The log lacks an input.
+    kUnordered,  ///< The log lacks the order of atomic instructions, which often has no effect.
 };
 
 inline constexpr const char* kBusyAtomic =
@@ -29,13 +29,13 @@ enum RaceGroup : std::uint32_t { kPendingBuffers, kSharedWindows, kExposedWindow
 struct TrustControl {
     static constexpr std::uint32_t kOperators = 16;
 
-    std::uint64_t site;                      // L: a return address for the doubt; 0: unknown
-    std::uint32_t excusedUnset;              // L: 1: differing data had bytes that the verifier has filled
+    std::uint64_t site;                      // L: A return address for the doubt, or 0 if it is unknown.
+    std::uint32_t excusedUnset;              // L: 1 if differing data had bytes that the verifier has filled.
     RacePass racePass;                       // S
-    std::int32_t watchDescriptor;            // S: of the process VerifyOrder::verifier
-    std::atomic<std::uint32_t> listed;       // L: the watches that it has written
-    std::uint64_t operators[kOperators];     // L: the functions of MPI_Op_create, which a replay never calls
-    std::atomic<std::uint32_t> workerCalled; // L: 1: the present segment has begun in a worker
+    std::int32_t watchDescriptor;            // S: A descriptor in the process VerifyOrder::verifier.
+    std::atomic<std::uint32_t> listed;       // L: The watches that it has written.
+    std::uint64_t operators[kOperators];     // L: The functions of MPI_Op_create, which a replay never calls.
+    std::atomic<std::uint32_t> workerCalled; // L: 1 means that the present segment has begun in a worker.
 };
 
 } // namespace stopline::trace

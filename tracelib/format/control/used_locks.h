@@ -12,7 +12,8 @@ inline constexpr const char* kUsedLocksSymbol = "stopline_used_locks";
 struct UsedLocks {
     static constexpr std::size_t kEntries = 4096;
     static constexpr unsigned kSizeShift = 56;
-    std::atomic<std::uint64_t> entries[kEntries]; ///< an address, with the object's size above it; 0: free
+    /// An entry has an address, with the object's size above it. A free entry is 0.
+    std::atomic<std::uint64_t> entries[kEntries];
 
     /// Does nothing if the table is too full.
     void add(const volatile void* object, std::uint64_t bytes) {

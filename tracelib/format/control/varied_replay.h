@@ -12,8 +12,8 @@ inline constexpr const char* kFolderVariable = "STOPLINE_VARIED_REPLAY";
 enum class Variation : std::uint8_t {
     None,
     SlowerClocks,
-    LeapingClocks, ///< for coarse timers; a program with a time limit leaves its log
-    Process,       ///< random bytes, the process id and the use of resources
+    LeapingClocks, ///< This suits coarse timers. A program with a time limit leaves its log.
+    Process,       ///< This varies random bytes, the process id and the use of resources.
 };
 inline constexpr unsigned kVariations = 3;
 constexpr Variation variationOf(unsigned number) {
@@ -28,19 +28,19 @@ inline constexpr unsigned kWithLoggedMessages = 10 * kVariations;
 inline constexpr std::uint64_t kMostMessageBytes = 16 << 10;
 
 // These are relative to the folder.
-inline constexpr const char* kSentData = "../sent"; ///< of the unchanged replay
-inline constexpr const char* kMessages =
-    "../../messages"; ///< changed data, named by the hash of the logged data
+inline constexpr const char* kSentData = "../sent"; ///< This has the data that the unchanged replay has sent.
+/// This has the changed data, named by the hash of the logged data.
+inline constexpr const char* kMessages = "../../messages";
 inline constexpr const char* kChangedWords = "changed";
 
 /// Four bytes that a replay has sent differently.
 struct ChangedWord {
-    std::uint64_t event; ///< at the end of the call
+    std::uint64_t event; ///< This is the event at the end of the call.
     std::uint64_t offset;
 };
 
 // Symbolic links beside the copy of a file.
 inline constexpr const char* kPathSuffix = ".path";
-inline constexpr const char* kWholeSuffix = ".whole"; ///< the rank has begun with an empty file
+inline constexpr const char* kWholeSuffix = ".whole"; ///< The rank has begun with an empty file.
 
 } // namespace stopline::trace::varied

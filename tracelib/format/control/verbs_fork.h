@@ -6,8 +6,8 @@
 
 namespace stopline::trace {
 
-/// True if the kernel copies pinned pages at a fork. That needs Linux 5.13 and rdma-core 35, or backports.
-/// `flags` are added to those of dlopen.
+/// Returns true if the kernel copies pinned pages at a fork. That needs Linux 5.13 and rdma-core 35, or
+/// backports. `flags` are added to those of dlopen.
 inline bool verbsCopyOnFork(int flags) {
     constexpr int kForkUnneeded = 2; // IBV_FORK_UNNEEDED
     void* verbs = dlopen("libibverbs.so.1", RTLD_LAZY | flags);

@@ -9,11 +9,11 @@ namespace stopline::trace {
 /// Holds the file's path in the environment of a rank that runs alone.
 inline constexpr const char* kWatchVariable = "STOPLINE_WATCH";
 
-/// An address that the replay takes from an argument of a call. Sorted by event.
+/// An address that the replay takes from an argument of a call. The anchors are sorted by event.
 struct WatchAnchor {
-    std::uint64_t event = 0; ///< the end of the call
+    std::uint64_t event = 0; ///< This is the end of the call.
     std::uint32_t argument = 0;
-    bool indirect = false;    ///< the argument points to the address
+    bool indirect = false;    ///< The argument points to the address.
     std::int64_t address = 0; ///< L
 };
 
@@ -21,33 +21,33 @@ struct WatchAnchor {
 struct WatchGroup {
     static constexpr std::uint32_t kMostFaults = 100'000;
     static constexpr std::uint32_t kMostHits = 100;
-    std::uint32_t faults = 0;    ///< L: accesses to other data in the same pages
+    std::uint32_t faults = 0;    ///< L: Accesses to other data in the same pages.
     std::uint32_t hits = 0;      ///< L
-    std::uint64_t skippedAt = 0; ///< L: the first event at which a watch was given up; 0: none was
+    std::uint64_t skippedAt = 0; ///< L: The first event at which a watch was given up, or 0 if none was.
 };
 
-/// Memory that the program must leave alone while from <= last event < to. Sorted by `from`.
+/// Memory that the program must leave alone while from <= last event < to. The watches are sorted by `from`.
 struct Watch {
     std::uint64_t from = 0;
     std::uint64_t to = 0;
     std::uint32_t anchor = 0;
     std::uint32_t group = 0;
-    bool loads = false; ///< false: only stores are wrong
-    Region region;      ///< relative to the anchor
+    bool loads = false; ///< If false, only stores are wrong.
+    Region region;      ///< It is relative to the anchor.
 };
 
 /// The first access to a watch, and later ones from the same code to other watches of its group.
 struct WatchHit {
     struct Frame {
         std::uint32_t module = 0;
-        std::uint64_t offset = 0; ///< in its file, of a return address
+        std::uint64_t offset = 0; ///< This is the offset of a return address in the module's file.
         friend bool operator==(const Frame&, const Frame&) = default;
     };
     std::uint32_t watch = 0;
     std::uint32_t count = 0;
     bool store = false;
     std::uint64_t event = 0;
-    std::int64_t offset = 0; ///< from the anchor
+    std::int64_t offset = 0; ///< The offset counts from the anchor.
     std::uint32_t frameCount = 0;
     Frame frames[AccessRecord::kMostFrames];
 };
@@ -62,9 +62,9 @@ struct WatchHeader {
     std::uint32_t anchorCount = 0; ///< D
     std::uint32_t groupCount = 0;  ///< D
     std::uint32_t watchCount = 0;  ///< D
-    State state = State::Unread;   ///< L, as all that follows
+    State state = State::Unread;   ///< L writes this field and all that follow.
     std::uint64_t event = 0;
-    std::uint64_t progress = 0; ///< grows with each call and each fault
+    std::uint64_t progress = 0; ///< It grows with each call and each fault.
     std::uint32_t hitCount = 0;
     std::uint32_t moduleCount = 0;
     WatchHit hits[kMostHits];
@@ -76,7 +76,7 @@ struct WatchHeader {
     }
 };
 
-/// The parts of a mapped file.
+/// The parts of a mapped file. It does not own the mapping.
 struct WatchTables {
     WatchTables() = default;
     explicit WatchTables(WatchHeader* mapped)

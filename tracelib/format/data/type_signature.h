@@ -13,33 +13,33 @@ enum class ValueClass : std::uint8_t { Raw, Character, Signed, Unsigned, Logical
 struct BasicType {
     enum class Shape : std::uint8_t {
         One,
-        Two,       ///< equal halves
-        WithIndex, ///< a value and an int, for MPI_MINLOC
+        Two,       ///< It has two equal halves.
+        WithIndex, ///< It has a value and an int, as for MPI_MINLOC.
     };
     std::string_view name;
     ValueClass values;
     Shape shape = Shape::One;
     bool longDouble = false;
-    bool matchesAnything = false; ///< the checks pass over it
+    bool matchesAnything = false; ///< The checks pass over it.
 };
 /// Indices are stored in recordings: append only. Index 0 also stands for MPI_PACKED and for unknown types.
 [[nodiscard]] std::span<const BasicType> basicTypes();
-/// 0 for an unknown name.
+/// Returns the index in basicTypes(), or 0 for an unknown name.
 [[nodiscard]] std::uint8_t basicTypeIndex(std::string_view name);
 
 /// A sequence of basic types. A datatype's type signature is a repetition of it.
 struct TypeSignature {
     struct Run {
-        std::uint8_t type = 0;  ///< index in basicTypes()
-        std::uint8_t bytes = 0; ///< of one element
+        std::uint8_t type = 0;  ///< This is the index in basicTypes().
+        std::uint8_t bytes = 0; ///< This is the size of one element.
         std::uint32_t count = 0;
 
         [[nodiscard]] const BasicType& basic() const { return basicTypes()[type]; }
         friend bool operator==(const Run&, const Run&) = default;
     };
     static constexpr std::size_t kMostRuns = 16;
-    std::uint8_t length = 0; ///< 0: unknown
-    bool truncated = false;  ///< only the start of the sequence is known
+    std::uint8_t length = 0; ///< Zero means unknown.
+    bool truncated = false;  ///< Only the start of the sequence is known.
     Run runs[kMostRuns] = {};
 
     [[nodiscard]] bool uniform() const { return length == 1 && !truncated; }

@@ -27,7 +27,7 @@ enum class ValueType : std::uint8_t {
     return kSizes[static_cast<unsigned>(type) % 16];
 }
 
-/// Byte for a size that no integer has.
+/// Returns Byte for a size that no integer has.
 [[nodiscard]] constexpr ValueType integerType(std::int64_t bytes, bool isSigned) {
     for (unsigned i = 0; i < 4; ++i) {
         if (bytes == std::int64_t{1} << i) {

@@ -13,16 +13,16 @@ namespace stopline::trace {
 /// The name of the library that follows allocations and threads. It is preloaded only with checks.
 inline constexpr const char* kCheckLibrary = "libstopline-checks.so";
 
-/// "SUM" and so on. Index 0 is no operation, and 1 is one that the program defined.
+/// Returns the names "SUM" and so on. Index 0 is no operation, and 1 is one that the program defined.
 [[nodiscard]] std::span<const std::string_view> operationNames();
 
 /// Names a call before it has an event: it is the thread's first call after `event`.
 struct CallMark {
     std::uint64_t event = 0;
     std::uint16_t thread = 0;
-    std::uint64_t site = 0;  ///< 0: no call
-    bool traced = true;      ///< false: the call makes no event
-    std::uint32_t stack = 0; ///< the number of its innermost Frame record; 0: not known
+    std::uint64_t site = 0;  ///< It is 0 if the mark names no call.
+    bool traced = true;      ///< False means that the call makes no event.
+    std::uint32_t stack = 0; ///< This is the number of its innermost Frame record, or 0 if that is not known.
 };
 
 enum class RankProblem : std::uint8_t {
@@ -38,9 +38,9 @@ enum class RankProblem : std::uint8_t {
     BufferType,
     HandleLeak,
     Exception,
-    SecondBuffer,       ///< for MPI_Buffer_attach; `other` has attached the first
-    RequestOverwritten, ///< `other` has stored its request over the open one of `call`, which is no defect
-                        ///< yet
+    SecondBuffer, ///< It concerns MPI_Buffer_attach, and `other` has attached the first buffer.
+    /// `other` has stored its request over the open one of `call`. That is not a defect yet.
+    RequestOverwritten,
     Count
 };
 /// A rank reports a problem this many times per call site.
@@ -48,22 +48,23 @@ inline constexpr std::uint32_t kMostRepeats = 100;
 
 /// What a Place record asks of the debug information.
 enum class PlaceUse : std::uint8_t {
-    Data,    ///< the variable that is a buffer; this is a Buffer record
-    Pointer, ///< the type of a variable that points to a heap buffer, or to its allocation
+    Data,    ///< It asks for the variable that is a buffer. This is a Buffer record.
+    Pointer, ///< It asks for the type of a variable that points to a heap buffer, or to its allocation.
     // The size of an array argument.
     Statuses,
     Requests,
     Counts,
     Displacements,
-    Handle,       ///< the name of an invalid handle
-    ArgumentList, ///< of the Fortran call at `code`; `bytes` arguments precede ierror, and `count` is a
-                  ///< nameHash()
-    Request,      ///< the name of the variable in which the call's request was overwritten
-    Members,      ///< the types of the members of a struct, for the call's Members record
+    Handle, ///< It asks for the name of an invalid handle.
+    /// It asks about the Fortran call at `code`. `bytes` arguments precede ierror, and `count` is a
+    /// nameHash().
+    ArgumentList,
+    Request, ///< It asks for the name of the variable in which the call's request was overwritten.
+    Members, ///< It asks for the types of the members of a struct, for the call's Members record.
     Count
 };
 
-/// "statuses" and so on, for the uses from Statuses to Displacements.
+/// Returns "statuses" and so on, for the uses from Statuses to Displacements.
 [[nodiscard]] constexpr const char* arrayName(PlaceUse use) {
     switch (use) {
     case PlaceUse::Statuses:
@@ -77,7 +78,8 @@ enum class PlaceUse : std::uint8_t {
     }
 }
 
-/// Of a function's name, in either case. A Fortran binding may call other functions besides its own.
+/// Hashes a function's name, regardless of its case. A Fortran binding may call other functions besides its
+/// own.
 [[nodiscard]] constexpr std::uint32_t nameHash(std::string_view name) {
     std::uint32_t hash = 0;
     for (const char letter : name) {
@@ -89,56 +91,59 @@ enum class PlaceUse : std::uint8_t {
 /// Memory that may be a variable of the program.
 struct BufferPlace {
     bool output = false;
-    std::uint64_t address = 0; ///< in static memory: as the linker assigned it
+    std::uint64_t address = 0; ///< For static memory, this is the address that the linker has assigned.
     std::uint64_t bytes = 0;
     // The frame that holds it. The code address is the linker's, and 0 for static memory.
     std::uint64_t code = 0;
     std::uint64_t frameAddress = 0;
     std::uint64_t stackPointer = 0;
     std::uint64_t framePointer = 0;
-    std::uint64_t modified = 0; ///< of the program or library, ns since 1970
+    /// This is the modification time of the program or library, in ns since 1970.
+    std::uint64_t modified = 0;
     PlaceUse use = PlaceUse::Data;
-    // Of a pointer.
-    std::uint64_t inRegister = 0; ///< 1 + the DWARF number of the register that stands for `address`
-    std::uint64_t inTarget = 0;   ///< 1 + its offset in the heap block to which the variable points
+    // These two describe a pointer.
+    std::uint64_t inRegister = 0; ///< This is 1 + the DWARF number of the register that stands for `address`.
+    std::uint64_t inTarget = 0;   ///< This is 1 + its offset in the heap block to which the variable points.
 };
 
+/// One record of the check log. The comment on each kind names the fields that it uses.
 struct CheckRecord {
     enum class Kind : std::uint8_t {
-        Started, ///< the checks are on
-        Problem, ///< problem, count, other, text
-        /// sent, received, operation, and any list of pieces in `text`. They hold for later calls of that
-        /// thread from that site too.
+        Started, ///< The checks are on.
+        Problem, ///< It uses `problem`, `count`, `other` and `text`.
+        /// It uses `sent`, `received` and `operation`, and has any list of pieces in `text`. They hold for
+        /// later calls of that thread from that site too.
         Types,
-        Buffer,  ///< buffer, its datatype in `sent`, the program or library in `text`
-        Threads, ///< the program has further threads that may call MPI at any time
+        Buffer,  ///< It uses `buffer`, with its datatype in `sent`, and the program or library in `text`.
+        Threads, ///< The program has further threads that may call MPI at any time.
         /// Only release 0.1 writes it: a Python line in `count`, and its file in `text` if that changed.
         Line,
         // All further kinds store `count` and `text`.
         /// Defines the frame `call.stack`, which the frame `count` has called. It has the return address
         /// `call.site`, or the Python line `call.event` and in `text` a file, a null byte and a function.
         Frame,
-        Stack,      ///< `call.stack` holds for later calls of that thread from that site too
-        End,        ///< where the rank fails: any signal in `count`, a sanitizer's verdict in `text`
-        Place,      ///< as Buffer, with all members of `buffer`
-        Polling,    ///< a PollState in `count`
-        Summands,   ///< of an integer sum, see kSummandShare
-        FileName,   ///< of the file that the call opens, in `text`
-        FileAccess, ///< the offset in the view in `count`, and in `text` the numbers of FileAccessField
-        Limit,      ///< further stacks, lists, summands and file accesses are left out
+        Stack,      ///< `call.stack` holds for later calls of that thread from that site too.
+        End,        ///< The rank fails here. `count` has any signal, and `text` a sanitizer's verdict.
+        Place,      ///< It is like Buffer, but has all members of `buffer`.
+        Polling,    ///< `count` has a PollState.
+        Summands,   ///< It lists the large elements of an integer sum; see kSummandShare.
+        FileName,   ///< `text` has the name of the file that the call opens.
+        FileAccess, ///< `count` has the offset in the view, and `text` the numbers of FileAccessField.
+        Limit,      ///< Further stacks, lists, summands and file accesses are left out.
         // The ranks write these, and FileAccess without its text, also when the checks are off.
-        Released, ///< a callback has freed the communicator or window with the index `count`
-        Hidden,   ///< a callback has communicated, which the trace does not show
-        Access,   ///< a record of access_log.h in `text`; only with checks
-        Site,     ///< defines the Python site `call.site`: its line in `count`, and `text` as in Frame
+        Released, ///< A callback has freed the communicator or window with the index `count`.
+        Hidden,   ///< A callback has communicated, which the trace does not show.
+        Access,   ///< `text` has a record of access_log.h. It is written only with checks.
+        Site,     ///< It defines the Python site `call.site`: its line in `count`, and `text` as in Frame.
         /// The call that has just ended has made the handle `count`, with its Fortran number in `text`.
         /// Without a text it has freed it.
         Communicator,
-        CommunicatorName, ///< of the one with the index `count`, in `text`
+        CommunicatorName, ///< `text` has the name of the communicator with the index `count`.
         // These need the checks again.
-        Unfreed,  ///< the call's request still exists after MPI_Finalize
-        Members,  ///< of the call's datatype for sending, or with `count` 1 for receiving; see MemberField
-        Threaded, ///< the program has started a thread, at any thread level
+        Unfreed, ///< The call's request still exists after MPI_Finalize.
+        /// It describes the call's datatype for sending, or with `count` 1 for receiving; see MemberField.
+        Members,
+        Threaded, ///< The program has started a thread, at any thread level.
         Count
     };
     Kind kind = Kind::Started;
@@ -157,10 +162,10 @@ struct CheckRecord {
 inline constexpr std::size_t kMostCommunicatorRecords = 1 << 16;
 
 enum class PollState : std::uint8_t {
-    Works,  ///< the rank has other work again
-    Hangs,  ///< it has done nothing but poll for so long that its loop is unlikely to end by itself
-    Idles,  ///< it has done nothing but poll for a shorter time
-    MayEnd, ///< it has polled for long, but something other than MPI can end its loop
+    Works,  ///< The rank has other work again.
+    Hangs,  ///< It has done nothing but poll for so long that its loop is unlikely to end by itself.
+    Idles,  ///< It has done nothing but poll for a shorter time.
+    MayEnd, ///< It has polled for long, but something other than MPI can end its loop.
 };
 
 // Some records hold a list of signed varints in their text.
@@ -189,12 +194,12 @@ inline constexpr std::size_t kMostSummands = 16;
 /// After these numbers come the first byte, size, count and stride of each region of the file.
 enum FileAccessField : std::uint8_t { kFileWrites, kFileAtomic, kFileDataHash, kFileFields };
 
-/// False if a variable with such elements contradicts the datatype.
+/// Returns false if a variable with such elements contradicts the datatype.
 [[nodiscard]] bool canHold(ValueClass values, std::uint64_t elementBytes, const TypeSignature& signature);
 
 /// Returns the bytes used, or 0 if the record does not fit.
 [[nodiscard]] std::size_t encodeCheckRecord(const CheckRecord& record, std::span<std::byte> out);
-/// False for damaged bytes. The text points into them.
+/// Returns false for damaged bytes. The text points into them.
 [[nodiscard]] bool decodeCheckRecord(std::span<const std::byte> bytes, CheckRecord& record);
 
 } // namespace stopline::trace

@@ -11,13 +11,13 @@ namespace stopline::trace {
 struct Contribution {
     static constexpr std::size_t kMostBytes = 64;
 
-    std::uint64_t event = 0;       ///< the begin of the call
-    std::uint8_t operation = 0;    ///< index in operationNames()
-    std::uint8_t type = 0;         ///< index in basicTypes(); 0 if there are several
-    std::uint8_t elementBytes = 0; ///< of that type
+    std::uint64_t event = 0;       ///< This is the begin of the call.
+    std::uint8_t operation = 0;    ///< This is the index in operationNames().
+    std::uint8_t type = 0;         ///< This is the index in basicTypes(); 0 if there are several.
+    std::uint8_t elementBytes = 0; ///< This is the size of one element of that type.
     std::uint8_t bytes = 0;
     std::uint32_t reserved = 0;
-    std::byte data[kMostBytes] = {}; ///< packed
+    std::byte data[kMostBytes] = {}; ///< The data is packed.
 };
 static_assert(sizeof(Contribution) == 80, "recordings have this layout");
 
@@ -27,7 +27,7 @@ struct ContributionRings {
     static constexpr std::size_t kSlots = 256;
     enum Ring : std::uint8_t { kSums, kOthers, kRings };
     struct Slot {
-        std::atomic<std::uint64_t> event; ///< 0 while the slot is empty or being written
+        std::atomic<std::uint64_t> event; ///< It is 0 while the slot is empty or being written.
         Contribution contribution;
     };
     Slot rings[kRings][kSlots];

@@ -29,92 +29,98 @@ inline constexpr std::size_t kDataStreams = 2;
 
 /// A position in a data log.
 struct LogPosition {
-    std::uint64_t calls = 0; ///< completed calls, including local calls and clock readings
+    std::uint64_t calls = 0; ///< This counts the completed calls, including local calls and clock readings.
     std::uint64_t bytes[kDataStreams] = {};
 
     [[nodiscard]] std::uint64_t totalBytes() const { return bytes[kCallStream] + bytes[kContentStream]; }
 };
 
 struct CallRecord {
-    std::uint32_t checksum;  ///< of the rest of the record
-    std::uint32_t bytes;     ///< including this header; a multiple of 8
-    std::uint64_t call;      ///< serial number, from 1
-    std::uint64_t event;     ///< the rank's event number after the call
-    std::uint32_t function;  ///< CRC-32 of the function's name, or a ValueKind
-    std::uint32_t arguments; ///< hash of the call site and the integer arguments
+    std::uint32_t checksum;  ///< The checksum covers the rest of the record.
+    std::uint32_t bytes;     ///< The size includes this header, and is a multiple of 8.
+    std::uint64_t call;      ///< Calls are numbered from 1.
+    std::uint64_t event;     ///< This is the rank's event number after the call.
+    std::uint32_t function;  ///< This is the CRC-32 of the function's name, or a ValueKind.
+    std::uint32_t arguments; ///< This is the hash of the call site and the integer arguments.
 };
 
-/// In place of a function: MPI calls the program back. The calls of the callback follow, and then the record
-/// of the interrupted call. With one Result effect, the call's key, other threads have made calls meanwhile.
+/// In place of a function, this value says that MPI calls the program back. The calls of the callback follow,
+/// and then the record of the interrupted call. With one Result effect, the call's key, other threads have
+/// made calls meanwhile.
 inline constexpr std::uint32_t kCallbackRecord = 0x100;
 
 enum class EffectKind : std::uint8_t {
-    Result,       ///< the call returns `value`; without this effect it returns 0
-    ResultHandle, ///< the call returns the handle encoded in `value`
-    Store,        ///< `value` bytes follow, padded to 8
-    StoreHandle,  ///< stores the handle encoded in `value`
-    Remember,     ///< base number `value` becomes the pointer `base`
-    StorePointer, ///< stores base number `value`
-    StoreInteger, ///< stores a pointer to the integer `value` (a predefined attribute)
-    PollFailed,   ///< the poll stays open
-    Callbacks,    ///< version 1: MPI may have called attribute callbacks, which a replay does not
-    Gap,          ///< the effects of this call are unknown
+    Result,       ///< The call returns `value`; without this effect it returns 0.
+    ResultHandle, ///< The call returns the handle encoded in `value`.
+    Store,        ///< `value` bytes follow, padded to 8.
+    StoreHandle,  ///< It stores the handle encoded in `value`.
+    Remember,     ///< Base number `value` becomes the pointer `base`.
+    StorePointer, ///< It stores base number `value`.
+    StoreInteger, ///< It stores a pointer to the integer `value` (a predefined attribute).
+    PollFailed,   ///< The poll stays open.
+    Callbacks,    ///< In version 1, MPI may have called attribute callbacks here, which a replay does not.
+    Gap,          ///< The effects of this call are unknown.
     // A Payload follows each of these, and `value` is its size.
-    Sent,     ///< the program sent these bytes
-    Received, ///< a point-to-point message arrived
-    Produced, ///< the result of a collective, a file read or an unpacking
+    Sent,     ///< The program sent these bytes.
+    Received, ///< A point-to-point message arrived.
+    Produced, ///< The payload is the result of a collective, a file read or an unpacking.
     /// MPI_Pack read this memory; there is no hash. If it is empty, it names the type of data sent in place.
     Packed,
     /// `value` bytes follow: the ranks of `offset` sources, then those of the destinations. `base` is 1 for a
     /// Cartesian topology, which lists no destinations.
     Neighbors,
     // One-sided communication; see window_log.h. A Payload follows each of the first three.
-    WindowWritten, ///< a peer has written this part of a region
-    WindowChanged, ///< the contents of a part of a region; a replay stores only those that differ
+    WindowWritten, ///< A peer has written this part of a region.
+    /// The payload is the contents of a part of a region. A replay stores only the bytes that differ.
+    WindowChanged,
     /// The memory that the call accesses at member `base` - kRegionBases. The payload has no contents: its
     /// hash is the window, and its position the displacement.
     WindowTarget,
-    WindowWriter, ///< member `base` sent the next effect's data at its event `value`, from packed `offset` on
-    RegionAdded,  ///< a WindowRegion of `value` bytes follows; the program's own memory is at `base`
+    /// Member `base` sent the next effect's data at its event `value`, from packed `offset` on.
+    WindowWriter,
+    RegionAdded, ///< A WindowRegion of `value` bytes follows; the program's own memory is at `base`.
     RegionRemoved,
-    WindowPointer,  ///< stores this address of a region where argument `value` points
-    WindowProperty, ///< stores a pointer to the integer `value`
-    ScanSkipped,    ///< changes to large windows are logged later
-    PollEnded,      ///< the changes before it may have ended a loop around the call whose key is `value`
-    HandlersRan,    ///< the program's signal handlers have run `value` times, last for signal `offset`
+    WindowPointer,  ///< It stores this address of a region where argument `value` points.
+    WindowProperty, ///< It stores a pointer to the integer `value`.
+    ScanSkipped,    ///< Changes to large windows are logged later.
+    PollEnded,      ///< The changes before it may have ended a loop around the call whose key is `value`.
+    HandlersRan,    ///< The program's signal handlers have run `value` times, last for signal `offset`.
     /// The start of a pending buffer, which MPI has changed in this call. A Payload follows. The request's
     /// completion can name the same contents.
     Arrived,
     /// The pending buffer `base`, or the part of that window region at `offset`, may have changed at any time
     /// since event `value`. See also kAbandonedBuffer.
     Unwatched,
-    RacingChanges, ///< nothing orders the window changes before it with the segment before the call
-    ScanDeferred,  ///< as ScanSkipped, for windows that have long been constant; `value` is 1 at a barrier
-    ScanResumed,   ///< `value` is 1 if those windows have changed meanwhile
-    Written,       ///< `value` is the hash of `offset` writes of the kind `base`, since the last such call
-    PeerCount,     ///< the returned communicator has `value` peers
-    Count,         ///< not an effect
+    RacingChanges, ///< Nothing orders the window changes before it with the segment before the call.
+    /// It is like ScanSkipped, for windows that have long been constant. `value` is 1 at a barrier.
+    ScanDeferred,
+    ScanResumed, ///< `value` is 1 if those windows have changed meanwhile.
+    Written,     ///< `value` is the hash of `offset` writes of the kind `base`, since the last such call.
+    PeerCount,   ///< The returned communicator has `value` peers.
+    Count,       ///< not an effect
 };
 
 /// Bases below this number are the call's arguments. The others are pointers remembered by earlier calls.
 inline constexpr std::uint32_t kArgumentBases = 16;
 /// The base of an Unwatched effect whose call receives into the buffer of a request that was never completed.
 inline constexpr std::uint32_t kAbandonedBuffer = 0;
-/// So many completions after each checkpoint get an Unwatched effect.
+/// This many completions after each checkpoint get an Unwatched effect.
 inline constexpr std::uint64_t kMostUnwatched = 128;
 
 struct Effect {
     EffectKind kind : 8;
     std::uint32_t base : 24;
-    std::uint32_t runs; ///< number of Run entries after the Payload; 0: the memory is contiguous
+    /// This many Run entries follow the Payload. Zero means that the memory is contiguous.
+    std::uint32_t runs;
     std::int64_t offset;
     std::uint64_t value;
 };
 
 struct Payload {
-    std::uint64_t hash;     ///< XXH3 of the packed bytes
-    std::uint64_t position; ///< in the content stream; see hasSignature() for Sent and Packed
-    std::int64_t extent;    ///< distance between two elements of the datatype
+    std::uint64_t hash; ///< This is the XXH3 of the packed bytes.
+    /// This is the position in the content stream. See hasSignature() for Sent and Packed.
+    std::uint64_t position;
+    std::int64_t extent; ///< This is the distance between two elements of the datatype.
 };
 
 /// Part of one element of a derived datatype: `count` blocks, `stride` bytes apart.
@@ -169,7 +175,7 @@ static_assert(int(EffectKind::Sent) == 10 && int(EffectKind::PeerCount) == 32,
                ? StoredSignature::decode(payloadOf(effect).position, furtherSignatureOf(effect))
                : TypeSignature();
 }
-/// Size of an effect with the data that follows it.
+/// Returns the size of an effect, with the data that follows it.
 [[nodiscard]] inline std::uint64_t effectBytes(const Effect& effect) {
     if (hasPayload(effect.kind)) {
         return sizeof(Effect) + sizeof(Payload) + runsOf(effect).size_bytes() +
@@ -182,7 +188,8 @@ static_assert(int(EffectKind::Sent) == 10 && int(EffectKind::PeerCount) == 32,
 }
 
 [[nodiscard]] std::uint32_t recordChecksum(const CallRecord& record);
-/// The record at the start of `bytes`, which is aligned to 8. Null if it is truncated or damaged.
+/// Returns the record at the start of `bytes`, which is aligned to 8. Returns null if it is truncated or
+/// damaged.
 [[nodiscard]] const CallRecord* validRecord(std::span<const std::byte> bytes);
 
 /// Visits the effects of a valid record.

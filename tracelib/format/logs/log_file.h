@@ -20,13 +20,13 @@ void forEachFilePart(std::uint64_t position, std::uint64_t size, std::uint64_t r
     }
 }
 
-/// The least size of a file that holds a stream of `size` bytes.
+/// Returns the least size of a file that holds a stream of `size` bytes.
 [[nodiscard]] constexpr std::uint64_t fileBytesOf(std::uint64_t size, std::uint64_t ringBytes) {
     return ringBytes == 0 ? size : std::min(size, ringBytes);
 }
 
 /// Rearranges a read-only mapping of the first `size` bytes of a file, so that it shows the stream by
-/// position. `map` works like mmap. False on failure.
+/// position. `map` works like mmap. Returns false on failure.
 template <typename Map>
 bool unrollRing(const void* mapping, std::uint64_t size, std::uint64_t ringBytes, int file, Map map) {
     if (ringBytes == 0 || size <= ringBytes) {

@@ -17,7 +17,8 @@ namespace stopline::trace {
 /// A direct write needs an address and a file offset that are multiples of this.
 inline constexpr std::uint64_t kDirectAlignment = 4096;
 
-/// Chooses between the two ways from the times of earlier writes. It lies in zeroed shared memory.
+/// Chooses between the two ways from the times of earlier writes. It is part of a StreamRing in zeroed shared
+/// memory, where the library and the agent both update it.
 class WriteRoute {
   public:
     /// Smaller writes are neither timed nor direct.
@@ -39,7 +40,7 @@ class WriteRoute {
             m_lateNs += late;
         }
     }
-    /// For data in huge pages.
+    /// Call it for data in huge pages.
     void preferDirect() { m_slowWrites.store(kSlowWrites); }
     void refuseDirect() { m_lateNs.store(kMostLateNs); }
 
@@ -52,6 +53,7 @@ class WriteRoute {
     std::atomic<std::int64_t> m_lateNs;
 };
 
+/// Writes to one file by the way that its WriteRoute chooses. It owns neither the descriptor nor the route.
 /// `Kernel` makes a system call, and returns its result or the negated errno. No other thread may use the
 /// descriptor meanwhile.
 template <typename Kernel>

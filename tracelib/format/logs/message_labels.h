@@ -10,11 +10,12 @@
 
 namespace stopline::trace {
 
-/// CallRecord::arguments of these inputs. In the first, a Sent effect follows each label.
+/// These are the values of CallRecord::arguments for these inputs. In the first, a Sent effect follows each
+/// label.
 inline constexpr std::uint32_t kSendLabels = 2;
 inline constexpr std::uint32_t kReceiveLabels = 3;
 
-/// Payload::position of received data that the log lacks.
+/// This is Payload::position for received data that the log lacks.
 inline constexpr std::uint64_t kAbsentContents = ~std::uint64_t{0};
 
 /// MPI delivers the messages of a channel to one rank in the order in which they were sent.
@@ -22,11 +23,11 @@ struct MessageChannel {
     static constexpr std::int32_t kAny = -1;
     static constexpr std::int32_t kCollectiveTag = -2;
 
-    std::uint64_t communicator = 0; ///< the id that all its members derive
-    std::int32_t source = 0;        ///< in the communicator
+    std::uint64_t communicator = 0; ///< This is the id that all its members derive.
+    std::int32_t source = 0;        ///< This is the sender's rank in the communicator.
     std::int32_t tag = 0;
 
-    /// Whether a receive with this pattern can match a message of `other`.
+    /// Returns whether a receive with this pattern can match a message of `other`.
     [[nodiscard]] constexpr bool accepts(const MessageChannel& other) const {
         return communicator == other.communicator && (source == kAny || source == other.source) &&
                (tag == other.tag || (tag == kAny && other.tag != kCollectiveTag));
@@ -41,32 +42,34 @@ struct MessageChannel {
     friend constexpr auto operator<=>(const MessageChannel&, const MessageChannel&) = default;
 };
 
-/// Empty messages have no name, and count in no channel.
+/// Names one message of a call. Empty messages have no name, and count in no channel.
 struct MessageLabel {
     enum class Kind : std::uint8_t {
         Sent,
-        Posted, ///< a receive that a later call completes; the channel is its pattern
-        Empty,  ///< such a receive has got no data
-        Kept,   ///< a message has arrived, and the log has its contents
+        Posted, ///< A later call completes this receive. The channel is its pattern.
+        Empty,  ///< Such a receive has got no data.
+        Kept,   ///< A message has arrived, and the log has its contents.
         Absent, ///< the log lacks them. These labels cover the call's absent payloads in their order.
     };
 
     MessageChannel channel = {};
     Kind kind = Kind::Sent;
-    /// For a replay. Kept: its sender regenerates it all the same. Absent: the ordinal is the lowest
-    /// possible.
+    /// The agent sets this for a replay. In a Kept label it means that the sender regenerates the message all
+    /// the same. In an Absent label it means that the ordinal is the lowest possible.
     std::uint8_t isFlagged = 0;
     std::uint16_t unused = 0;
-    /// Sent: the receiver's rank in the job. Otherwise the number of a posted receive, or 0 without one.
+    /// In a Sent label, this is the receiver's rank in the job. Otherwise it is the number of a posted
+    /// receive, or 0 without one.
     std::uint32_t partner = 0;
     std::uint64_t bytes = 0;
     // The agent of a replay fills these in.
-    std::uint64_t ordinal = 0;  ///< in the channel, from 0
-    std::uint64_t position = 0; ///< of Absent: where the content stream takes it, or kAbsentContents
+    std::uint64_t ordinal = 0; ///< Messages count from 0 in their channel.
+    /// In an Absent label, this is where the content stream takes the message, or kAbsentContents.
+    std::uint64_t position = 0;
 };
 static_assert(sizeof(MessageLabel) == 48, "stored histories have this size");
 
-/// Null if the valid record holds no labels.
+/// Returns null if the valid record holds no labels.
 [[nodiscard]] inline const InputRecord* asLabels(const CallRecord& record) {
     return record.arguments == kSendLabels || record.arguments == kReceiveLabels ? asInput(record) : nullptr;
 }

@@ -1,3 +1,4 @@
+// Describes strided memory, and finds overlaps without listing each block.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace stopline::trace {
 /// Blocks of memory or of a file at equal distances, in ascending order.
 struct Region {
     std::int64_t begin = 0;
-    std::int64_t bytes = 0; ///< of each block
+    std::int64_t bytes = 0; ///< This is the size of each block.
     std::int64_t count = 1;
     std::int64_t stride = 0;
 
@@ -18,7 +19,7 @@ struct Region {
 
     [[nodiscard]] std::int64_t block(std::int64_t index) const { return begin + index * stride; }
     [[nodiscard]] std::int64_t end() const { return block(count - 1) + bytes; }
-    /// The first block that ends after an address; `count` or more if none does.
+    /// Returns the first block that ends after an address. The result is `count` or more if none does.
     [[nodiscard]] std::int64_t firstAfter(std::int64_t address) const {
         if (address < begin + bytes) {
             return 0;
@@ -26,7 +27,7 @@ struct Region {
         return stride == 0 ? count : (address - begin - bytes) / stride + 1;
     }
 
-    /// The same blocks, for a stride that may be negative.
+    /// Returns the same blocks in ascending order, for a stride that may be negative.
     [[nodiscard]] Region ascending() const {
         return stride >= 0 ? *this : Region{block(count - 1), bytes, count, -stride};
     }
@@ -74,7 +75,7 @@ inline constexpr std::int64_t kMostRegionPairs = 1 << 18;
     return false;
 }
 
-/// True if a sorted list covers a byte twice.
+/// Returns true if a sorted list covers a byte twice.
 [[nodiscard]] inline bool regionsOverlap(std::span<const Region> all) {
     std::int64_t pairs = 0;
     for (auto first = all.begin(); first != all.end() && pairs < kMostRegionPairs; ++first) {
