@@ -21,28 +21,30 @@ struct AtomicInstruction {
     };
 
     Kind kind = Kind::Add;
-    std::uint8_t bytes = 0; ///< of the operand
+    std::uint8_t bytes = 0; ///< This is the size of the operand.
     std::uint8_t source = 0;
     Operand memory;
 };
-/// Of the instruction with which `code` begins. Nothing for a register, or an address with a prefix.
+/// Decodes the memory operand of the instruction with which `code` begins. Returns nothing for a register, or
+/// an address with a prefix.
 [[nodiscard]] std::optional<AtomicInstruction::Operand> memoryOperandOf(Code code);
-/// Nothing also for the locked instructions that return no value, and for rare forms.
+/// Decodes an atomic instruction. Returns nothing for any other one, for the locked instructions that return
+/// no value, and for rare forms.
 [[nodiscard]] std::optional<AtomicInstruction> decodeAtomic(Code code);
-/// A quick test without decoding. The bytes of an exchange are common in other instructions.
+/// Makes a quick test without decoding. The bytes of an exchange are common in other instructions.
 [[nodiscard]] bool mayHaveAtomics(Code code, bool exchangesToo);
 
 struct AtomicSite {
-    std::size_t offset = 0; ///< in the function, as the next one
-    /// Of the load before a loop that repeats this compare-exchange until it succeeds.
+    std::size_t offset = 0; ///< `offset` and `load` count from the start of the function.
+    /// This is the load before a loop that repeats this compare-exchange until it succeeds.
     std::optional<std::size_t> load;
     AtomicInstruction instruction;
-    bool isTested = false;   ///< a comparison or a branch follows at once
-    bool isStore = false;    ///< an exchange whose old value appears to be unused
-    bool decrements = false; ///< it appears to add the constant -1 to 4 bytes
+    bool isTested = false;   ///< A comparison or a branch follows at once.
+    bool isStore = false;    ///< This is an exchange whose old value appears to be unused.
+    bool decrements = false; ///< It appears to add the constant -1 to 4 bytes.
 };
-/// `starts` has the offsets of all instructions of the function. Nothing unless number `index` is an atomic
-/// one that can take a detour.
+/// `starts` has the offsets of all instructions of the function. Returns nothing unless number `index` is an
+/// atomic one that can take a detour.
 [[nodiscard]] std::optional<AtomicSite> examineAtomic(Code function, std::span<const std::uint32_t> starts,
                                                       std::size_t index);
 

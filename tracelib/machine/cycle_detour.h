@@ -6,12 +6,13 @@
 
 namespace stopline::machine {
 
-/// The offset of the first bytes that look like a reading, or the size. They may lie in another instruction.
+/// Returns the offset of the first bytes that look like a reading, or the size. They may lie in another
+/// instruction.
 [[nodiscard]] std::size_t findCycleReading(Code code);
 
 struct CycleReading {
     std::uint64_t cycles;
-    std::uint64_t processor; ///< 0 if the instruction does not tell
+    std::uint64_t processor; ///< It is 0 if the instruction does not tell.
 };
 /// The handler may change the reading. `resume` is the address after the instruction.
 using CycleHandler = void (*)(CycleReading& reading, std::intptr_t resume);

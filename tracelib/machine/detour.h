@@ -11,11 +11,12 @@ namespace stopline::machine {
 
 using Code = std::span<const std::uint8_t>;
 
-/// 0 if `code` does not begin with a whole, known instruction.
+/// Returns 0 if `code` does not begin with a whole, known instruction.
 [[nodiscard]] std::size_t instructionLength(Code code);
 struct InstructionShape {
     std::size_t length = 0;
-    std::size_t modRmOffset = 0; ///< of the byte that describes its operands; 0: it has none
+    /// This is the offset of the byte that describes its operands, or 0 if it has none.
+    std::size_t modRmOffset = 0;
 };
 [[nodiscard]] InstructionShape instructionShape(Code code);
 
@@ -23,23 +24,24 @@ struct InstructionShape {
 struct DetourPad {
     static constexpr std::array<char, 7> kName{"detour"};
 
-    std::array<std::uint8_t, 17> code{}; ///< it goes on at `entry`
+    std::array<std::uint8_t, 17> code{}; ///< It goes on at `entry`.
     std::array<char, 7> name = kName;
-    std::intptr_t resume = 0; ///< the address after the instruction
+    std::intptr_t resume = 0; ///< This is the address after the instruction.
     std::intptr_t entry = 0;
-    std::intptr_t self = 0; ///< for an indirect jump
+    std::intptr_t self = 0; ///< The pad's own address serves an indirect jump.
 };
+static_assert(sizeof(DetourPad) == 48, "stored images have this size");
 
-/// The jump can be longer than the instruction. Those behind it must stay, since they can be targets of
-/// branches and breakpoints. Their bytes therefore serve as part of the jump's distance, and each
-/// combination of breakpoints has its own pad.
+/// A planned detour: the patch for the instruction, and the places of its pads. The jump can be longer than
+/// the instruction. Those behind it must stay, since they can be targets of branches and breakpoints. Their
+/// bytes therefore serve as part of the jump's distance, and each combination of breakpoints has its own pad.
 struct Detour {
     static constexpr std::size_t kPadBytes = sizeof(DetourPad);
     static constexpr std::size_t kMostPads = 16;
     /// The entries with and without the handler differ in this bit.
     static constexpr std::uint8_t kBypass = 32;
 
-    std::array<std::uint8_t, 15> patch{}; ///< for the place of the instruction
+    std::array<std::uint8_t, 15> patch{}; ///< These bytes take the place of the instruction.
     std::size_t patchBytes = 0;
     DetourPad pad;
     std::array<std::intptr_t, kMostPads> padPlaces{};
@@ -48,9 +50,9 @@ struct Detour {
 
 /// Tells whether a pad can be placed at an address.
 using HasRoom = bool (*)(std::intptr_t address);
-/// For an instruction that is shorter than a jump. `original` begins with it, and has neither breakpoints
-/// nor detours. The pad gets no code and no entry. `sparesHeap` prefers low addresses to those above the
-/// code.
+/// Plans the detour of an instruction that is shorter than a jump. `original` begins with it, and has neither
+/// breakpoints nor detours. The pad gets no code and no entry. `sparesHeap` prefers low addresses to those
+/// above the code.
 [[nodiscard]] std::optional<Detour> planShortDetour(std::intptr_t site, Code original, HasRoom hasRoom,
                                                     bool sparesHeap);
 
@@ -58,7 +60,7 @@ struct DetourJump {
     std::intptr_t pad = 0;
     std::size_t length = 0;
 };
-/// Nothing unless `code`, which is from the address `site`, begins like the jump of a detour.
+/// Returns nothing unless `code`, which is from the address `site`, begins like the jump of a detour.
 [[nodiscard]] std::optional<DetourJump> decodeDetourJump(std::intptr_t site, Code code);
 
 } // namespace stopline::machine

@@ -29,15 +29,16 @@ namespace stopline::machine {
 
 /// The low bits of an address up to this size are the same in every run, with every kernel.
 inline constexpr std::uint64_t kSmallestPageBytes = 4096;
-/// The kernel's, from kSmallestPageBytes to kLargestPageBytes. It is a constant if those are equal.
+/// Returns the kernel's page size, from kSmallestPageBytes to kLargestPageBytes. It is a constant if those
+/// are equal.
 inline std::uint64_t pageBytes();
 
-/// Raises SIGTRAP. The thread can go on behind it.
+/// Raises SIGTRAP. The thread can go on after it.
 inline void trap();
 inline std::uint64_t readCycleCounter();
-/// True if the kernel's clock source with this name is the cycle counter, running at one rate.
+/// Returns true if the kernel's clock source with this name is the cycle counter, running at one rate.
 bool followsCycleCounter(std::string_view clockSource);
-/// The rounding mode and the exception flags of the thread.
+/// Returns the rounding mode and the exception flags of the thread.
 std::uint64_t floatState();
 void setFloatState(std::uint64_t state);
 /// Gives the calling thread the thread-local storage of another one.
@@ -46,31 +47,32 @@ void setThreadPointer(void* storage);
 // A frame address leads to the function's return address. The function's variables can lie below or above it,
 // but they end at STOPLINE_FRAME_TOP(), and the caller's lie above that.
 
-/// Where the function with this frame address keeps its return address.
+/// Returns where the function with this frame address keeps its return address.
 inline std::intptr_t returnSlotOf(const void* frame) {
     return reinterpret_cast<std::intptr_t>(frame) + std::intptr_t{sizeof(void*)};
 }
-/// Likewise for any function, from its caller's stack pointer and its own frame pointer. The result is wrong
-/// if the processor needs a frame pointer for it, and the function keeps none.
+/// Does the same for any function, from its caller's stack pointer and its own frame pointer. The result is
+/// wrong if the processor needs a frame pointer for it, and the function keeps none.
 inline std::intptr_t returnSlotOf(std::intptr_t callerStackPointer, std::intptr_t framePointer);
-/// Without the signature that it may have in memory.
+/// Returns the return address in a slot, without the signature that it may have in memory.
 inline std::intptr_t returnAddressAt(std::intptr_t slot);
-/// An argument, counted from 0, of the thread's last call of a STOPLINE_TRAMPOLINE that notes them.
+/// Returns an argument, counted from 0, of the thread's last call of a STOPLINE_TRAMPOLINE that notes them.
 std::intptr_t notedArgument(unsigned number);
 
 // These take the context that a signal handler gets.
 struct CodePlace {
     std::intptr_t instruction;
     std::intptr_t stack;
-    std::intptr_t link = 0; ///< the register that takes a return address, unless kCallsPushReturnAddress
+    /// This is the register that takes a return address, unless kCallsPushReturnAddress.
+    std::intptr_t link = 0;
 };
 CodePlace placeOf(const void* context);
 void setPlace(void* context, CodePlace place);
-/// A place inside the call that has led to a function without a frame. It may read the stack.
+/// Returns a place inside the call that has led to a function without a frame. It may read the stack.
 CodePlace callOfLeaf(CodePlace place);
-/// After SIGTRAP: moves back to the breakpoint instruction, and returns its address.
+/// Call it after SIGTRAP. It moves back to the breakpoint instruction, and returns its address.
 std::intptr_t rewindBreakpoint(void* context);
-/// Only with kStepsInHandlers, as faultOf() and accessWidth().
+/// This function, faultOf() and accessWidth() need kStepsInHandlers.
 void setSingleStep(void* context, bool on);
 enum class Fault : std::uint8_t { Load, Store, Fetch };
 Fault faultOf(const void* context);
@@ -78,12 +80,12 @@ using SystemCallArguments = std::array<long, 6>;
 SystemCallArguments systemCallArguments(const void* context);
 void setSystemCallResult(void* context, long result);
 
-/// True for the ELF relocation types that store a symbol's address.
+/// Returns true for the ELF relocation types that store a symbol's address.
 bool storesAddress(std::uint32_t relocationType);
 
 /// The size of an instruction's memory operand. A fault names only the first byte.
 struct AccessWidth {
-    int bytes = 1; ///< never too many; 1 for an instruction that is not known here
+    int bytes = 1; ///< The size is never too large. It is 1 for an instruction that is not known here.
     bool vector = false;
 
     friend bool operator==(const AccessWidth&, const AccessWidth&) = default;
@@ -91,7 +93,7 @@ struct AccessWidth {
 /// Reads no byte beyond the instruction.
 AccessWidth accessWidth(const std::uint8_t* code);
 
-/// XXH3 with wider vectors than every processor has, if hasWideHash().
+/// Computes XXH3 with wider vectors than every processor has. It needs hasWideHash().
 [[nodiscard]] std::uint64_t wideHash(const void* bytes, std::size_t size);
 inline bool hasWideHash();
 

@@ -6,7 +6,7 @@
 
 namespace stopline::machine {
 
-/// Zero on a kernel without such permissions.
+/// Returns zero on a kernel without such permissions.
 [[nodiscard]] std::uint64_t registerPermissions();
 /// Asks for those of `wanted` that the process lacks. It asks for no others, because a permission raises the
 /// minimum size of a signal stack.

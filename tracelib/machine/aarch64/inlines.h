@@ -57,7 +57,8 @@ inline constexpr unsigned kAddressBits = 48;
 inline constexpr bool kCallsPushReturnAddress = false;
 inline constexpr bool kStepsInHandlers = false;
 inline constexpr bool kHasDetours = false;
-inline constexpr unsigned kRegistersApart = 2; ///< the thread pointer, and the number of the system call
+/// These are the thread pointer and the number of the system call.
+inline constexpr unsigned kRegistersApart = 2;
 
 // Fixed addresses. The kernel places the program's mappings above a quarter of the address space, which has
 // 47 or 48 bits.
@@ -79,7 +80,7 @@ inline constexpr unsigned long kHasRestorer = 0;               ///< handlers ret
 inline constexpr std::uint32_t kAuditArch = 0xc00000b7;        ///< AUDIT_ARCH_AARCH64
 inline constexpr std::uint32_t kForeignAuditArch = 0x40000028; ///< AUDIT_ARCH_ARM
 
-inline constexpr int kStatVersion = 0; ///< for __xstat
+inline constexpr int kStatVersion = 0; ///< This is the version argument of __xstat.
 inline constexpr const char* kFirstGlibcVersion = "GLIBC_2.17";
 inline constexpr const char* kCurrentGlibcVersions[][2] = {{"glob", "GLIBC_2.27"}};
 

@@ -40,7 +40,7 @@ inline constexpr std::uint32_t kAuditArch = 0xc000003e;   ///< AUDIT_ARCH_X86_64
 /// AUDIT_ARCH_I386: system calls with other numbers, which a process can make too.
 inline constexpr std::uint32_t kForeignAuditArch = 0x40000003;
 
-inline constexpr int kStatVersion = 1; ///< for __xstat
+inline constexpr int kStatVersion = 1; ///< This is the version argument of __xstat.
 inline constexpr const char* kFirstGlibcVersion = "GLIBC_2.2.5";
 /// The interposed functions whose first version differs from the current one. The first realpath cannot
 /// allocate, and the first condition variables have another layout.
