@@ -13,12 +13,13 @@ void admitDebugger();
 
 /// Opens a descriptor of a process again, with an offset of its own. Returns -errno on failure.
 long reopenDescriptor(long pid, long descriptor, long flags);
-/// The same for a path, which usually has the form /proc/PID/fd/N.
+/// Does the same for a path, which usually has the form /proc/PID/fd/N.
 long openAgentFile(const char* path, long flags);
 /// Lets the agent notice a rank that cannot see it, because the rank has its own PID namespace.
 void knockAtAgent();
 
-/// The path of the agent's executable. False if the mapping is not an agent's, or the agent has gone.
+/// Stores the path of the agent's executable. Returns false if the mapping is not an agent's, or the agent
+/// has gone.
 bool findAgent(char* path, std::size_t bytes);
 
 } // namespace stopline::preload

@@ -15,7 +15,7 @@ namespace stopline::preload {
 using machine::kAsideBegin, machine::kAsideBytes;
 inline constinit std::atomic<std::uintptr_t> asideBytesUsed{0};
 
-/// A hint for mmap, far from the program's memory. The default size leaves room to grow.
+/// Returns a hint for mmap, far from the program's memory. The default size leaves room to grow.
 inline void* asideAddress(std::size_t bytes = std::size_t{1} << 32) {
     constexpr std::size_t kUnit = std::size_t{1} << 16;
     if (&threadSanitizerInit != nullptr) {

@@ -13,15 +13,15 @@ namespace stopline::preload {
 
 /// A program or library in memory.
 struct LoadedModule {
-    const char* path = nullptr; ///< null: there is none; empty: the program
+    const char* path = nullptr; ///< It is null if there is no module, and empty for the program.
     Word base = 0;
     std::span<const ElfW(Phdr)> segments;
 
-    /// Null if no segment of this type holds the address.
+    /// Returns null if no segment of this type holds the address.
     [[nodiscard]] const ElfW(Phdr) * segmentAt(Word address, ElfW(Word) type = PT_LOAD) const;
 };
 [[nodiscard]] LoadedModule moduleAt(Word address);
-/// In the order of loading, until a visit fails.
+/// Visits the modules in the order of loading, until a visit fails.
 void forEachModule(Call<const LoadedModule&> visit);
 
 using Symbol = ElfW(Sym);
@@ -38,35 +38,38 @@ struct SymbolName {
     std::uint32_t hash = 5381;
 };
 
+/// A view of one module's symbols and relocations. It points into the module, and is valid only while that
+/// stays loaded.
 class DynamicModule {
   public:
     DynamicModule() = default;
     explicit DynamicModule(const LoadedModule& module);
 
     [[nodiscard]] const LoadedModule& loaded() const { return m_module; }
-    /// The module's definition of any version, or null.
+    /// Returns the module's definition of any version, or null.
     [[nodiscard]] const Symbol* find(const SymbolName& name) const;
-    /// The definition that the loader accepts for a reference to this version, which is empty if it has none.
+    /// Returns the definition that the loader accepts for a reference to this version, which is empty if it
+    /// has none.
     [[nodiscard]] const Symbol* find(const SymbolName& name, std::string_view version) const;
-    /// The definition that a new program would be linked with.
+    /// Returns the definition that a new program would be linked with.
     [[nodiscard]] const Symbol* findCurrent(const SymbolName& name) const;
-    /// Of a definition or a reference. Empty if it has none.
+    /// Returns the version of a definition or a reference. The text is empty if it has none.
     [[nodiscard]] std::string_view versionOf(const Symbol& symbol) const;
     /// Whether `other` too defines one of this module's symbols for which `counts` returns true.
     [[nodiscard]] bool sharesDefinition(const DynamicModule& other,
                                         bool (*counts)(const Symbol&, std::string_view name)) const;
-    /// The part of the symbol table that has all definitions.
+    /// Returns the part of the symbol table that has all definitions.
     [[nodiscard]] std::span<Symbol> symbols() const;
     [[nodiscard]] std::string_view nameOf(const Symbol& symbol) const { return m_strings + symbol.st_name; }
     [[nodiscard]] Word addressOf(const Symbol& symbol) const {
         return m_module.base + toWord(symbol.st_value);
     }
-    /// The same, but it asks the resolver of an indirect function.
+    /// Works like addressOf(), but asks the resolver of an indirect function.
     [[nodiscard]] Word functionOf(const Symbol& symbol) const;
 
     /// Visits each word that the loader fills with a symbol's address. `change` returns its new value.
     void changeImports(Call<const Symbol&, Word> change) const;
-    /// The same for a module that the loader may still be relocating. Changed pages stay writable.
+    /// Does the same for a module that the loader may still be relocating. Changed pages stay writable.
     void changeNewImports(Call<const Symbol&, Word> change) const;
     /// `change` may write to these symbols of the module.
     void changeSymbols(std::span<const Symbol> symbols, Call<> change) const;
@@ -84,7 +87,7 @@ class DynamicModule {
     const char* m_strings = nullptr;
     const std::uint32_t* m_gnuHash = nullptr;
     const std::uint32_t* m_oldHash = nullptr;
-    const ElfW(Half) * m_versionNumbers = nullptr; ///< one for each symbol
+    const ElfW(Half) * m_versionNumbers = nullptr; ///< There is one for each symbol.
     const ElfW(Verdef) * m_definedVersions = nullptr;
     const ElfW(Verneed) * m_neededVersions = nullptr;
     std::span<const ElfW(Rela)> m_relocations[2];

@@ -16,7 +16,8 @@
 
 namespace stopline::preload {
 
-/// Assembles a seccomp filter.
+/// Assembles a seccomp filter and installs it. The caller must stay within kMostInstructions, because add()
+/// does not check that.
 class FilterProgram {
   public:
     static constexpr std::size_t kMostInstructions = 320;

@@ -2,7 +2,8 @@
 
 namespace stopline::preload {
 
-/// A reference to a callable that returns a negative number on failure.
+/// A reference to a callable that returns a negative number on failure. It does not own the callable, which
+/// must outlive it.
 template <typename... Arguments>
 class Call {
   public:

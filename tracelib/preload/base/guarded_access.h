@@ -1,3 +1,4 @@
+// Accesses to memory that may be invalid, which must not crash the program.
 #pragma once
 
 #include "tracelib/preload/base/function_ref.h"
@@ -5,7 +6,7 @@
 
 namespace stopline::preload {
 
-/// Copies memory of a process, which may not exist.
+/// Copies memory of a process. The memory need not exist.
 [[nodiscard]] bool peekMemory(long pid, Word address, void* bytes, std::size_t size);
 
 void guard(Call<> work);

@@ -13,7 +13,8 @@
 
 namespace stopline::preload {
 
-/// Before glibc 2.36, RTLD_NEXT finds a function's first version instead of its current one.
+/// Finds the definition after this library's. Before glibc 2.36, RTLD_NEXT finds a function's first version
+/// instead of its current one.
 inline void* lookUpNext(const char* name) {
     void* function = ownSymbol(RTLD_NEXT, name);
     if (function != nullptr && __builtin_strncmp(name, "omp_", 4) == 0 &&

@@ -4,7 +4,8 @@
 
 namespace stopline::preload {
 
-/// Keeps errno across the library's own work.
+/// Restores errno at the end of a scope, so that the program does not see the errors of the library's own
+/// work.
 class KeepErrno {
   public:
     KeepErrno() = default;

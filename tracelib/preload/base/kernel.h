@@ -41,12 +41,13 @@ long kernel(long number, Arguments... arguments) {
 void* mapAside(long descriptor, std::size_t bytes, int protection);
 /// Returns 0 or an errno.
 int writeFully(long descriptor, const void* bytes, std::size_t size, std::uint64_t position);
-/// Reads the start of a file as a terminated string; empty on failure.
+/// Reads the start of a file as a terminated string, which is empty on failure.
 void readText(const char* path, char* text, std::size_t capacity);
-/// CLOCK_MONOTONIC, or another clock, in nanoseconds.
+/// Reads CLOCK_MONOTONIC, or another clock, in nanoseconds.
 std::int64_t kernelTime(int clock = 1);
 
-/// Lists the numeric entries of a directory in /proc.
+/// Lists the numeric entries of a directory in /proc. It owns the directory's descriptor, and allocates
+/// nothing.
 class NumberedEntries {
   public:
     explicit NumberedEntries(const char* path);
@@ -54,9 +55,9 @@ class NumberedEntries {
     NumberedEntries(const NumberedEntries&) = delete;
     NumberedEntries& operator=(const NumberedEntries&) = delete;
 
-    /// Negative if the directory could not be opened.
+    /// The result is negative if the directory could not be opened.
     [[nodiscard]] long descriptor() const { return m_descriptor; }
-    /// -1 after the last entry.
+    /// Returns -1 after the last entry.
     int next();
 
   private:

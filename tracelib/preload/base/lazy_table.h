@@ -9,11 +9,12 @@
 
 namespace stopline::preload {
 
-/// An unused Entry must consist of zero bytes. Any thread may use the table, also in a signal handler.
+/// Maps its entries on demand, and never unmaps them. An unused Entry must consist of zero bytes. Any thread
+/// may use the table, also in a signal handler.
 template <typename Entry, std::size_t Count>
 class LazyTable {
   public:
-    /// Empty until map() has succeeded.
+    /// The result is empty until map() has succeeded.
     [[nodiscard]] std::span<Entry> entries() const {
         Entry* first = m_first.load(std::memory_order_acquire);
         return {first, first != nullptr ? Count : 0};

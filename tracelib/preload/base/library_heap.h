@@ -10,7 +10,8 @@
 
 namespace stopline::preload {
 
-/// Free lists by size class, in a fixed range of addresses that is mapped as it grows.
+/// Keeps free lists by size class, in a fixed range of addresses that is mapped as it grows. The process has
+/// one instance, `libraryHeap`. Any thread may use it, and a spin lock guards the lists.
 class LibraryHeap {
   public:
     static constexpr std::size_t kAlignment = 16;
@@ -23,20 +24,22 @@ class LibraryHeap {
         return (address - kLiveBegin < kRangeBytes || address - kReplayBegin < kRangeBytes) && m_enabled;
     }
 
-    /// Null if the next allocator has to serve the request. `alignment` is a power of two.
+    /// Returns null if the next allocator has to serve the request. `alignment` is a power of two.
     void* allocate(std::size_t bytes, std::size_t alignment = kAlignment, bool zeroed = false);
     void release(void* pointer);
     static std::size_t usableSize(const void* pointer);
-    /// An address for a mapping of MPI, away from the program's mappings.
+    /// Returns an address for a mapping of MPI, away from the program's mappings.
     void* mappingHint(std::size_t bytes);
-    /// True for an address in a mapping of the live rank that has followed such a hint.
+    /// Returns true for an address in a mapping of the live rank that has followed such a hint.
     [[nodiscard]] static bool isMappingOfMpi(std::uintptr_t address) {
         return address - kMappingsBegin < kRangeBytes;
     }
 
-    /// A replay allocates in a range of its own, which leaves room for claim().
+    /// Call it when the process becomes a replay. A replay allocates in a range of its own, which leaves room
+    /// for claim().
     void startReplay();
-    /// In a replay: makes memory accessible that the live rank got from this heap. False for other addresses.
+    /// Makes memory accessible in a replay that the live rank got from this heap. Returns false for other
+    /// addresses.
     bool claim(std::uintptr_t address, std::size_t bytes);
 
   private:
@@ -53,19 +56,20 @@ class LibraryHeap {
     };
     struct FreeBlock {
         FreeBlock* next;
-        std::size_t keptBytes; ///< its share of m_keptBytes
+        std::size_t keptBytes; ///< This is its share of m_keptBytes.
     };
 
     Range& range() { return m_replays ? m_replay : m_live; }
 
     bool m_enabled = false;
     bool m_replays = false;
-    std::size_t m_mostBytes = kRangeBytes; ///< of a block
+    std::size_t m_mostBytes = kRangeBytes; ///< This is the size of the largest block.
     std::atomic<bool> m_locked{false};
     Range m_live{kLiveBegin};
     Range m_replay{kReplayBegin};
     FreeBlock* m_free[4 * 64] = {};
-    std::atomic<std::size_t> m_keptBytes{0}; ///< in large free blocks whose pages are still resident
+    /// This many bytes are in large free blocks whose pages are still resident.
+    std::atomic<std::size_t> m_keptBytes{0};
     std::atomic<std::size_t> m_hinted{0};
 };
 extern LibraryHeap libraryHeap;

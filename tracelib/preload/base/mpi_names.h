@@ -5,8 +5,8 @@
 
 namespace stopline::preload {
 
-/// True for a name in C or Fortran that starts as MPI's do, with or without the P of the profiling names. It
-/// calls no function, because sanitizers come here before they can serve one.
+/// Returns true for a name in C or Fortran that starts as MPI's do, with or without the P of the profiling
+/// names. It calls no function, because sanitizers come here before they can serve one.
 [[nodiscard]] constexpr bool isMpiName(const char* name) {
     const auto is = [&name](int index, char lower) { return (name[index] | ('a' ^ 'A')) == lower; };
     name += is(0, 'p') || name[0] == 'o' ? 1 : 0;
@@ -16,19 +16,19 @@ namespace stopline::preload {
 /// Fortran compilers write a name in one case.
 [[nodiscard]] bool isFortranName(std::string_view name);
 
-/// For a name that the module defines. True if the module is MPI's library, one of its Fortran layers, or a
-/// layer in front of them that has the profiling name too.
+/// The module must define the name. Returns true if the module is MPI's library, one of its Fortran layers,
+/// or a layer in front of them that has the profiling name too.
 [[nodiscard]] bool belongsToMpi(const DynamicModule& module, std::string_view name);
 
-/// The first definition of MPI's outside this library, also in modules that were loaded with RTLD_LOCAL. Its
-/// module then stays loaded. Null if there is none.
+/// Returns MPI's first definition of a name outside this library, also in modules that were loaded with
+/// RTLD_LOCAL. Its module then stays loaded. Returns null if there is none.
 [[nodiscard]] void* findInMpiModules(const char* name);
 
-/// Address of the next definition of a symbol after ours; null if there is none.
+/// Returns the address of the next definition of a symbol after ours, or null if there is none.
 void* nextDefinition(const char* name);
-/// True for the libraries of MPI and of its helpers, and for this one.
+/// Returns true for the libraries of MPI and of its helpers, and for this one.
 bool isMpisOwn(const char* path);
-/// False for code of MPI and of this library.
+/// Returns false for code of MPI and of this library.
 bool isProgramCode(const void* address);
 
 } // namespace stopline::preload

@@ -11,7 +11,7 @@ void* ownSymbol(void* handle, const char* name);
 void* ownSymbol(void* handle, const char* name, const char* version);
 void* ownHandle(const char* path, int flags);
 
-/// For code that calls the loader itself.
+/// Sets the state of dlerror() aside for a scope. Use it in code that calls the loader itself.
 class KeepLoaderError {
   public:
     KeepLoaderError();

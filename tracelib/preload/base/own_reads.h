@@ -8,7 +8,7 @@ namespace stopline::preload {
 
 /// Call it for each read system call.
 void noteOwnRead();
-/// Of the calling thread.
+/// Returns the count of the calling thread.
 [[nodiscard]] std::uint64_t ownReads();
 
 } // namespace stopline::preload

@@ -20,7 +20,7 @@ struct AddressRange {
     }
 };
 
-/// Private zeroed pages, at `address` if that range is free. 0 without memory.
+/// Maps private zeroed pages, at `address` if that range is free. Returns 0 without memory.
 Word mapPagesNear(std::uint64_t address, std::uint64_t bytes);
 [[nodiscard]] bool isMapped(AddressRange range);
 
@@ -28,12 +28,12 @@ struct MappedRange {
     AddressRange range;
     bool writable = false;
     bool shared = false;
-    int protection = 0; ///< as for mmap
+    int protection = 0; ///< These are the flags of mmap.
 };
-/// Visits the mappings in ascending order, each with the start of its path, until a visit fails. False if
-/// the list cannot be read.
+/// Visits the mappings in ascending order, each with the start of its path, until a visit fails. Returns
+/// false if the list cannot be read.
 bool forEachMapping(Call<const MappedRange&, std::string_view> visit);
-/// Its range is empty if the address is in no mapping.
+/// Returns the mapping that holds an address. Its range is empty if there is none.
 [[nodiscard]] MappedRange mappingOf(std::uint64_t address);
 
 /// Finds the pages of a range that no process has touched. Reading such a page of shared memory would
@@ -41,7 +41,7 @@ bool forEachMapping(Call<const MappedRange&, std::string_view> visit);
 class UntouchedPages {
   public:
     explicit UntouchedPages(AddressRange range) : m_end(range.wholePages().end()) {}
-    /// Fastest for rising addresses.
+    /// It is fastest for rising addresses.
     bool contains(std::uint64_t address);
 
   private:
@@ -50,7 +50,7 @@ class UntouchedPages {
     unsigned char m_resident[1024] = {};
 };
 
-/// Visits the runs of whole pages that UntouchedPages does not contain. False if a visit fails.
+/// Visits the runs of whole pages that UntouchedPages does not contain. Returns false if a visit fails.
 bool forEachTouchedRun(AddressRange range, Call<AddressRange> visit);
 
 } // namespace stopline::preload

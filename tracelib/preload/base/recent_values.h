@@ -5,7 +5,8 @@
 
 namespace stopline::preload {
 
-/// Remembers one value for each of the recently used keys.
+/// Remembers one value for each of the recently used keys. It has no lock, so its owner must keep other
+/// threads out.
 template <typename Value, std::size_t kSlots>
 class RecentValues {
   public:

@@ -8,12 +8,12 @@
 namespace stopline::preload {
 
 struct HeapBlock {
-    std::intptr_t begin = 0; ///< 0: not known
+    std::intptr_t begin = 0; ///< It is 0 if the block is not known.
     std::intptr_t end = 0;
 };
 
 struct RuntimeWatch {
-    /// The live allocation that holds an address. With `watch`, its release calls onRelease.
+    /// Returns the live allocation that holds an address. With `watch`, its release calls onRelease.
     HeapBlock (*findBlock)(std::intptr_t address, bool watch);
     std::atomic<void (*)(HeapBlock block)> onRelease;
     std::atomic<void (*)()> onThread;

@@ -12,7 +12,7 @@ struct alignas(64) SecondWrapper {
     Word (*address)();
     /// The wrapped function, and another that the wrapper needs from the same library and version.
     const char* names[kNames];
-    Word definitions[kNames]; ///< set before the first caller is bound
+    Word definitions[kNames]; ///< They are set before the first caller is bound.
 
     template <typename Function>
     [[nodiscard]] Function* next(std::size_t name = 0) const {

@@ -5,7 +5,8 @@
 
 namespace stopline::preload {
 
-/// Holds a lock that is rarely contended and never held across a blocking call.
+/// Holds a spin lock for a scope. The lock must be rarely contended, and never held across a blocking call.
+/// It is not recursive.
 class SpinGuard {
   public:
     explicit SpinGuard(std::atomic<bool>& lock) : m_lock(lock) {

@@ -7,9 +7,9 @@
 
 namespace stopline::preload {
 
-/// Unwinding takes microseconds, so this remembers where each frame keeps its return address. A known stack
-/// then costs one table look-up per frame. Zeroed memory is a valid walker, which serves one thread at a
-/// time.
+/// Finds the return addresses of a stack for CallStacks, which owns it. Unwinding takes microseconds, so this
+/// remembers where each frame keeps its return address. A known stack then costs one table look-up per frame.
+/// Zeroed memory is a valid walker, which serves one thread at a time.
 class StackWalker {
   public:
     /// Stores the return addresses from the function with this frame address outwards, and returns their
@@ -22,16 +22,16 @@ class StackWalker {
         static constexpr std::size_t kFrames = 24;
         std::size_t count;
         struct {
-            Word slot; ///< of its return address
+            Word slot; ///< The frame keeps its return address here.
             Word returnAddress;
         } frames[kFrames];
 
-        /// Fills `found` if so.
+        /// Returns true if the stack repeats this walk, and then fills `found`.
         [[nodiscard]] bool repeats(Word slot, std::span<Word> found) const;
     };
     static constexpr std::size_t kWalks = 64;
 
-    /// 0 if a frame is unknown.
+    /// Returns 0 if a frame is unknown.
     std::size_t followKnownFrames(Word slot, std::span<Word> found, Walk& walk);
     std::size_t unwindFrom(Word slot, std::span<Word> found);
     [[nodiscard]] Word& callerSlot(Word slot, Word returnAddress);

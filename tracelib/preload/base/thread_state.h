@@ -4,32 +4,36 @@
 
 namespace stopline::preload {
 
-/// What a thread needs. Initial-exec and without constructors: no call to find it; named for the assembly.
+/// The library's state for one thread. It lies in initial-exec thread-local storage and has no constructor,
+/// so finding it needs no call. Assembly code refers to it by its symbol.
 struct ThreadState {
-    std::uint32_t depth; ///< > 0 inside a traced call: what MPI itself calls is not traced
-    std::int32_t tid;    ///< 0 before the first traced call
+    /// It is above 0 inside a traced call. The calls that MPI itself makes there are not traced.
+    std::uint32_t depth;
+    std::int32_t tid; ///< It is 0 before the first traced call.
     std::uint16_t ordinal;
-    bool stoppedForEnd;          ///< this call has stopped before teardown once already
-    bool asking;                 ///< MPI is asked for our own purposes: nobody is to hear of its errors
-    std::uint64_t fortranCaller; ///< return address noted by a Fortran entry point, 0 for none
-    std::uint64_t
-        fortranCallerBefore; ///< by the one before it, whose inside may be what the last one was called from
-    bool inLibrary;          ///< see LibraryScope
-    bool inInput;            ///< see InputCall
+    bool stoppedForEnd; ///< This call has already stopped once before teardown.
+    bool asking; ///< The library is asking MPI for its own purposes, so errors must not reach the program.
+    std::uint64_t fortranCaller; ///< This is the return address that a Fortran entry point has noted, or 0.
+    /// This is the address that the previous Fortran entry point has noted. The last entry point may have
+    /// been called from inside that one.
+    std::uint64_t fortranCallerBefore;
+    bool inLibrary;                                               ///< see LibraryScope
+    bool inInput;                                                 ///< see InputCall
     enum class Role : std::uint8_t { Unknown, Main, Other } role; ///< see isMainThread()
-    std::uint16_t slot; ///< in the thread log, plus 1; 0: its steps are not logged
-    bool inCall;        ///< of the data log
-    bool hasTurn;       ///< see CallTurn, as the next two
+    /// This is the slot in the thread log, plus 1. Zero means that the thread's steps are not logged.
+    std::uint16_t slot;
+    bool inCall;  ///< The thread is in a call of the data log.
+    bool hasTurn; ///< This flag and the next two belong to CallTurn.
     bool suspends;
     bool suspended;
     bool inStep;         ///< see StepScope
-    bool signalPending;  ///< a checkpoint waits for the end of its step or turn
+    bool signalPending;  ///< A checkpoint waits for the end of its step or turn.
     bool allocatesTasks; ///< see TaskScope
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 
-/// While a wrapper asks MPI about what the user's call names. That may be wrong: then the user's call is to
-/// say so, to the user's error handler, and not the question.
+/// Marks a scope in which a wrapper asks MPI about the arguments of the user's call. If they are invalid, the
+/// error must reach the user's error handler from the user's call, and not from the wrapper's question.
 class Asking {
   public:
     Asking() { thread.asking = true; }
@@ -41,7 +45,7 @@ class Asking {
     bool m_before = thread.asking;
 };
 
-/// Keeps errno.
+/// Returns true in the main thread. It keeps errno.
 bool isMainThread();
 
 /// While it exists, the thread works for MPI or for this library: its allocations come from the LibraryHeap,

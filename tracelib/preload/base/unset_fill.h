@@ -10,6 +10,8 @@
 
 namespace stopline::preload {
 
+/// Does that filling. The process has one instance, `unsetFill`, which does nothing until start() gives it a
+/// value.
 class UnsetFill {
   public:
     static constexpr std::size_t kCallStackBytes = std::size_t{64} << 10;
@@ -31,9 +33,10 @@ class UnsetFill {
     void pauseUntilInit() { m_nextBytes = 0; }
     /// MPI_Init leaves its bytes deeper in the stack than other calls.
     void enterInit() { m_nextBytes = m_value != 0 ? kInitStackBytes : kCallStackBytes; }
-    /// True if the data has a run of filled bytes.
+    /// Returns true if the data has a run of filled bytes.
     [[nodiscard]] bool shows(std::span<const std::byte> data) const;
-    /// True if all bytes that differ from `live` are filled. If `live` is empty, any run of them is enough.
+    /// Returns true if all bytes that differ from `live` are filled. If `live` is empty, any run of them is
+    /// enough.
     [[nodiscard]] bool explains(std::span<const std::byte> data, std::span<const std::byte> live) const;
     [[nodiscard]] bool fillsHeap() const { return m_heap; }
     /// Fills a block of malloc from an offset on, and returns it.
@@ -48,7 +51,7 @@ class UnsetFill {
 };
 extern UnsetFill unsetFill;
 
-/// The stack pointer of the code that has called this library.
+/// Returns the stack pointer of the code that has called this library.
 [[nodiscard]] const void* programsStack();
 
 } // namespace stopline::preload

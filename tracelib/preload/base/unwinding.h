@@ -1,3 +1,4 @@
+// Walks the calling thread's stack with libgcc's unwinder.
 #pragma once
 
 #include "tracelib/preload/base/function_ref.h"
@@ -8,12 +9,12 @@ struct _Unwind_Context; // NOLINT(bugprone-reserved-identifier): libgcc's
 namespace stopline::preload {
 
 struct NativeFrame {
-    Word returnAddress; ///< of an interrupted frame: one past its current address
+    Word returnAddress; ///< For an interrupted frame, this is one past its current address.
     Word stackPointer;
     bool interrupted;
     _Unwind_Context* context;
 
-    /// A register that calls preserve, by its DWARF number.
+    /// Returns a register that calls preserve, by its DWARF number.
     [[nodiscard]] Word savedRegister(int number) const;
 };
 
