@@ -6,6 +6,7 @@ namespace stopline::preload {
 
 /// The program's heap in a replay of the memory search. Each block lies between two red zones, inside a block
 /// of the next allocator. A freed block waits in a quarantine. The shadow marks both as inaccessible.
+/// MemoryCheck owns it. Any thread may call it.
 class CheckedHeap {
   public:
     explicit constexpr CheckedHeap(trace::MemoryControl& control) : m_control(control) {}
@@ -28,7 +29,7 @@ class CheckedHeap {
     [[nodiscard]] trace::HeapHeader* evict();
 
     trace::MemoryControl& m_control;
-    std::atomic<bool> m_locked{false}; ///< for the sites and the quarantine
+    std::atomic<bool> m_locked{false}; ///< This lock guards the sites and the quarantine.
     trace::HeapHeader* m_oldestFreed = nullptr;
     trace::HeapHeader* m_newestFreed = nullptr;
     std::size_t m_freedBytes = 0;

@@ -7,13 +7,13 @@
 namespace stopline::preload {
 
 /// Takes a digest of each message and each write, and compares it with that of another replay. Unset bytes
-/// that were only copied into a message or a file do not change it.
+/// that were only copied into a message or a file do not change it. MemoryCheck owns it.
 class EffectObserver {
   public:
     explicit constexpr EffectObserver(trace::MemoryControl& control) : m_control(control) {}
 
     struct Message {
-        std::uint64_t event; ///< as in trace::UnsetRuns, as the next two
+        std::uint64_t event; ///< The three fields mean the same as in trace::UnsetRuns.
         std::uint64_t hash;
         std::uint64_t key = 0;
     };
@@ -30,7 +30,7 @@ class EffectObserver {
     void keepLatest();
 
     trace::MemoryControl& m_control;
-    trace::UnsetRuns m_latest{}; ///< threads take turns at MPI calls
+    trace::UnsetRuns m_latest{}; ///< It needs no lock, because threads take turns at MPI calls.
 };
 
 } // namespace stopline::preload

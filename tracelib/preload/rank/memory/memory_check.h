@@ -7,12 +7,14 @@
 
 namespace stopline::preload {
 
+/// Owns the checked heap, the observer and their control block. The process has one instance, `memoryCheck`,
+/// which is off outside such a replay.
 class MemoryCheck {
   public:
     [[nodiscard]] bool isOn() const { return m_on.load(std::memory_order_acquire); }
     [[nodiscard]] std::uint64_t controlAddress() const { return reinterpret_cast<std::uint64_t>(&m_control); }
-    /// In a new probe. It maps the memory of the search, and traps so that the seeker can translate the
-    /// threads.
+    /// Call it in a new probe. It maps the memory of the search, and traps so that the seeker can translate
+    /// the threads.
     void startIfWanted(trace::ProbeControl& probe);
 
     /// These two need isOn().
@@ -26,7 +28,7 @@ class MemoryCheck {
         }
     }
     static void checkNotFreed(const void* buffer);
-    /// A replay ends before the runtimes write what they have buffered.
+    /// Flushes the program's files. A replay ends before the runtimes write what they have buffered.
     void flushFiles() const;
 
   private:

@@ -8,7 +8,7 @@ namespace stopline::preload {
 
 /// Sets the range to trace::kUnsetByte.
 void fillUnset(std::byte* begin, std::size_t bytes);
-/// For a block that may have been filled, before its allocator gets it back.
+/// Call it for a block that may have been filled, before its allocator gets it back.
 void dropUnsetFill(std::byte* begin, std::size_t bytes);
 
 } // namespace stopline::preload

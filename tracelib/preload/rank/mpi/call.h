@@ -71,7 +71,7 @@ enum class Action : std::uint8_t {
     NeighborGather,
     NeighborAlltoall,
     Fill,
-    Access, ///< to a window
+    Access, ///< It accesses a window.
     Pack,
     // These do not.
     Init,
@@ -88,7 +88,7 @@ enum class Action : std::uint8_t {
     CreateErrorHandler,
     CallErrorHandler,
     SetFileErrorHandler,
-    UseFileName, ///< a failure runs the error handler of MPI_FILE_NULL
+    UseFileName, ///< A failure runs the error handler of MPI_FILE_NULL.
     GetAddress,
     Allocate,
     Deallocate,
@@ -121,7 +121,7 @@ enum class WindowAction : std::uint8_t {
     Wait,
     // These also complete the rank's fetches.
     FlushLocal,
-    Flush, ///< or an unlock
+    Flush, ///< This includes an unlock.
     Fence,
     Complete,
     Free,
@@ -137,10 +137,11 @@ struct Output {
     enum class Kind : std::uint8_t { None, Plain, Handle, Text };
     Kind kind;
     std::uint8_t argument;
-    std::uint8_t bytes; ///< of one element
-    std::int8_t count;  ///< argument that holds the number of elements; -1: one
+    std::uint8_t bytes; ///< This is the size of one element.
+    std::int8_t count;  ///< This argument holds the number of elements. It is -1 for a single element.
 };
 
+/// The description of one MPI function, which call_specs.py generates.
 struct CallSpec {
     const char* name;
     std::uint32_t id;
@@ -148,26 +149,29 @@ struct CallSpec {
     Action action;
     Timing timing;
     WindowAction window;
-    trace::DataLimit limit; ///< not None: the function ends the log
+    trace::DataLimit limit; ///< Unless this is None, the function ends the log.
     Returns returns;
-    std::uint16_t integers; ///< bit i: argument i is an integer that a replay must repeat
-    std::uint16_t wide;     ///< bit i: argument i points to 64-bit integers
-    std::int8_t roles[static_cast<std::size_t>(Role::Last)]; ///< argument numbers; -1: absent
+    std::uint16_t integers; ///< Bit i is set if argument i is an integer that a replay must repeat.
+    std::uint16_t wide;     ///< Bit i is set if argument i points to 64-bit integers.
+    /// These are argument numbers, with -1 for an absent role.
+    std::int8_t roles[static_cast<std::size_t>(Role::Last)];
     Output outputs[5];
-    bool waits; ///< it may wait for another process
+    bool waits; ///< It may wait for another process.
 };
 
-/// Generated. Null for an unknown id.
+/// This function is generated. Returns null for an unknown id.
 const char* loggedFunctionName(std::uint32_t id);
 
+/// One call in progress: its description, its site and its arguments. Each thread has one in its ThreadCall.
+/// The words can point into the program's memory, and are valid only during the call.
 class LoggedCall {
   public:
-    static constexpr Word kSiteOffsets = 4096; ///< a key has only the offset of the site in its page
+    static constexpr Word kSiteOffsets = 4096; ///< A key has only the offset of the site in its page.
 
     const CallSpec* spec;
-    Events events; ///< None also for a call that is made inside a traced one
-    bool begun;    ///< a callback or another thread's call has come between, so the begin event lies behind
-    bool resumed;  ///< the checkpoint was taken inside it, so its buffers may have changed
+    Events events; ///< It is also None for a call that is made inside a traced one.
+    bool begun;    ///< A callback or another thread's call has come between, so the begin event is past.
+    bool resumed;  ///< The checkpoint was taken inside it, so its buffers may have changed.
     Word site;
     Word words[trace::kArgumentBases];
 
@@ -179,7 +183,7 @@ class LoggedCall {
     [[nodiscard]] T get(Role role) const {
         return fromWord<T>(has(role) ? words[argument(role)] : 0);
     }
-    /// Element of an array of int, MPI_Aint or MPI_Count.
+    /// Returns an element of an array of int, MPI_Aint or MPI_Count.
     [[nodiscard]] std::int64_t element(Role role, std::int64_t i) const {
         return (spec->wide >> argument(role) & 1) != 0 ? get<const std::int64_t*>(role)[i]
                                                        : get<const int*>(role)[i];
@@ -187,7 +191,7 @@ class LoggedCall {
 
     /// Identifies the function, its caller and its integer arguments, wherever the program is loaded.
     [[nodiscard]] std::uint64_t key() const { return keyAt(site); }
-    /// The key that the call would have at another site.
+    /// Returns the key that the call would have at another site.
     [[nodiscard]] std::uint64_t keyAt(Word caller) const {
         std::uint64_t hash = spec->id;
         const auto mix = [&hash](Word word) {
@@ -206,7 +210,8 @@ class LoggedCall {
     }
 };
 
-/// Serial stand-ins for MPI may lack the profiling names.
+/// Looks up MPI's definition by its profiling name, or else by its plain one. Serial stand-ins for MPI may
+/// lack the profiling names.
 inline void* nextLocalFunction(const char* profilingName) {
     void* next = nextDefinition(profilingName);
     return next != nullptr ? next : nextDefinition(profilingName + 1);

@@ -23,7 +23,7 @@ using MPI_Fint = int;
 // The other MPIs make this an int, and lambdas return it beside the results of calls.
 #define MPI_SUCCESS static_cast<int>(MPI_SUCCESS)
 
-/// Whether functions_mpi4.def is there.
+/// This says whether functions_mpi4.def applies.
 #define STOPLINE_HAS_MPI4 1
 
 namespace stopline::preload {
@@ -65,7 +65,8 @@ bool findPredefined(Predefined& predefined, Lookup lookup) {
     return lookup("PMPI_Abi_get_version") != nullptr;
 }
 
-/// Bytes of an element where the handle itself tells them, else -1: MPI has to be asked.
+/// Returns the size of an element if the handle itself tells it. Otherwise it returns -1, and MPI has to be
+/// asked.
 inline int knownSize(MPI_Datatype) {
     return -1;
 }
@@ -84,7 +85,7 @@ inline bool statusCancelled(const MPI_Status& status) {
     return cancelled != 0;
 }
 
-/// The part of an error code that is the same each time.
+/// Returns the part of an error code that is the same each time.
 inline int lastingCode(int code) {
     int errorClass = code;
     if (code != MPI_SUCCESS) {

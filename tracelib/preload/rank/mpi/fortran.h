@@ -1,3 +1,4 @@
+// Finds the user's call site for a call that has come through MPI's Fortran layer.
 #pragma once
 
 #include "tracelib/format/types.h"
@@ -7,13 +8,15 @@
 
 namespace stopline::preload {
 
-/// The program has used this Fortran entry point of MPI.
+/// Records that the program has used this Fortran entry point of MPI.
 void noteFortranLayer(const void* function);
 
-/// The code is in a library that has Fortran entry points of MPI, of which the program has used one.
+/// Returns true if the code is in a library that has Fortran entry points of MPI, of which the program has
+/// used one.
 [[nodiscard]] bool isFortranLayerCode(const void* address);
 
-/// Where the user's code called from: past the Fortran layer of MPI where the call came through one.
+/// Returns the place from which the user's code has called, past MPI's Fortran layer if the call came through
+/// one.
 CodeAddress callSiteOfFortran(std::uintptr_t returnAddress);
 inline CodeAddress callSite(const void* returnAddress) {
     const auto address = reinterpret_cast<std::uintptr_t>(returnAddress);

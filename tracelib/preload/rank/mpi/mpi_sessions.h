@@ -7,6 +7,7 @@
 
 namespace stopline::preload {
 
+/// Keeps the list of open sessions. The process has one instance, `mpiSessions`.
 class MpiSessions {
   public:
     /// These call MPI's functions, and keep the list of the open sessions.
@@ -14,20 +15,21 @@ class MpiSessions {
     int close(MPI_Session* session);
 
     [[nodiscard]] bool anyOpen() const { return m_count != 0; }
-    /// The recording has begun without MPI_Init, and its session is open.
+    /// Returns true if the recording has begun without MPI_Init, and its session is open.
     [[nodiscard]] bool carryRecording() const { return m_carries; }
-    /// Closing this session would leave the recording without MPI.
+    /// Returns true if closing this session would leave the recording without MPI.
     [[nodiscard]] bool isLast(MPI_Session session);
 
-    /// MPI_COMM_SELF, while the recording has its own communicator in `mpi.predefined.self`.
+    /// Returns MPI_COMM_SELF, while the recording has its own communicator in `mpi.predefined.self`.
     [[nodiscard]] MPI_Comm predefinedSelf() const { return m_predefinedSelf; }
-    /// Gives the table of communicators its world, and replaces `mpi.predefined.self`. False if MPI refuses.
+    /// Gives the table of communicators its world, and replaces `mpi.predefined.self`. Returns false if MPI
+    /// refuses.
     bool adopt();
 
   private:
     void release();
 
-    Pool<MPI_Session, 8> m_open; ///< the recording uses the first
+    Pool<MPI_Session, 8> m_open; ///< The recording uses the first.
     std::size_t m_count = 0;
     MPI_Comm m_predefinedSelf{};
     bool m_carries = false;

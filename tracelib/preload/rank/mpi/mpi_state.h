@@ -6,7 +6,8 @@
 
 namespace stopline::preload {
 
-/// The part of the rank's state that depends on mpi.h. RankLock guards the tables.
+/// The part of the rank's state that depends on mpi.h. The process has one instance, `mpi`. RankLock guards
+/// the tables.
 struct MpiState {
     RealTable real;
     Predefined predefined;
@@ -17,7 +18,7 @@ struct MpiState {
 };
 extern MpiState mpi;
 
-/// False for MPI_COMM_NULL and what is no handle at all.
+/// Returns false for MPI_COMM_NULL, and for a value that is no handle at all.
 inline bool isSome(MPI_Comm comm) {
     return keyOf(comm) != 0 && comm != mpi.predefined.commNull;
 }

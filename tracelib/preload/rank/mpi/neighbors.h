@@ -7,12 +7,13 @@
 
 namespace stopline::preload {
 
-/// The peers of this rank in a neighbourhood collective, in the order of the buffers' blocks.
+/// The peers of this rank in a neighbourhood collective, in the order of the buffers' blocks. It asks MPI at
+/// its construction, and points into itself, so it cannot be copied.
 class Neighbors {
   public:
     struct Side {
         int count = 0;
-        std::span<const int> ranks; ///< empty if there are too many to list
+        std::span<const int> ranks; ///< It is empty if there are too many to list.
 
         /// MPI neither reads nor writes the block of MPI_PROC_NULL.
         [[nodiscard]] bool has(int block) const {
@@ -29,7 +30,7 @@ class Neighbors {
     [[nodiscard]] const Side& sources() const { return m_sources; }
     [[nodiscard]] const Side& destinations() const { return m_destinations; }
     [[nodiscard]] bool isCartesian() const { return m_topology == MPI_CART; }
-    /// The sources, and then the destinations of a graph.
+    /// Returns the sources, and then the destinations of a graph.
     [[nodiscard]] std::span<const int> listed() const { return {m_ranks, m_listed}; }
     [[nodiscard]] bool anyAbsent() const { return std::ranges::count(listed(), MPI_PROC_NULL) != 0; }
 

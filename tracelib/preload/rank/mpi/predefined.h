@@ -1,4 +1,5 @@
-// For the dialects whose handles are pointers, and so are no constants. Include it after mpi.h.
+// This header serves the dialects whose handles are pointers, and so are no constants. Include it after
+// mpi.h.
 #pragma once
 
 namespace stopline::preload {

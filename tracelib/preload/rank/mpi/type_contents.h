@@ -7,7 +7,7 @@
 
 namespace stopline::preload {
 
-/// Zeroed working memory.
+/// Owns zeroed working memory for one scope. data() is null if there is no memory.
 class WorkArea {
   public:
     explicit WorkArea(std::size_t bytes)
@@ -50,7 +50,7 @@ struct TypeEnvelope {
     }
     int integers = 0;
     int addresses = 0;
-    int types = 0; ///< 0: predefined, or made by a large-count constructor
+    int types = 0; ///< It is 0 for a predefined type, and for one that a large-count constructor has made.
     int combiner = 0;
 };
 

@@ -8,7 +8,7 @@ namespace stopline::preload {
 
 struct TypeFacts {
     trace::TypeSignature signature;
-    bool byteOffsets = false; ///< it has displacements in bytes, so it may span several variables
+    bool byteOffsets = false; ///< It has displacements in bytes, so it may span several variables.
 };
 
 /// Asks MPI each time, so callers keep the result.

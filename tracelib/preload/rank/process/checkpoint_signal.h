@@ -10,15 +10,16 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `checkpointSignal`. Signal handlers use it too.
 class CheckpointSignal {
   public:
-    /// To a thread of this process, with a mark that tells it from the program's signals.
+    /// Sends the signal to a thread of this process, with a mark that tells it from the program's signals.
     static bool send(long tid);
     [[nodiscard]] static bool isForLibrary(const siginfo_t& info);
 
-    /// Called by the library's handler for a signal of the program.
+    /// The library's handler calls it for a signal of the program.
     void deliver(siginfo_t* info, void* context);
-    /// The program has set its action.
+    /// Call it when the program has set its action.
     void noteAction(const SignalAction& action);
     /// Surrounds sigprocmask or pthread_sigmask. `call` takes the change and the place for the old mask.
     int changeMask(int how, const sigset_t* change, sigset_t* old, Call<const sigset_t*, sigset_t*> call);
@@ -31,7 +32,7 @@ class CheckpointSignal {
     [[nodiscard]] bool mayHide(SignalMask blocked) const;
 
     std::atomic<bool> m_isUsedByProgram{false};
-    std::atomic<bool> m_needsShield{false}; ///< some thread has had a hidden block, or the signal is ignored
+    std::atomic<bool> m_needsShield{false}; ///< Some thread has had a hidden block, or the signal is ignored.
 };
 extern CheckpointSignal checkpointSignal;
 

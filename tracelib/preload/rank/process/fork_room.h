@@ -7,8 +7,8 @@ namespace stopline::preload {
 
 struct ForkNeeds {
     std::uint32_t forks = 1;
-    std::uint64_t copiedBytes = 0;   ///< of shared memory and mapped files
-    std::uint64_t reservedBytes = 0; ///< of address space for those copies
+    std::uint64_t copiedBytes = 0;   ///< This is the size of the shared memory and the mapped files to copy.
+    std::uint64_t reservedBytes = 0; ///< This is the address space that those copies need.
 };
 
 /// The budget of checkpoints suffices for pages that are copied on write, because the agent can end a

@@ -11,16 +11,18 @@ namespace stopline::preload {
 
 [[nodiscard]] bool kernelCopiesPinnedPages();
 
+/// Collects the reasons against a fork. It is part of `rank`.
 class ForkSafety {
   public:
-    /// Not in a signal handler.
+    /// Do not call it in a signal handler.
     void afterMpiInit();
     /// Any thread may call this.
     void note(trace::ForkHazard hazard) { m_hazard.store(hazard); }
-    /// The process has asked for MADV_DONTFORK. A replay does not need MPI's own mappings, such as the event
-    /// queues of Slingshot, unless MPI lends such memory to the program.
+    /// Call it when the process has asked for MADV_DONTFORK. A replay does not need MPI's own mappings, such
+    /// as the event queues of Slingshot, unless MPI lends such memory to the program.
     void noteExcluded(std::uintptr_t address);
-    /// The program has got memory from MPI_Alloc_mem, or a window that a checkpoint does not copy.
+    /// Call it when the program has got memory from MPI_Alloc_mem, or a window that a checkpoint does not
+    /// copy.
     void noteLent(std::uintptr_t address);
     /// Call it before each fork. A hazard lasts for the rest of the run.
     [[nodiscard]] trace::ForkHazard hazard();

@@ -8,21 +8,22 @@
 
 namespace stopline::preload {
 
-/// Any thread may use it. A positive answer lasts for the rest of the run.
+/// It is part of `rank`, and any thread may use it. A positive answer lasts for the rest of the run.
 class GpuUse {
   public:
-    /// True if MPI has got device memory, or if the rank has a context of CUDA, ROCm or Level Zero.
+    /// Returns true if MPI has got device memory, or if the rank has a context of CUDA, ROCm or Level Zero.
     /// Call it before each fork.
     [[nodiscard]] bool forbidsFork();
-    /// The same, but it searches for a context only the first time.
+    /// Does the same, but it searches for a context only the first time.
     [[nodiscard]] bool isKnown() { return m_searched.exchange(true) ? m_used.load() : forbidsFork(); }
-    /// The program has opened this descriptor outside MPI. True if it is the device file of a GPU.
+    /// Call it when the program has opened this descriptor outside MPI. Returns true if it is the device file
+    /// of a GPU.
     bool examineDescriptor(int descriptor);
 
-    /// For a buffer that is not all readable, and that MPI has not used yet. True if it is device memory, and
-    /// false if it seems to be invalid.
+    /// Examines a buffer that is not all readable, and that MPI has not used yet. Returns true if it is
+    /// device memory, and false if it seems to be invalid.
     bool examineBuffer(Word begin);
-    /// MPI has transferred a buffer that is not readable.
+    /// Call it when MPI has transferred a buffer that is not readable.
     void noteDeviceMemory();
 
   private:

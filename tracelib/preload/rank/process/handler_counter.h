@@ -8,6 +8,7 @@
 
 namespace stopline::preload {
 
+/// It is part of `rank`. Its counters are atomic, because the handlers of any thread update them.
 class HandlerCounter {
   public:
     /// Begins to count, also for the handlers that are installed already.
@@ -25,12 +26,12 @@ class HandlerCounter {
         return previous == countingHandler() ? before : previous;
     }
 
-    /// The handler that the signal reaches in the end, or SIG_DFL or SIG_IGN.
+    /// Returns the handler that the signal reaches in the end, or SIG_DFL or SIG_IGN.
     [[nodiscard]] sighandler_t handlerOf(int number) const;
     [[nodiscard]] std::uint64_t runs() const { return m_runs.load(std::memory_order_relaxed); }
     [[nodiscard]] int lastSignal() const { return m_lastSignal.load(std::memory_order_relaxed); }
     [[nodiscard]] static std::uint64_t runsInThread();
-    /// A handler of the program is about to run in the calling thread.
+    /// Call it when a handler of the program is about to run in the calling thread.
     void noteRun(int number);
 
   private:

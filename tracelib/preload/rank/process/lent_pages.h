@@ -8,10 +8,12 @@
 
 namespace stopline::preload {
 
+/// The list of those pages, which the Checkpointer owns. publish() gives out the list's address, so nothing
+/// may be added while the writer reads it.
 class LentPages {
   public:
     void clear() { m_count = 0; }
-    /// `mapping` is the address at which their mapping begins. False without memory.
+    /// `mapping` is the address at which their mapping begins. Returns false without memory.
     bool add(AddressRange pages, std::uint64_t mapping) {
         if (!m_ranges.reserve(m_count + 1)) {
             return false;

@@ -7,14 +7,15 @@
 
 namespace stopline::preload {
 
-/// While it exists, the thread works for one part of the library.
+/// While it exists, the thread works for one part of the library. A handler of faults reads that to decide
+/// who is to blame.
 class LibraryWork {
   public:
     /// The program's memory that the work reads.
     enum class Reads : std::uint8_t {
-        Anything, ///< arguments that may be invalid
-        Buffer,   ///< a buffer that MPI has yet to read, and that is valid if it is mapped
-        Accepted, ///< only what MPI has used without a fault
+        Anything, ///< It reads arguments that may be invalid.
+        Buffer,   ///< It reads a buffer that MPI has yet to read, and that is valid if it is mapped.
+        Accepted, ///< It reads only what MPI has used without a fault.
     };
     struct State {
         trace::LibraryPart part;

@@ -10,12 +10,14 @@
 
 namespace stopline::preload {
 
-/// The program may change the protection of a mapping or unmap a part, so the kernel is asked at each copy.
+/// Keeps the list of those mappings, and is part of `rank`. The program may change the protection of a
+/// mapping or unmap a part, so the kernel is asked at each copy.
 class MappedFiles {
   public:
     enum class Kind : std::uint8_t {
-        Data,   ///< only of the live rank; the mappings that a replay makes are private already
-        Memory, ///< the same of a file in memory. Reading one of its holes would allocate a page
+        /// It is noted only in the live rank, because the mappings that a replay makes are private already.
+        Data,
+        Memory, ///< It is like Data, for a file in memory. Reading one of its holes would allocate a page.
         /// Debuggers find a library by its mappings. Its copy is therefore used only if the file has been
         /// overwritten, which changes even the pages that the process has written.
         Library,
@@ -25,25 +27,25 @@ class MappedFiles {
     void add(AddressRange range, Kind kind = Kind::Data);
     void remove(AddressRange range);
 
-    /// The memory that the copies would take.
+    /// Returns the memory that the copies would take.
     [[nodiscard]] std::uint64_t bytes() const { return m_bytes.load(); }
     [[nodiscard]] bool hasLibraries() const { return m_hasLibraries.load(); }
-    /// Before the fork. With `lent`, the copies stay empty. False without memory.
+    /// Call it before the fork. With `lent`, the copies stay empty. Returns false without memory.
     bool copy(LentPages* lent) { return copyAll(false, lent); }
-    /// In the parent.
+    /// Call it in the parent.
     void discardCopies();
-    /// In the child: moves the copies to the addresses of the mappings, and forgets those.
+    /// Call it in the child. It moves the copies to the addresses of the mappings, and forgets those.
     bool install();
     /// Follows install(), when gdb has taken its breakpoints out.
     bool copyLibraries() { return copyAll(true, nullptr); }
-    /// In a past process.
+    /// Call it in a past process.
     bool restoreLibraries();
 
   private:
     static constexpr std::uint64_t kMostBytes = std::uint64_t{64} << 20;
 
     struct Mapping {
-        std::atomic<std::uint64_t> begin; ///< 0: unused
+        std::atomic<std::uint64_t> begin; ///< It is 0 in an unused entry.
         std::atomic<std::uint64_t> bytes;
         Kind kind;
     };

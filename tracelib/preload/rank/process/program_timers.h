@@ -9,7 +9,8 @@
 
 namespace stopline::preload {
 
-/// Any thread and any signal handler may call these. They do nothing unless the agent watches the timers.
+/// The process has one instance, `programTimers`. Any thread and any signal handler may call its functions.
+/// They do nothing unless the agent watches the timers.
 class ProgramTimers {
   public:
     [[nodiscard]] static bool areWatched();
@@ -23,7 +24,7 @@ class ProgramTimers {
 
     /// Signals of profilers and of children arrive all the time, and can wait for the end of a pause.
     [[nodiscard]] bool isRoutine(int signal) const;
-    /// The program has handled the signal, or has taken it from its queue.
+    /// Call it when the program has handled the signal, or has taken it from its queue.
     void noteSignal(int signal) const;
 
   private:
@@ -33,11 +34,11 @@ class ProgramTimers {
 };
 extern ProgramTimers programTimers;
 
-/// Lasts as long as a sleep or a wait with a time limit. The thread may be a watchdog, which looks at the
-/// job's progress afterwards.
+/// Enters a sleep or a wait with a time limit among the timers, and lives on the stack as long as that wait.
+/// The thread may be a watchdog, which looks at the job's progress afterwards.
 class TimedWait {
   public:
-    /// Of a wait without a limit.
+    /// This is the length of a wait without a limit.
     static constexpr TimeNs kUnlimited = 0;
 
     explicit TimedWait(TimeNs lengthNs) {

@@ -9,26 +9,29 @@
 
 namespace stopline::preload {
 
-/// Remembers readable pages, so that a buffer which is used again costs no system call. Any thread may use
-/// it. Only the ends of a range are examined, because a valid buffer lies in one kind of memory.
+/// Remembers readable pages, so that a buffer which is used again costs no system call. It is part of `rank`,
+/// and any thread may use it. Only the ends of a range are examined, because a valid buffer lies in one kind
+/// of memory.
 class ReadableMemory {
   public:
-    /// Can be true for memory that libc has released since. A program that passes such memory is invalid.
+    /// The result can be true for memory that libc has released since. A program that passes such memory is
+    /// invalid.
     [[nodiscard]] bool has(Word begin, std::uint64_t bytes = 1) {
         return hasPage(std::uint64_t(begin) / kPage) && hasPage((std::uint64_t(begin) + bytes - 1) / kPage);
     }
-    /// The first block of a derived datatype that is unreadable, or nothing. The parts of one element can lie
-    /// in several objects. `bytes` is the size of the message, which may end inside the element.
+    /// Returns the first block of a derived datatype that is unreadable, or nothing. The parts of one element
+    /// can lie in several objects. `bytes` is the size of the message, which may end inside the element.
     [[nodiscard]] std::optional<Word> unreadableBlock(Word element, std::span<const trace::Run> runs,
                                                       std::uint64_t bytes);
-    /// Asks the kernel.
+    /// Asks the kernel instead of the cache.
     [[nodiscard]] static bool hasNow(Word begin, std::uint64_t bytes = 1);
 
-    /// The range may have become unreadable.
+    /// Call it when the range may have become unreadable.
     void forget(const void* begin, std::size_t bytes);
 
   private:
-    static constexpr std::uint64_t kPage = machine::kSmallestPageBytes; ///< a part of any page
+    /// This unit is a part of a page of any size.
+    static constexpr std::uint64_t kPage = machine::kSmallestPageBytes;
     static constexpr std::size_t kPages = 1024;
     static constexpr std::size_t kMappings = 16;
     /// An entry of m_mappings holds a first page above a number of pages.
@@ -41,9 +44,9 @@ class ReadableMemory {
     bool learn(std::uint64_t page);
     void learnMapping(std::uint64_t page);
 
-    std::atomic<std::uint64_t> m_pages[kPages] = {}; ///< page numbers plus 1
+    std::atomic<std::uint64_t> m_pages[kPages] = {}; ///< These are page numbers plus 1.
     std::atomic<std::uint64_t> m_mappings[kMappings] = {};
-    std::atomic<std::uint32_t> m_questions{0}; ///< to the kernel
+    std::atomic<std::uint32_t> m_questions{0}; ///< This counts the questions to the kernel.
 };
 
 } // namespace stopline::preload

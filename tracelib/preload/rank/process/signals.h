@@ -27,26 +27,27 @@ inline long kernelAction(int number, const SignalAction* action, SignalAction* o
     return kernel(SYS_rt_sigaction, number, action, old, sizeof(SignalMask));
 }
 
-/// The mask that the thread gets when the handler with this context returns.
+/// Returns the mask that the thread gets when the handler with this context returns.
 inline SignalMask& maskAfterHandler(void* context) {
     return *reinterpret_cast<SignalMask*>(&static_cast<ucontext_t*>(context)->uc_sigmask);
 }
 
+/// Keeps the program's actions for the reserved signals. It is part of `rank`.
 class ProgramSignals {
   public:
     using Handler = void (*)(int, siginfo_t*, void*);
 
-    /// Installs the library's handler. `exclusive`: other signals wait while it runs.
+    /// Installs the library's handler. With `exclusive`, other signals wait while it runs.
     void reserve(int number, Handler handler, bool exclusive);
     [[nodiscard]] bool isReserved(int number) const;
-    /// Asks the kernel.
+    /// Asks the kernel whether this handler is installed.
     static bool hasHandler(int number, Handler handler);
     /// Takes the program's action for a reserved signal that was not meant for the library.
     void forward(int number, siginfo_t* info, void* context) const;
 
-    /// The system call rt_sigaction, as the program sees it.
+    /// Performs the system call rt_sigaction as the program sees it.
     long setAction(int number, const SignalAction* action, SignalAction* old);
-    /// The same for rt_sigprocmask. It changes `mask`, the calling thread's real mask.
+    /// Does the same for rt_sigprocmask. It changes `mask`, the calling thread's real mask.
     long changeMask(int how, const SignalMask* change, SignalMask* old, SignalMask& mask) const;
     /// Moves the reserved signals from a real mask of the calling thread to the mask that the program sees.
     void unblockReserved(SignalMask& mask) const;

@@ -11,46 +11,48 @@
 
 namespace stopline::preload {
 
+/// Parks the threads for a fork, and starts them again in a past process. It is part of `rank`. The thread
+/// that takes the checkpoint calls capture(), and then release() or, in a past process, recreate().
 class ProgramThreads {
   public:
     /// Threads that appear between these two calls are MPI's, unless `isProgramThread` knows their id.
     void beforeMpiInit();
     void afterMpiInit(trace::DataControl& control, Call<int> isProgramThread) const;
-    /// Other threads than the main one make MPI calls, and so take checkpoints.
+    /// Call it when other threads than the main one make MPI calls, and so take checkpoints.
     void expectOtherCallers() { m_hasOtherCallers = true; }
     [[nodiscard]] bool hasOtherCallers() const { return m_hasOtherCallers; }
 
     /// Makes a call that may sleep in the kernel and takes no lock. Returns nothing in a past process whose
     /// checkpoint was taken during the call: there, the call has not been made.
     std::optional<long> sleepIn(Call<> call);
-    /// The same, but a past process makes the call again.
+    /// Does the same, but a past process makes the call again.
     long repeatableSleep(Call<> call);
     /// Repeats a wait for a semaphore if only the library's signal handler has made it fail with EINTR.
     static int waitThroughCheckpoints(Call<> wait);
-    /// Called by that handler.
+    /// That handler calls it.
     static void noteInterruption();
-    /// The kernel's id of the thread that libc knows as `id`.
+    /// Returns the kernel's id of the thread that libc knows as `id`.
     [[nodiscard]] long currentId(long id) const;
 
-    /// The agent has started a thread of a restored process again, with a new id.
+    /// Call it when the agent has started a thread of a restored process again, with a new id.
     void rename(int known, int current);
 
-    /// Parks the other threads. `signalled`: the agent has sent them the signal. release() must follow, also
-    /// after a failure.
+    /// Parks the other threads. `signalled` says that the agent has sent them the signal. release() must
+    /// follow, also after a failure.
     bool capture(const trace::DataControl& control, bool signalled);
     void release();
     [[nodiscard]] bool isCapturing() const { return m_capturing; }
-    /// Called by the signal handler of the other threads. It returns at once if the signal has come after its
+    /// The signal handler of the other threads calls it. It returns at once if the signal has come after its
     /// checkpoint was given up.
     void park();
-    /// The main thread of the live rank has taken or refused the checkpoint of a stop.
+    /// Call it when the main thread of the live rank has taken or refused the checkpoint of a stop.
     void finishStop();
     /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0. The main
     /// thread leads the process, whichever thread has taken the checkpoint.
     bool recreate(std::atomic<std::uint32_t>* gate);
     /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
     void yieldTo(void* storage);
-    /// The same, but not before endHold().
+    /// Does the same, but not before endHold().
     void yieldAfterHold(void* storage) { m_admittedLater = storage; }
     void endHold();
 
@@ -58,15 +60,15 @@ class ProgramThreads {
     struct Parked {
         Parked* next;
         long tid;
-        void* storage; ///< the thread pointer
+        void* storage; ///< This is the thread pointer.
         bool isMain;
-        int* joinWord; ///< holds libc's id of the thread; the kernel clears it when the thread exits
+        int* joinWord; ///< It holds libc's id of the thread; the kernel clears it when the thread exits.
         void* jump[5];
-        alignas(16) char stack[256]; ///< used until resume() has jumped
+        alignas(16) char stack[256]; ///< It is used until resume() has jumped.
 
         void describeThisThread();
     };
-    /// Not on the thread's stack, because a sleeping thread can be cancelled.
+    /// This state is not on the thread's stack, because a sleeping thread can be cancelled.
     struct Sleeper {
         enum class State : std::uint8_t { Free, Claimed, Asleep, Held };
         std::atomic<State> state;
@@ -83,7 +85,7 @@ class ProgramThreads {
     void awaitRelease();
     void awaitGate() const;
     bool restart(Parked& parked);
-    /// Called by a thread that a past process has started again.
+    /// A thread calls it when a past process has started it again.
     void onRestart();
     static int resume(void* parked);
     bool isParked(int tid) const;
@@ -93,19 +95,19 @@ class ProgramThreads {
     int m_beforeInit[kMostThreads] = {};
     Sleeper m_sleepers[64] = {};
     Renamed m_renamed[kMostThreads] = {};
-    std::atomic<bool> m_inInput{false}; ///< a thread was signalled while it logged an input
-    Parked* m_parked = nullptr;         ///< a list on the threads' own stacks
+    std::atomic<bool> m_inInput{false}; ///< A thread was signalled while it logged an input.
+    Parked* m_parked = nullptr;         ///< This is a list on the threads' own stacks.
     std::atomic<bool> m_locked{false};
-    std::atomic<std::uint32_t> m_generation{0}; ///< futex word, grows at release()
-    std::atomic<std::uint32_t> m_arrivals{0};   ///< futex word
+    std::atomic<std::uint32_t> m_generation{0}; ///< This futex word grows at release().
+    std::atomic<std::uint32_t> m_arrivals{0};   ///< This is a futex word.
     std::atomic<bool> m_capturing{false};
     std::atomic<bool> m_hasOtherCallers{false};
-    Parked m_taker{}; ///< the thread that takes the checkpoint
-    std::atomic<bool> m_takerLeft{
-        false}; ///< it has handed its task to the main thread, which must start it again
+    Parked m_taker{}; ///< This is the thread that takes the checkpoint.
+    /// It has handed its task to the main thread, which must start it again.
+    std::atomic<bool> m_takerLeft{false};
     std::size_t m_restarted = 0;
     std::atomic<std::uint32_t>* m_gate = nullptr;
-    std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate
+    std::atomic<void*> m_admitted{nullptr}; ///< This is the thread that need not wait for the gate.
     void* m_admittedLater = nullptr;
 };
 

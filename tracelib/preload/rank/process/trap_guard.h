@@ -6,10 +6,10 @@
 
 namespace stopline::preload {
 
-/// Unless the program has an action of its own.
+/// Installs the handler, unless the program has an action of its own.
 void catchTraps();
-/// Call it when the program has set or read an action. True if `previous` is the guard. The program must then
-/// get the default action, as it does in a replay.
+/// Call it when the program has set or read an action. Returns true if `previous` is the guard. The program
+/// must then get the default action, as it does in a replay.
 bool restoreTrapGuard(int number, sighandler_t previous);
 
 } // namespace stopline::preload

@@ -4,7 +4,8 @@
 
 namespace stopline::preload {
 
-/// True if the code at `caller` is the interpreter's, and the calling thread runs such a timed collection.
+/// Returns true if the code at `caller` is the interpreter's, and the calling thread runs such a timed
+/// collection.
 [[nodiscard]] bool isInTimedCollection(const void* caller);
 
 } // namespace stopline::preload

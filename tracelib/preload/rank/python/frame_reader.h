@@ -12,26 +12,28 @@ namespace stopline::preload {
 
 using PythonObject = PythonApi::Object;
 
-/// The value of the register that gdb calls fs_base, which is also Python's identifier of the thread.
+/// Returns the value of the register that gdb calls fs_base, which is also Python's identifier of the thread.
 [[nodiscard]] inline std::uint64_t threadPointer() {
     return reinterpret_cast<std::uint64_t>(__builtin_thread_pointer());
 }
 
 /// What is known of a code object.
 struct CodeFacts {
-    std::uint64_t key : 61;    ///< a hash of its file, name and first line, which is equal in all processes
-    std::uint64_t hasFile : 1; ///< it is neither frozen nor made from a string
-    std::uint64_t isUsers : 1; ///< its file is not installed
-    std::uint64_t isExpression : 1; ///< a comprehension or a lambda
+    /// This is a hash of its file, name and first line, which is equal in all processes.
+    std::uint64_t key : 61;
+    std::uint64_t hasFile : 1;      ///< It is neither frozen nor made from a string.
+    std::uint64_t isUsers : 1;      ///< Its file is not installed.
+    std::uint64_t isExpression : 1; ///< It is a comprehension or a lambda.
 };
 
+/// Reads frames, and caches the facts about code objects. PythonRank owns it.
 class FrameReader {
   public:
     /// Only the first call counts.
     static void noteStartDirectory();
     [[nodiscard]] static const char* startDirectory();
 
-    /// As PythonLayout::forEachFrame().
+    /// Works like PythonLayout::forEachFrame().
     template <typename Visit>
     static void forEachFrame(const void* threadState, const Visit& visit) {
         python.layout.forEachFrame(
@@ -40,9 +42,9 @@ class FrameReader {
             });
     }
     [[nodiscard]] static PythonObject codeOf(const void* frame);
-    /// In bytes.
+    /// Returns the offset of the frame's instruction, in bytes.
     [[nodiscard]] static int instructionOf(const void* frame, PythonObject code);
-    /// Borrowed, and null if the variable is unbound. For the versions before 3.13.
+    /// Returns a borrowed reference, or null if the variable is unbound. It serves the versions before 3.13.
     [[nodiscard]] static PythonObject variableOf(PythonObject frameObject, std::size_t index);
     [[nodiscard]] static void* tracerOf(const void* threadState) {
         return member<void*>(threadState, python.layout.threadTracer);
@@ -52,11 +54,11 @@ class FrameReader {
     [[nodiscard]] static int firstLineOf(PythonObject code) {
         return member<int>(code, python.layout.codeFirstLine);
     }
-    /// Absolute, if the code has a file. A relative name counts from the start directory, unless only the
-    /// current directory has such a file.
+    /// Stores the path, which is absolute if the code has a file. A relative name counts from the start
+    /// directory, unless only the current directory has such a file.
     static void fileOf(PythonObject code, std::span<char> path);
     static void nameOf(PythonObject code, std::span<char> name);
-    /// With its class. Before Python 3.11 it is the plain name.
+    /// Stores the name with its class. Before Python 3.11 it is the plain name.
     static void qualifiedNameOf(PythonObject code, std::span<char> name);
 
     template <typename T>
@@ -79,7 +81,7 @@ class FrameReader {
     Memo<4096> m_facts;
 };
 
-/// True for the files of Python's own library and of installed packages.
+/// Returns true for the files of Python's own library and of installed packages.
 [[nodiscard]] bool isInstalledPath(const char* path);
 
 } // namespace stopline::preload

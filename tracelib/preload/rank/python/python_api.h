@@ -16,6 +16,8 @@ struct PythonMethod {
     const char* documentation = nullptr;
 };
 
+/// The table of those functions. The process has one instance, `python`, which is usable only if `present` is
+/// set.
 struct PythonApi {
     using Object = void*;
     using Evaluator = Object (*)(void* threadState, void* frame, int throws);
@@ -28,16 +30,16 @@ struct PythonApi {
         retain(object);
         return object;
     }
-    /// True if the calling thread has the interpreter's lock.
+    /// Returns true if the calling thread has the interpreter's lock.
     [[nodiscard]] bool isLockedByThread() const {
         return present && runningThread != nullptr && runningThread() != nullptr &&
                runningThread() == threadState();
     }
 
     bool present;
-    Word codeBegin; ///< of the interpreter
+    Word codeBegin; ///< `codeBegin` and `codeEnd` enclose the interpreter's code.
     Word codeEnd;
-    trace::PythonLayout layout; ///< `minor` is 0 if the interpreter's structures are unknown
+    trace::PythonLayout layout; ///< `minor` is 0 if the interpreter's structures are unknown.
     int (*isInitialized)();
     void* (*threadState)();
     int (*lock)();
@@ -80,21 +82,22 @@ struct PythonApi {
     void* (*mainInterpreter)();
     void* (*firstThread)(void*);
     void* (*nextThread)(void*);
-    // Before 3.12.
+    // These are used before Python 3.12.
     int (*setTracer)(void* threadState, int (*)(Object, Object, int, Object), Object);
     Evaluator evaluateFrame;
     Evaluator (*evaluatorOf)(void* interpreter);
     void (*setEvaluator)(void* interpreter, Evaluator);
-    // Null before 3.10.
+    // These are null before Python 3.10.
     int (*disableCollector)();
     int (*enableCollector)();
 };
 extern PythonApi python;
 
-/// Holds the interpreter's lock, and keeps a pending exception. The thread must hold no lock of the checks.
+/// Holds the interpreter's lock, and keeps a pending exception, for one scope. The thread must hold no lock
+/// of the checks.
 class PythonScope {
   public:
-    /// False in a thread that Python does not know.
+    /// Returns false in a thread that Python does not know.
     [[nodiscard]] static bool possible() {
         return python.present && python.isInitialized() != 0 && python.threadState() != nullptr;
     }

@@ -5,7 +5,7 @@
 
 namespace stopline::preload {
 
-/// The texts are valid while the frame runs.
+/// One Python frame. The texts are valid while the frame runs.
 struct ScriptFrame {
     const char* file;
     const char* function;
@@ -25,7 +25,7 @@ struct ScriptStack {
     void add(PythonApi::Object code, int line);
 
     std::size_t count = 0;
-    ScriptFrame frames[kMostFrames]; ///< innermost first
+    ScriptFrame frames[kMostFrames]; ///< The innermost frame comes first.
 
   private:
     void readFrames();
