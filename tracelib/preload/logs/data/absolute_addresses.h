@@ -10,15 +10,16 @@
 
 namespace stopline::preload {
 
+/// Translates the logged displacements to those of this process. It is part of `dataLog`.
 class AbsoluteAddresses {
   public:
-    /// The program passes this to MPI_Get_address.
+    /// Call it when the program passes this address to MPI_Get_address.
     void noteAddress(Word address);
     /// Logs the displacements of a datatype's constructor if they may come from addresses. A replay learns
     /// how its own differ, and gives the call the logged ones.
     void exchange(LoggedCall& call);
 
-    /// The address of a logged block in this process. `start` is the call's buffer.
+    /// Returns the address of a logged block in this process. `start` is the call's buffer.
     [[nodiscard]] Word locate(Word start, std::int64_t offset) {
         return start + (m_count == 0 ? offset : translate(start, offset));
     }
@@ -33,14 +34,14 @@ class AbsoluteAddresses {
         [[nodiscard]] std::pair<Word, Word> key() const { return {start, live}; }
     };
 
-    /// The noted address from which all these displacements lead to noted addresses.
+    /// Returns the noted address from which all these displacements lead to noted addresses.
     std::optional<Word> originOf(std::span<const Word> displacements);
     Word translate(Word start, Word live);
     void learn(Pair pair);
 
-    Pool<Pair, 16> m_pairs; ///< sorted by key; empty while all displacements agree
+    Pool<Pair, 16> m_pairs; ///< They are sorted by key. There are none while all displacements agree.
     std::size_t m_count = 0;
-    Pool<Word, 16> m_noted; ///< the latest series of addresses, which a constructor ends
+    Pool<Word, 16> m_noted; ///< This is the latest series of addresses, which a constructor ends.
     std::size_t m_notedCount = 0;
     bool m_seriesEnded = false;
 };

@@ -10,12 +10,12 @@ namespace stopline::preload {
 struct Callback {
     static constexpr std::uint32_t kDeletes = 0;
 
-    std::uint32_t functions = 0; ///< the number that add() has given them
+    std::uint32_t functions = 0; ///< This is the number that add() has given them.
     std::int32_t key = 0;
-    std::uint64_t object = 0; ///< an encoded handle
+    std::uint64_t object = 0; ///< This is an encoded handle.
     Word value = 0;
-    std::uint32_t valueBase = 0;       ///< the base that holds the value; 0: none does
-    std::uint32_t copyBase = kDeletes; ///< the base that receives the copied value
+    std::uint32_t valueBase = 0;       ///< This is the base that holds the value, or 0 if none does.
+    std::uint32_t copyBase = kDeletes; ///< This is the base that receives the copied value.
 };
 
 /// The arguments of a Fortran call that creates a key.
@@ -23,9 +23,10 @@ struct FortranKey {
     void* copy;
     void* remove;
     void* state;
-    std::size_t valueBytes; ///< of the state and of the attributes
+    std::size_t valueBytes; ///< This is the size of the state and of the attributes.
 };
 
+/// Keeps the program's functions under numbers that the log can name. It is part of `dataLog`.
 class AttributeCallbacks {
   public:
     // Communicators, datatypes and windows have the same representation.
@@ -63,19 +64,19 @@ class AttributeCallbacks {
         Word copy;
         Word remove;
         Word state;
-        // Of a Fortran key.
+        // These two are set for a Fortran key.
         std::size_t fortranBytes = 0;
         MPI_Fint key = 0;
         bool operator==(const Functions&) const = default;
     };
 
-    /// m_count + 1 if there is none.
+    /// Returns m_count + 1 if there is no such key.
     std::uint32_t numberOfFortranKey(MPI_Fint key);
     static int invokeFortran(Functions functions, const Callback& callback, void* copy, int* flag);
 
     Pool<Functions, 64> m_functions;
     std::uint32_t m_count = 0;
-    std::uint32_t m_last = 0; ///< 0: the last key needs no wrappers
+    std::uint32_t m_last = 0; ///< Zero means that the last key needs no wrappers.
 };
 
 } // namespace stopline::preload

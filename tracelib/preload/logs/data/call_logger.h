@@ -14,6 +14,8 @@ namespace stopline::preload {
 /// The value of a Gap effect.
 enum class GapCause : std::uint8_t { Error, GeneralizedRequest, Partition, Datatype };
 
+/// Writes the data log of the live rank, and is part of `dataLog`. Each logged call passes before() and then
+/// after(). Only the thread that has the CallTurn may use it, unless a function says otherwise.
 class CallLogger {
   public:
     struct InterruptedCall {
@@ -31,8 +33,8 @@ class CallLogger {
 
     /// `statuses` is room for those that the program ignores, if other calls can come between.
     void before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses = nullptr);
-    /// The status or statuses to pass to MPI: the length of a message is needed even if the program ignores
-    /// it.
+    /// Returns the status or statuses to pass to MPI: the length of a message is needed even if the program
+    /// ignores it.
     [[nodiscard]] MPI_Status* statuses() const { return m_statuses; }
     /// Returns false if a replay cannot pass this call.
     bool after(const LoggedCall& call, Word result);
@@ -41,7 +43,7 @@ class CallLogger {
 
     /// Completes the record, logs it and returns its position. Any thread may call this.
     std::uint64_t input(trace::InputRecord record, std::span<const std::byte> data);
-    /// The same for a record of thread_log.h.
+    /// Does the same for a record of thread_log.h.
     void threadInput(std::uint64_t key, std::int64_t result, std::span<const std::byte> data = {});
     /// Logs the begin of the call in progress, which has this key, because another thread's call comes
     /// between.
@@ -86,7 +88,7 @@ class CallLogger {
     void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
     void remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base);
     void interrupt(GapCause cause);
-    /// The call that completes the new request will be a gap.
+    /// Makes the call that completes the new request a gap.
     void interruptCompletion(const LoggedCall& call, GapCause cause);
     /// Makes the call a gap if the completion of this pending transfer would be one.
     bool interruptFor(std::uint32_t number);
@@ -115,28 +117,29 @@ class CallLogger {
     trace::DataControl* m_control = nullptr;
     LogState* m_state = nullptr;
     StreamWriter m_streams[trace::kDataStreams];
-    std::atomic<bool> m_writesCalls{false}; ///< the lock of the call stream
+    std::atomic<bool> m_writesCalls{false}; ///< This lock guards the call stream.
     TransferDescriptions m_transfers;
     PendingTransfers m_pending;
     WindowLogger m_windows;
     ArrivalWatch m_arrivals;
     std::uint32_t m_nextKept = 0;
     bool m_hasErrorHandlers = false;
-    bool m_handlesFileNames = false; ///< MPI_FILE_NULL may have an error handler of the program
+    bool m_handlesFileNames = false; ///< MPI_FILE_NULL may have an error handler of the program.
     bool m_hasFreedGeneralized = false;
-    std::size_t m_freedReceives = 0; ///< whose data has not arrived
-    bool m_lacksSentData = false;    ///< of a started send whose buffer seems to be invalid
-    std::uint64_t m_handlerRuns = 0; ///< as last logged
+    std::size_t m_freedReceives = 0; ///< This counts the freed receives whose data has not arrived.
+    /// The log lacks the data of a started send whose buffer seems to be invalid.
+    bool m_lacksSentData = false;
+    std::uint64_t m_handlerRuns = 0; ///< This is the count as it was last logged.
 
-    // Of the call in progress.
+    // The remaining members describe the call in progress.
     EffectList m_record;
-    Pool<MPI_Request, 16> m_requests; ///< as they were before the call
+    Pool<MPI_Request, 16> m_requests; ///< These are the requests as they were before the call.
     std::size_t m_requestCount = 0;
     const MPI_Request* m_requestVariables = nullptr;
     Pool<MPI_Status, 16> m_ownStatuses;
     MPI_Status* m_statuses = nullptr;
-    std::uint64_t m_number = 0; ///< counted from 1, at its begin
-    Word m_before = 0;          ///< the packing position
+    std::uint64_t m_number = 0; ///< Calls count from 1, and get their number at their begin.
+    Word m_before = 0;          ///< This is the packing position.
     bool m_replayable = false;
 };
 

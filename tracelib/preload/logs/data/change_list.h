@@ -7,11 +7,13 @@
 
 namespace stopline::preload {
 
+/// Writes that memory as watches into a watch file. The process has one instance, `changeList`, which is off
+/// until open().
 class ChangeList {
   public:
     void open(trace::WatchHeader* file) { m_watches = trace::WatchTables(file).watches; }
     [[nodiscard]] bool isOn() const { return !m_watches.empty(); }
-    /// Before the call has its effects and its events.
+    /// Call it before the call has its effects and its events.
     void note(const LoggedCall& call, std::span<const std::byte> effects,
               std::span<const std::byte> contents);
 
@@ -22,7 +24,7 @@ class ChangeList {
     void add(trace::RaceGroup group, const trace::Region& region, std::uint64_t since);
 
     std::span<trace::Watch> m_watches;
-    std::uint32_t m_left = 0; ///< for the present effect
+    std::uint32_t m_left = 0; ///< This many watches are left for the present effect.
 };
 extern ChangeList changeList;
 

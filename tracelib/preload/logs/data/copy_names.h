@@ -5,7 +5,8 @@
 
 namespace stopline::preload::copies {
 
-/// Also notes the file's path beside its copy. A relative path begins at the current directory.
+/// Returns the number of a file's copy, and notes the file's path beside the copy. A relative path begins at
+/// the current directory.
 [[nodiscard]] std::uint64_t numberOf(const char* path);
 [[nodiscard]] stopline::files::Path pathOf(std::uint64_t number);
 void addLink(stopline::files::Path copy, const char* suffix, const char* target);

@@ -9,9 +9,10 @@
 
 namespace stopline::preload {
 
-/// The data log of the process. rank.logMode says whether it is written or replayed.
+/// The data log of the process, with one instance, `dataLog`. rank.logMode says whether it is written or
+/// replayed.
 struct DataLog {
-    const ThreadState* owner = nullptr; ///< the thread that claimed the mapping
+    const ThreadState* owner = nullptr; ///< This is the thread that claimed the mapping.
     LogState state;
     CallLogger logger;
     CallReplayer replayer;
@@ -20,7 +21,7 @@ struct DataLog {
     WindowTable windows;
     TypeLayouts layouts;
 
-    /// True if the calling thread may write or read the log now.
+    /// Returns true if the calling thread may write or read the log now.
     [[nodiscard]] bool isUsable() const {
         return rank.logMode != LogMode::Off && rank.owner && !thread.inCall;
     }

@@ -10,8 +10,8 @@ struct TypeContents;
 struct TypeLayout {
     std::int64_t size = 0;
     std::int64_t extent = 0;
-    std::int64_t start = 0;           ///< of a contiguous type
-    std::span<const trace::Run> runs; ///< empty: consecutive elements are contiguous
+    std::int64_t start = 0;           ///< This is the offset of the data in a contiguous type.
+    std::span<const trace::Run> runs; ///< If there are none, consecutive elements are contiguous.
     trace::TypeSignature signature{};
 
     /// Appends the effect of `count` elements that begin `offset` bytes after an argument's pointer.
@@ -19,29 +19,31 @@ struct TypeLayout {
                   std::int64_t count) const;
 };
 
+/// Caches the layouts of recently used datatypes. `dataLog` and the TypeCatalog of the checks each own one.
+/// Only invalidate() may be called from several threads at once.
 class TypeLayouts {
   public:
-    /// Valid until the next call. Null if the layout cannot be determined.
+    /// Returns null if the layout cannot be determined. The result is valid until the next call.
     const TypeLayout* of(MPI_Datatype type) {
         const TypeLayout* layout = known(type);
         return layout != nullptr ? layout : examine(type);
     }
-    /// The same without asking MPI, so the handle may be invalid.
+    /// Does the same without asking MPI, so the handle may be invalid.
     const TypeLayout* known(MPI_Datatype type) {
         const Entry& entry = entryOf(type);
         return entry.generation == generation() && entry.type == type ? &entry.layout : nullptr;
     }
-    /// Changes when a handle may have got another meaning. Never 0.
+    /// The generation changes when a handle may have got another meaning. It is never 0.
     [[nodiscard]] std::uint64_t generation() const {
         return m_generation.load(std::memory_order_relaxed) + 1;
     }
-    /// MPI reuses the handles of freed types. Any thread may call this.
+    /// Drops all entries. MPI reuses the handles of freed types. Any thread may call this.
     void invalidate() { m_generation.fetch_add(1, std::memory_order_relaxed); }
 
   private:
     struct Entry {
         MPI_Datatype type{};
-        std::uint64_t generation = 0; ///< when it was filled
+        std::uint64_t generation = 0; ///< This is when it was filled.
         TypeLayout layout;
         Pool<trace::Run, 2> runs;
     };
@@ -59,7 +61,7 @@ class TypeLayouts {
     static constexpr std::size_t kEntries = 61;
     Entry m_entries[kEntries];
     std::atomic<std::uint64_t> m_generation{0};
-    Pool<trace::Run, 16> m_runs; ///< of the type being flattened
+    Pool<trace::Run, 16> m_runs; ///< These are the runs of the type being flattened.
     std::size_t m_count = 0;
 };
 

@@ -18,9 +18,9 @@ class EffectList {
     void clear() { m_size = 0; }
     /// `size` is an earlier size of bytes().
     void truncate(std::size_t size) { m_size = size; }
-    /// Of the size of bytes() in the object, which starts with its pool.
+    /// Returns the offset of m_size in the object, which starts with its pool.
     static std::size_t sizeOffset() { return offsetof(EffectList, m_size); }
-    /// True once an allocation has failed.
+    /// Returns true once an allocation has failed.
     [[nodiscard]] bool failed() const { return m_failed; }
     [[nodiscard]] std::span<std::byte> bytes() {
         return {reinterpret_cast<std::byte*>(m_words.data()), m_size};
@@ -31,7 +31,7 @@ class EffectList {
         const Effect effect{kind, base & 0xffffffU, runs, offset, value};
         append(&effect, sizeof effect);
     }
-    /// Inlined, so that most copies have a constant size.
+    /// It is inlined, so that most copies have a constant size.
     [[gnu::always_inline]] void append(const void* data, std::size_t size) {
         if (size == 0) {
             return;
@@ -52,7 +52,8 @@ class EffectList {
     bool m_failed = false;
 };
 
-/// The last effects of recent calls that made no event. A call that repeats them needs no record.
+/// The last effects of recent calls that made no event. A call that repeats them needs no record. LogState
+/// owns it.
 class RepeatedCalls {
   public:
     struct Entry {
@@ -61,7 +62,8 @@ class RepeatedCalls {
         std::byte effects[112];
     };
 
-    /// True for readings of the precise clocks. A replay can thus tell them from repeated local calls.
+    /// Returns true for readings of the precise clocks. A replay can thus tell them from repeated local
+    /// calls.
     static bool alwaysHasRecord(std::uint32_t function) {
         constexpr auto kFirst = static_cast<std::uint32_t>(trace::ValueKind::Clock);
         return function >= kFirst && function <= kFirst + CLOCK_MONOTONIC_RAW;
@@ -85,19 +87,21 @@ class RepeatedCalls {
     Entry m_entries[kEntries] = {};
 };
 
+/// The position in the log, and the pointers and effects that later records refer to. It is part of
+/// `dataLog`, where the logger and the replayer share it.
 class LogState {
   public:
     trace::LogPosition position;
     std::uint64_t event = 0;
     bool pollOpen = false;
     RepeatedCalls repeated;
-    unsigned caller = 0; ///< the slot of the thread that makes the calls
+    unsigned caller = 0; ///< This is the slot of the thread that makes the calls.
 
     void setCaller(unsigned slot) {
         caller = slot;
         m_shared.store(true, std::memory_order_relaxed);
     }
-    /// True once another thread than the main one has made a call.
+    /// Returns true once another thread than the main one has made a call.
     [[nodiscard]] bool isShared() const { return m_shared.load(std::memory_order_relaxed); }
 
     [[nodiscard]] Word base(const LoggedCall& call, std::uint64_t number) {
@@ -108,9 +112,10 @@ class LogState {
     }
     [[nodiscard]] const Word* bases() { return m_bases.data(); }
     [[nodiscard]] const void* basePool() const { return &m_bases; }
-    /// False without memory.
+    /// Returns false without memory.
     bool remember(std::uint64_t number, Word pointer);
-    /// The bytes of an effect with a payload, contiguous until the next call. Null without memory.
+    /// Returns the bytes of an effect with a payload as one block, which is valid until the next call.
+    /// Returns null without memory.
     const std::byte* packed(const Effect& effect, Word start);
 
   private:
@@ -119,7 +124,7 @@ class LogState {
     Pool<std::byte, 64> m_packed;
 };
 
-/// The key of the call, if the record is the first part of a suspended one.
+/// Returns the key of the call, if the record is the first part of a suspended one.
 [[nodiscard]] std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record);
 
 /// Open MPI's predefined handles are addresses in its library or in the program. The encoding does not

@@ -6,9 +6,9 @@
 
 namespace stopline::preload {
 
-/// After MPI_Comm_f2c. It adds a PeerCount if that layer is the caller.
+/// Call it after MPI_Comm_f2c. It adds a PeerCount if that layer is the caller.
 void logPeerCount(const LoggedCall& call, Word communicator, EffectList& record);
-/// An object in which every field points to a group, whose fields are all that number.
+/// Returns an object in which every field points to a group, whose fields are all that number.
 [[nodiscard]] Word communicatorWithPeers(std::uint64_t peers);
 
 } // namespace stopline::preload

@@ -7,7 +7,8 @@
 namespace stopline::preload {
 
 /// The first rank binds an abstract socket that is named after the key, and owns a memory file. The others
-/// learn its pid from the socket, and open the file through /proc.
+/// learn its pid from the socket, and open the file through /proc. WindowLogger owns one, for the window that
+/// is being created.
 class HostMeeting {
   public:
     /// Call it before the collective. Returns zeroed memory, or null.

@@ -7,14 +7,15 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `jointReplay`. CallReplayer calls it for the call in progress.
 class JointReplay {
   public:
-    /// In each new past process. It stays off unless the control block asks for it.
+    /// Call it in each new past process. It stays off unless the control block asks for it.
     void start(trace::DataControl& data, const trace::JointControl& control);
     [[nodiscard]] bool isOn() const { return m_exchange.exists(); }
 
-    /// The slot of a checkpoint that is due and has not been taken, or null. Its threads may be busy for a
-    /// while.
+    /// Returns the slot of a checkpoint that is due and has not been taken, or null. Its threads may be busy
+    /// for a while.
     [[nodiscard]] trace::CheckpointSlot* dueCheckpoint() const;
 
     /// Sends the messages of the call that comes next in the log, and looks up those that it receives.
@@ -36,7 +37,7 @@ class JointReplay {
     trace::Exchange m_exchange;
     trace::DataControl* m_data = nullptr;
     trace::JointControl m_control{};
-    std::uint64_t m_cursor = 0; ///< in the call stream
+    std::uint64_t m_cursor = 0; ///< This is a position in the call stream.
     std::span<const trace::MessageLabel> m_receives;
 };
 extern JointReplay jointReplay;

@@ -7,7 +7,8 @@
 
 namespace stopline::preload {
 
-/// CallLogger calls it, so it belongs to the thread that has the turn. All members but isOn() need open().
+/// The process has one instance, `messageLabeller`. CallLogger calls it, so it belongs to the thread that has
+/// the turn. All members but isOn() need open().
 class MessageLabeller {
   public:
     void open(trace::HistoryControl& control) { m_control = &control; }
@@ -20,16 +21,17 @@ class MessageLabeller {
 
     // These follow a call that has succeeded, each before the payloads that it concerns.
     void noteTransfer(const LoggedCall& call, const MPI_Status* status);
-    /// The call has made this entry of the PendingTransfers.
+    /// Call it when the call has made this entry of the PendingTransfers.
     void noteRequest(const LoggedCall& call, std::uint32_t number);
-    /// For each effect of a persistent request that is started.
+    /// Call it for each effect of a persistent request that is started.
     void noteStart(std::uint32_t number, const Effect& effect);
     void noteCompletion(std::uint32_t number, const MPI_Status& status, std::uint64_t bytes);
     void noteProbe(const LoggedCall& call, const MPI_Status& status);
 
-    /// For each payload that the call has received. True if a replay will regenerate its contents.
+    /// Call it for each payload that the call has received. Returns true if a replay will regenerate its
+    /// contents.
     [[nodiscard]] bool omits(const LoggedCall& call, std::uint64_t bytes);
-    /// True if the call's sends and omitted payloads get hashes: once a second at each call site.
+    /// Returns true if the call's sends and omitted payloads get hashes: once a second at each call site.
     [[nodiscard]] bool samples(const LoggedCall& call);
     /// Logs the labels. The call's record must follow.
     void flush(const LoggedCall& call);
@@ -61,7 +63,7 @@ class MessageLabeller {
         std::uint32_t argument = 0;
         std::int64_t offset = 0;
         std::int64_t count = 0;
-        const TypeLayout* layout = nullptr; ///< null if it is not known
+        const TypeLayout* layout = nullptr; ///< It is null if it is not known.
     };
 
     /// With `isChecked`, MPI has accepted the arguments. Otherwise these fail where they would have to ask
@@ -81,7 +83,7 @@ class MessageLabeller {
     trace::HistoryControl* m_control = nullptr;
     EffectList m_sends;
     EffectList m_receives;
-    Pool<trace::MessageLabel, 16> m_expected; ///< cover the payloads that omits() has not seen
+    Pool<trace::MessageLabel, 16> m_expected; ///< These labels cover the payloads that omits() has not seen.
     std::size_t m_expectedCount = 0;
     std::size_t m_nextExpected = 0;
     Pool<Request, 32> m_requests;

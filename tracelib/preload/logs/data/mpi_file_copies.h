@@ -5,9 +5,10 @@
 
 namespace stopline::preload {
 
+/// Follows the handles, views and positions of the open files. The process has one instance, `mpiFileCopies`.
 class MpiFileCopies {
   public:
-    /// After each successful call.
+    /// Call it after each successful call.
     void note(const LoggedCall& call);
 
   private:
@@ -17,7 +18,7 @@ class MpiFileCopies {
         ReplayedTypes::Id tile = 0;
         std::int64_t displacement = 0;
         std::int64_t unit = 1;
-        std::int64_t position = 0; ///< in bytes of the view; negative: unknown
+        std::int64_t position = 0; ///< It counts in bytes of the view, and is negative if it is unknown.
     };
 
     File* find(Word handle);

@@ -7,13 +7,14 @@
 
 namespace stopline::preload {
 
-/// A repeated local call has no record, and another build cannot tell at which site the job has made it. The
-/// logger therefore omits the record only if the call also repeats the latest record from any site.
+/// Remembers the site of each recent local call. The process has one instance, `latestSites`. A repeated
+/// local call has no record, and another build cannot tell at which site the job has made it. The logger
+/// therefore omits the record only if the call also repeats the latest record from any site.
 class LatestSites {
   public:
     /// `call` has a record, and makes no event.
     void note(const LoggedCall& call);
-    /// Of the latest such call with the same function and integers.
+    /// Returns the site of the latest such call with the same function and integers.
     [[nodiscard]] std::optional<Word> siteOf(const LoggedCall& call) const;
 
   private:
@@ -26,6 +27,8 @@ class LatestSites {
 };
 extern LatestSites latestSites;
 
+/// Translates call sites and handles between the two builds. The process has one instance, `otherBuild`,
+/// which stays off in an ordinary replay.
 class OtherBuild {
   public:
     /// Reads the environment.
@@ -35,9 +38,9 @@ class OtherBuild {
     /// Moves the call's site within its page to where the job's program has it, so that its key is the logged
     /// one. `record` is that of the next call, or null. `event` is the rank's last one.
     void adoptSite(LoggedCall& call, const trace::CallRecord* record, std::uint64_t event);
-    /// Whether the call has this key at any site. Any thread may ask.
+    /// Returns whether the call has this key at any site. Any thread may ask.
     [[nodiscard]] bool fitsAnySite(const LoggedCall& call, std::uint64_t key) const;
-    /// This build's address of a logged predefined handle, if it may differ from the job's.
+    /// Returns this build's address of a logged predefined handle, if it may differ from the job's.
     [[nodiscard]] std::optional<Word> handleFor(std::uint64_t encoded);
 
     /// Gives a new past process a standard error that the agent and the seeker can read.
@@ -54,7 +57,8 @@ class OtherBuild {
     bool m_on = false;
     Pool<Handle, 16> m_handles;
     std::size_t m_handleCount = 0;
-    Pool<std::uint16_t, 16> m_offsets; ///< of the job's sites in their pages, most recently used first
+    /// These are the offsets of the job's sites in their pages, most recently used first.
+    Pool<std::uint16_t, 16> m_offsets;
 };
 extern OtherBuild otherBuild;
 

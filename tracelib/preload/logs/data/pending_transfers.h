@@ -8,23 +8,23 @@
 
 namespace stopline::preload {
 
-/// Entries are numbered from 1. Several can have one handle: MPI shares a handle among operations that
-/// completed at once.
+/// The table of those operations. CallLogger owns it. Entries are numbered from 1. Several can have one
+/// handle: MPI shares a handle among operations that completed at once.
 class PendingTransfers {
   public:
     struct Entry {
         HandleKey handle = 0;
-        std::uint32_t next = 0;  ///< in its bucket, or among the free entries
-        std::uint64_t since = 0; ///< the number of calls before the one that made it
-        Word variable = 0;       ///< the address at which that call stored the handle
+        std::uint32_t next = 0;  ///< This is the next entry in its bucket, or among the free entries.
+        std::uint64_t since = 0; ///< This is the number of calls before the one that made it.
+        Word variable = 0;       ///< This is the address at which that call stored the handle.
         /// The number of a suspended call that may have completed it. MPI may then have reused the handle.
         std::uint64_t claimedBy = 0;
-        bool hasOwnHandle = false; ///< certain for a receive, because it has a status
+        bool hasOwnHandle = false; ///< This is certain for a receive, because it has a status.
         bool persistent = false;
         bool active = false;
         std::uint64_t startEvent = 0;
-        std::uint64_t unwatchedSince = 0; ///< an event, or 0; see ArrivalWatch
-        // Of a one-sided fetch.
+        std::uint64_t unwatchedSince = 0; ///< This is an event, or 0; see ArrivalWatch.
+        // These describe a one-sided fetch.
         bool listed = false;
         int target = 0;
         HandleKey window = 0;
@@ -60,7 +60,7 @@ class PendingTransfers {
         unlink(number);
         link(number, handle);
     }
-    /// The next entry of a handle after entry `after`, or its first one. 0: none.
+    /// Returns the next entry of a handle after entry `after`, or its first one. Returns 0 if there is none.
     std::uint32_t find(HandleKey handle, std::uint32_t after = 0) {
         std::uint32_t number = after == 0 ? m_buckets[handle % kBuckets] : m_entries[after].next;
         while (number != 0 && m_entries[number].handle != handle) {
@@ -68,8 +68,8 @@ class PendingTransfers {
         }
         return number;
     }
-    /// Like find(), without the entries of other threads' requests that have the same handle earlier or
-    /// later.
+    /// Works like find(), but skips the entries of other threads' requests that have the same handle earlier
+    /// or later.
     std::uint32_t findFor(std::uint64_t call, HandleKey handle, std::uint32_t after = 0) {
         std::uint32_t number = find(handle, after);
         while (number != 0 && (m_entries[number].claimedBy != 0 || m_entries[number].since >= call)) {
@@ -95,7 +95,7 @@ class PendingTransfers {
     }
     Entry& operator[](std::uint32_t number) { return m_entries[number]; }
 
-    /// For the verifier, which reads the entries of another process.
+    /// Describes the table for the verifier, which reads the entries of another process.
     void describe(trace::TransferTables& tables) const {
         tables.entries = reinterpret_cast<std::uint64_t>(&m_entries);
         tables.count = reinterpret_cast<std::uint64_t>(&m_count);
@@ -151,7 +151,8 @@ class PendingTransfers {
     Pool<Entry, 32> m_entries;
     std::uint32_t m_count = 0;
     std::uint32_t m_free = 0;
-    std::uint32_t m_fetches = 0; ///< the newest; the list can have entries that were removed since
+    /// This is the newest fetch. The list can have entries that were removed since.
+    std::uint32_t m_fetches = 0;
 };
 
 } // namespace stopline::preload

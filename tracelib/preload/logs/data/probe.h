@@ -10,9 +10,9 @@ namespace stopline::preload {
 void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why);
 /// Waits until the seeker traces this process.
 void startProbe(trace::ReplayControl& replay);
-/// `mpiIsReady`: MPI was initialised in the checkpoint, so it can describe its predefined datatypes.
+/// `mpiIsReady` says that MPI was initialised in the checkpoint, so it can describe its predefined datatypes.
 trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool mpiIsReady);
-/// Takes no lock, because a checkpoint may have been made inside stdio.
+/// It takes no lock, because a checkpoint may have been made inside stdio.
 void makeStdoutLineBuffered();
 
 } // namespace stopline::preload

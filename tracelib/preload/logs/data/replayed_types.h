@@ -8,21 +8,23 @@
 
 namespace stopline::preload {
 
+/// Keeps the layout of each constructed type. MpiFileCopies owns it.
 class ReplayedTypes {
   public:
-    /// Stays valid after MPI_Type_free. 0: unknown.
+    /// An id stays valid after MPI_Type_free. Zero stands for an unknown type.
     using Id = std::size_t;
     struct Stretch {
         std::int64_t offset;
         std::int64_t bytes;
     };
 
-    /// After a successful call, whose `name` lacks "MPI_Type_" and "_c".
+    /// Call it after a successful call, whose `name` lacks "MPI_Type_" and "_c".
     void note(std::string_view name, const LoggedCall& call);
     [[nodiscard]] Id find(Word handle);
     [[nodiscard]] Id basic(std::int64_t size);
     [[nodiscard]] std::int64_t sizeOf(Id type) { return type != 0 ? m_types[type].size : 0; }
-    /// The contiguous bytes from a position in the packed data of consecutive elements, which have a size.
+    /// Returns the contiguous bytes from a position in the packed data of consecutive elements, which have a
+    /// size.
     [[nodiscard]] Stretch locate(Id type, std::int64_t position);
 
   private:
@@ -31,7 +33,7 @@ class ReplayedTypes {
         std::int64_t offset = 0;
         std::int64_t count = 0;
         std::int64_t stride = 0;
-        std::int64_t position = 0; ///< in the packed element
+        std::int64_t position = 0; ///< This is the position in the packed element.
     };
     struct Type {
         std::int64_t size = 0;
@@ -40,7 +42,7 @@ class ReplayedTypes {
         std::int64_t alignment = 1;
         bool isResized = false;
         std::size_t firstBlock = 0;
-        std::size_t blocks = 0; ///< 0: the data is contiguous from offset 0
+        std::size_t blocks = 0; ///< Zero means that the data is contiguous from offset 0.
     };
     struct Name {
         Word handle;

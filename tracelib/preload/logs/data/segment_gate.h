@@ -8,7 +8,8 @@
 
 namespace stopline::preload {
 
-/// It makes no thread wait outside a probe.
+/// The process has one instance, `segmentGate`, which all threads share. It makes no thread wait outside a
+/// probe.
 class SegmentGate {
   public:
     /// While it exists, the thread waits for a change of a word.
@@ -23,16 +24,17 @@ class SegmentGate {
     void attach(const trace::ProbeControl& probe) { m_probe = probe.enabled != 0 ? &probe : nullptr; }
     [[nodiscard]] bool isInProbe() const { return m_probe != nullptr; }
 
-    /// The thread has got the turn for a call, or gives it up. The rank has completed so many calls.
+    /// Call these when the thread has got the turn for a call, or gives it up. The rank has completed this
+    /// many calls.
     void beginTurn(std::uint64_t calls);
     void endTurn(std::uint64_t calls);
-    /// The trap is over, if this thread was to make one.
+    /// Opens the gate after the trap, if this thread was to make one.
     void open();
-    /// For the segment after so many completed calls.
+    /// These concern the segment after this many completed calls.
     [[nodiscard]] bool isClosed(std::uint64_t calls) const;
     void pass(std::uint64_t calls);
 
-    /// The calling thread belongs to the team whose threads are counted next.
+    /// Adds the calling thread to the team whose threads are counted next.
     static void joinTeam();
     void addTaskThreads(int count) { m_taskThreads += count; }
     [[nodiscard]] bool isSettled() const;
@@ -45,11 +47,11 @@ class SegmentGate {
     };
 
     const trace::ProbeControl* m_probe = nullptr;
-    std::atomic<std::uint64_t> m_closed{0}; ///< the segment that must not begin yet, or 0
-    std::atomic<std::uint16_t> m_closer{0}; ///< its thread's slot
+    std::atomic<std::uint64_t> m_closed{0}; ///< This is the segment that must not begin yet, or 0.
+    std::atomic<std::uint16_t> m_closer{0}; ///< This is its thread's slot.
     std::atomic<std::uint32_t> m_openings{0};
     std::atomic<int> m_taskThreads{0};
-    std::atomic<std::uint32_t> m_rests{0}; ///< that have begun
+    std::atomic<std::uint32_t> m_rests{0}; ///< This counts the rests that have begun.
     std::atomic<bool> m_neverSettles{false};
     Wait m_waits[trace::kThreadSlots + 1] = {};
 };

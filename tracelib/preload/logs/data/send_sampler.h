@@ -6,9 +6,10 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `sendSampler`, which is off until open() has succeeded.
 class SendSampler {
   public:
-    /// False if the block cannot be mapped.
+    /// Returns false if the block cannot be mapped.
     bool open(long agent, long descriptor);
     [[nodiscard]] bool isOn() const { return m_block != nullptr; }
     /// Looks at the messages of the call in progress, which ends at `event`.
@@ -20,7 +21,7 @@ class SendSampler {
     void complete(const trace::SendSample& message, const std::byte* bytes);
 
     trace::SendSamples* m_block = nullptr;
-    std::uint64_t m_position = 0; ///< of the next sample to complete
+    std::uint64_t m_position = 0; ///< This is the position of the next sample to complete.
 };
 extern SendSampler sendSampler;
 

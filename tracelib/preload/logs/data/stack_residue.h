@@ -8,26 +8,27 @@
 
 namespace stopline::preload {
 
-/// It serves the thread that owns the data log.
+/// The process has one instance, `stackResidue`. It serves the thread that owns the data log.
 class StackResidue {
   public:
-    /// Before a call: logs the bytes of a small message on the stack. A replay finds them.
+    /// Call it before a call. It logs the bytes of a small message on the stack, and a replay finds them.
     void exchange(const LoggedCall& call);
-    /// In a replay, before the library returns to the program: copies the stack that is then dead.
+    /// Call it in a replay, before the library returns to the program. It copies the stack that is then dead.
     void noteReturn();
-    /// The bytes that the present call has sent live. Empty if the log has only their hash.
+    /// Returns the bytes that the present call has sent live. The result is empty if the log has only their
+    /// hash.
     [[nodiscard]] std::span<const std::byte> liveMessage(std::uint64_t liveHash) const;
-    /// True if the present call's message differs from the live one only in bytes that the program has left
-    /// as they were when their stack was dead.
+    /// Returns true if the present call's message differs from the live one only in bytes that the program
+    /// has left as they were when their stack was dead.
     [[nodiscard]] bool explains(std::span<const std::byte> message, std::span<const std::byte> live) const;
 
   private:
     static constexpr Word kCopyBytes = Word{8} << 20;
 
     std::span<const std::byte> m_live;
-    std::byte* m_copy = nullptr; ///< of the stack from m_begin on
+    std::byte* m_copy = nullptr; ///< This is the copy of the stack from m_begin on.
     Word m_begin = 0;
-    Word m_lowest = 0; ///< these two enclose all that was copied
+    Word m_lowest = 0; ///< These two enclose all that was copied.
     Word m_highest = 0;
 };
 extern StackResidue stackResidue;

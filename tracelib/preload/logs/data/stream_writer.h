@@ -5,7 +5,8 @@
 
 namespace stopline::preload {
 
-/// Does not depend on the agent: if that frees no chunk, the rank writes to the file itself.
+/// CallLogger owns one for each stream, and calls open() first. It has no lock of its own. It does not depend
+/// on the agent: if that frees no chunk, the rank writes to the file itself.
 class StreamWriter {
   public:
     void open(trace::DataControl& control, std::size_t stream);
@@ -38,7 +39,7 @@ class StreamWriter {
     int appendInPieces(const std::byte* bytes, std::size_t size);
     void useLargeChunks();
     [[nodiscard]] bool hasLargeChunks() const { return m_set.chunkBytes == trace::LargeChunks::kBytes; }
-    /// Null if there is none.
+    /// Returns null if there is none.
     Chunk* freeChunk();
     /// Hands the current chunk over, and starts an empty one `skipped` bytes after its end.
     int turnChunk(std::size_t skipped = 0);
@@ -54,7 +55,7 @@ class StreamWriter {
 
     trace::ChunkSet m_set;
     trace::StreamRing* m_ring = nullptr;
-    trace::LargeChunks* m_offer = nullptr; ///< null once it has been taken up
+    trace::LargeChunks* m_offer = nullptr; ///< It is null once it has been taken up.
     std::size_t m_stream = 0;
     std::size_t m_usedLargeChunks = 0;
     bool m_agentIsLate = false;

@@ -24,14 +24,14 @@ inline constexpr BufferRoles kRecvRoles{EffectKind::Produced, Role::RecvBuffer, 
 struct Transfer {
     const BufferRoles& roles;
     MPI_Datatype type;
-    std::int64_t count; ///< not 0
+    std::int64_t count; ///< It is never 0.
     std::int64_t offset;
     int peer;
 
     [[nodiscard]] bool output() const { return roles.kind != EffectKind::Sent; }
 };
 
-/// True for messages and collectives with data.
+/// Returns true for messages and collectives with data.
 constexpr bool exchangesData(Action action) {
     return action >= Action::Message && action <= Action::NeighborAlltoall;
 }
@@ -41,11 +41,12 @@ inline bool replacesItsMessage(const LoggedCall& call) {
            call.argument(Role::SendBuffer) == call.argument(Role::RecvBuffer);
 }
 
-/// Of a one-sided call.
+/// Returns true if a one-sided call writes to its target.
 inline bool writesTarget(const LoggedCall& call) {
     return call.has(Role::SendBuffer) && call.get<MPI_Op>(Role::Operation) != mpi.predefined.noOperation;
 }
 
+/// Implements forEachTransfer(), and lives only for that call.
 template <typename Visit>
 class TransferWalk {
   public:
@@ -130,7 +131,7 @@ class TransferWalk {
         }
     }
 
-    /// Not inlined, so that other calls do not need the stack for the list.
+    /// It is not inlined, so that other calls do not need the stack for the list.
     [[gnu::noinline]] void neighbors(MPI_Comm comm) {
         const Neighbors peers(comm);
         const auto visit = [&](const BufferRoles& roles, const Neighbors::Side& side) {
@@ -203,7 +204,8 @@ class TransferWalk {
     bool m_complete = true;
 };
 
-/// Visits the sent pieces, then the filled ones. The communicator must be valid. False if an array is null.
+/// Visits the sent pieces, then the filled ones. The communicator must be valid. Returns false if an array is
+/// null.
 template <typename Visit>
 bool forEachTransfer(const LoggedCall& call, Visit visit) {
     return TransferWalk<Visit>(call, visit).run();

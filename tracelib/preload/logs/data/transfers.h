@@ -5,12 +5,12 @@
 
 namespace stopline::preload {
 
-/// Describes the memory that calls send and fill. A message is often like a recent one.
+/// Describes the memory that calls send and fill. A message is often like a recent one. CallLogger owns it.
 class TransferDescriptions {
   public:
-    /// The Sent, then the Received or Produced effects of a call that succeeded, without hashes and
-    /// positions. Data that the call overwrites in place is not listed as sent. Valid until the next call.
-    /// Null for an unknown datatype.
+    /// Returns the Sent, then the Received or Produced effects of a call that succeeded, without hashes and
+    /// positions. Data that the call overwrites in place is not listed as sent. The result is valid until the
+    /// next call. Returns null for an unknown datatype.
     [[nodiscard]] EffectList* of(const LoggedCall& call);
 
   private:
@@ -32,7 +32,8 @@ class TransferDescriptions {
     Description m_other;
 };
 
-/// Before the call: appends a complete Sent effect for the start of the data that it will overwrite.
+/// Call it before the call. It appends a complete Sent effect for the start of the data that the call will
+/// overwrite.
 void hashInPlaceData(const LoggedCall& call, EffectList& effects);
 
 } // namespace stopline::preload

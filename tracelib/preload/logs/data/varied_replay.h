@@ -11,6 +11,8 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `variedReplay`. It is off unless start() finds its folder in the
+/// environment.
 class VariedReplay {
   public:
     void start();
@@ -24,7 +26,7 @@ class VariedReplay {
 
     /// These change nothing in other processes.
     std::int64_t reading(trace::ValueKind kind, std::int64_t logged, std::span<std::byte> bytes = {});
-    /// The nanoseconds to add to the next reading of a duration.
+    /// Returns the nanoseconds to add to the next reading of a duration.
     std::int64_t advanceClocks();
 
     /// `event` ends the call.
@@ -39,17 +41,18 @@ class VariedReplay {
         std::byte delivered[trace::varied::kMostMessageBytes];
     };
 
-    /// Between 0 and 1.
+    /// Returns a number between 0 and 1.
     double draw();
     [[nodiscard]] long open(std::string_view name, int flags) const;
     [[nodiscard]] long openMessage(std::span<const std::byte> logged, int flags) const;
-    /// True if the data differs from that of the unchanged replay, which is then in its buffer.
+    /// Returns true if the data differs from that of the unchanged replay, which is then in its buffer.
     bool compare(std::span<const std::byte> sent, std::uint64_t event);
     void varyResult(const Effect& effect, const std::byte* own);
-    /// Equal on all ranks. 0 for a large one, and outside MPI_COMM_WORLD, where the ranks count differently.
+    /// Returns a number that is equal on all ranks. It is 0 for a large reduction, and outside
+    /// MPI_COMM_WORLD, where the ranks count differently.
     std::uint64_t numberOfReduction(const LoggedCall& call, const Effect& effect, std::uint64_t event);
     [[nodiscard]] long openReduction(std::uint64_t number, int flags) const;
-    /// After compare() has found a change: leaves it for ranks that contribute a constant.
+    /// Call it after compare() has found a change. It leaves the change for ranks that contribute a constant.
     void shareContribution(std::uint64_t reduction, std::span<const std::byte> own);
     void varyByPeer(std::uint64_t reduction, const Effect& effect);
 

@@ -7,11 +7,11 @@
 
 namespace stopline::preload {
 
-/// True for MPI_Win_get_attr with a predefined key.
+/// Returns true for MPI_Win_get_attr with a predefined key.
 [[nodiscard]] bool readsWindowProperty(const LoggedCall& call);
 
-/// Programs order their window accesses by barriers and messages too, so nearly every call logs changes. A
-/// WriteBoard finds them if all members share a host, and the WindowScanner otherwise.
+/// CallLogger owns it. Programs order their window accesses by barriers and messages too, so nearly every
+/// call logs changes. A WriteBoard finds them if all members share a host, and the WindowScanner otherwise.
 class WindowLogger {
   public:
     void open(trace::DataControl& control, EffectList& record, StreamWriter& contents);
@@ -20,28 +20,29 @@ class WindowLogger {
         return call.spec->window != WindowAction::None || (m_count > 0 && call.spec->events != Events::None);
     }
     void before(const LoggedCall& call);
-    /// The window whose fetches the call has completed, or 0.
+    /// Returns the window whose fetches the call has completed, or 0.
     [[nodiscard]] HandleKey completedWindow(const LoggedCall& call);
-    /// The call frees a shared window that had no epoch. Its members may have waited for each other's stores,
-    /// which a replay cannot repeat.
+    /// Returns true if the call frees a shared window that had no epoch. Its members may have waited for each
+    /// other's stores, which a replay cannot repeat.
     [[nodiscard]] bool endsDirectSharing(const LoggedCall& call);
     /// Returns why the log must end, if it must.
     trace::DataLimit after(const LoggedCall& call, bool succeeded);
-    /// A checkpoint has seen changes that are not logged yet.
+    /// Call it when a checkpoint has seen changes that are not logged yet.
     void noteCheckpoint();
-    /// An image may have other contents there than the log.
+    /// Call it when an image may have other contents there than the log.
     void markChanged(AddressRange pages) { m_scanner.markChanged(pages); }
-    /// The log has ended, so this rank no longer announces its writes.
+    /// Call it when the log has ended. This rank no longer announces its writes.
     void close();
 
   private:
     struct Window {
         HandleKey handle = 0;
-        trace::WindowRegion pattern; ///< the fields that its regions have in common
+        trace::WindowRegion pattern; ///< These are the fields that its regions have in common.
         int members = 0;
         bool hadEpoch = false;
-        Word freedThrough = 0; ///< the argument of the MPI_Win_free in progress, which resets the handle
-        WriteBoard board;      ///< without memory: its regions are scanned
+        /// This is the argument of the MPI_Win_free in progress, which resets the handle.
+        Word freedThrough = 0;
+        WriteBoard board; ///< If the board has no memory, the window's regions are scanned.
     };
 
     [[nodiscard]] std::span<Window> windows() { return {m_windows.data(), m_count}; }
@@ -61,7 +62,7 @@ class WindowLogger {
     void logAnnounced(WriteBoard::Occasion occasion, const Window* endedEpoch = nullptr);
     void logChanges(const LoggedCall& call);
     void followPolling(const LoggedCall& call);
-    /// `races`: nothing orders the changes with the segment before the call.
+    /// `races` says that nothing orders the changes with the segment before the call.
     void scan(WindowScanner::Urgency urgency, bool races);
 
     trace::DataControl* m_control = nullptr;
@@ -71,11 +72,11 @@ class WindowLogger {
     WindowScanner m_scanner;
     WindowOutput m_output;
     bool m_afterCheckpoint = false;
-    std::uint64_t m_pollKey =
-        0; ///< of the last call, if the program may have been polling window memory with it
+    /// This is the key of the last call, if the program may have been polling window memory with it.
+    std::uint64_t m_pollKey = 0;
     TimeNs m_syncEnd = 0;
 
-    // Of the creation in progress.
+    // These describe the creation in progress.
     Window m_created;
     HostMeeting m_meeting;
 };

@@ -7,10 +7,11 @@
 
 namespace stopline::preload {
 
-/// Programs often release their memory before its window.
+/// Returns true if the region's memory still exists. Programs often release their memory before its window.
 [[nodiscard]] bool canRead(const trace::WindowRegion& region);
 
 /// Other ranks can write to a window at any time, so contents are copied before they are hashed and logged.
+/// WindowLogger owns it, and calls open() first.
 class WindowOutput {
   public:
     static constexpr std::int64_t kMostBytes = 128 << 10;
@@ -21,7 +22,7 @@ class WindowOutput {
     }
     [[nodiscard]] EffectList& record() const { return *m_record; }
     [[nodiscard]] std::uint64_t loggedBytes() const { return m_contents->length(); }
-    /// 0, or the errno of a failed write.
+    /// Returns 0, or the errno of a failed write.
     [[nodiscard]] int error() const { return m_error; }
 
     /// Copies at most kMostBytes of a region. The copy lasts until the next one.

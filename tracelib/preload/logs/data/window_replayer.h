@@ -6,20 +6,22 @@
 
 namespace stopline::preload {
 
-/// The effects before PollEnded in the first record after `event`, if they belong to the polling call with
-/// this key.
+/// Returns the effects before PollEnded in the first record after `event`, if they belong to the polling call
+/// with this key.
 [[nodiscard]] std::span<const std::byte> lateWindowChanges(std::span<const std::byte> records,
                                                            std::uint64_t event, std::uint64_t key);
 
-/// A watchpoint must see neither the stores that the replay has made itself, nor half of a new value.
+/// Stores only the bytes that differ. A watchpoint must see neither the stores that the replay has made
+/// itself, nor half of a new value.
 void storeDifferences(std::byte* to, const std::byte* from, std::size_t size);
 
-/// The functions return false if the effect does not fit the windows, or memory is short.
+/// CallReplayer owns it. The functions return false if the effect does not fit the windows, or memory is
+/// short.
 class WindowReplayer {
   public:
-    /// For the effects on regions, pointers and properties.
+    /// Applies an effect on regions, pointers or properties.
     bool apply(const LoggedCall& call, const Effect& effect);
-    /// For WindowWritten and WindowChanged.
+    /// Applies a WindowWritten or a WindowChanged effect.
     static bool store(const Effect& effect, const std::byte* contents);
 
   private:
@@ -28,7 +30,8 @@ class WindowReplayer {
     void removeRegion(trace::WindowRegion& region);
     const std::uint64_t* keepProperty(std::uint64_t value);
 
-    Pool<bool, 256> m_hasOwnPages; ///< by slot: they stand in for memory that MPI took from its heap
+    /// For each slot, this says that pages stand in for memory that MPI took from its heap.
+    Pool<bool, 256> m_hasOwnPages;
     std::uint64_t m_properties[512] = {};
     std::size_t m_nextProperty = 0;
 };

@@ -7,9 +7,11 @@
 
 namespace stopline::preload {
 
+/// Manages the slots of trace::WindowRegions. It is part of `dataLog`, and has no table before the first
+/// add().
 class WindowTable {
   public:
-    /// Includes free slots.
+    /// The result includes the free slots.
     [[nodiscard]] std::span<trace::WindowRegion> slots() const {
         return m_table == nullptr ? std::span<trace::WindowRegion>()
                                   : std::span(m_table->slots, m_table->used);
@@ -17,10 +19,10 @@ class WindowTable {
     [[nodiscard]] std::uint32_t slotOf(const trace::WindowRegion& region) const {
         return static_cast<std::uint32_t>(&region - m_table->slots);
     }
-    /// Takes the lowest free slot. Null without memory.
+    /// Takes the lowest free slot. Returns null without memory.
     trace::WindowRegion* add(const trace::WindowRegion& region);
     void remove(trace::WindowRegion& region);
-    /// The first region in a shared mapping; null if there is none.
+    /// Returns the first region in a shared mapping, or null if there is none.
     [[nodiscard]] const trace::WindowRegion* firstIn(std::uint64_t mapping) const;
 
   private:

@@ -7,12 +7,13 @@
 
 namespace stopline::preload {
 
-/// Logs which memory of the target a successful call accesses, and announces a write. False if the datatype's
-/// layout is unknown.
+/// Logs which memory of the target a successful call accesses, and announces a write. Returns false if the
+/// datatype's layout is unknown.
 bool describeAccess(const LoggedCall& call, std::uint64_t window, WriteBoard& board, EffectList& record);
 
-/// Before a call that ends an epoch. The writes that were announced meanwhile may have landed already, so a
-/// program that reads them early sees other data in a replay. This marks a sample of them as Unwatched.
+/// Call it before a call that ends an epoch. The writes that were announced meanwhile may have landed
+/// already, so a program that reads them early sees other data in a replay. This marks a sample of them as
+/// Unwatched.
 void markEarlyWrites(std::uint64_t window, const WriteBoard& board, EffectList& record);
 
 /// Logs the announced writes to this rank's regions of a window.

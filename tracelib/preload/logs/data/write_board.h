@@ -10,14 +10,16 @@
 namespace stopline::preload {
 
 struct WriteNotice {
-    trace::Run range{};       ///< in bytes of the target's window
-    std::uint64_t event = 0;  ///< of the origin, at the begin of its call; 0: `range` only encloses writes
-    std::uint64_t packed = 0; ///< offset of the range in the origin's data
-    std::uint64_t hash = 0;   ///< for the target: of the contents that it has logged last
+    trace::Run range{}; ///< The range counts in bytes of the target's window.
+    /// This is the origin's event at the begin of its call. Zero means that `range` only encloses writes.
+    std::uint64_t event = 0;
+    std::uint64_t packed = 0; ///< This is the offset of the range in the origin's data.
+    std::uint64_t hash = 0;   ///< The target keeps the hash of the contents that it has logged last here.
 };
 
-/// A write lands at some time between its call and the end of the call that completes it. The target can
-/// learn of it before that end, so it reads the range again until the origin has reported the completion.
+/// One member's view of the board. WindowLogger keeps it with the window, and the view does not own the
+/// memory. A write lands at some time between its call and the end of the call that completes it. The target
+/// can learn of it before that end, so it reads the range again until the origin has reported the completion.
 ///
 /// Each pair of members has a ring with one writer and one reader. Nobody waits, because any rank can be
 /// stopped: notices that do not fit are merged into one enclosing range.
@@ -29,13 +31,13 @@ class WriteBoard {
     /// What the target's call implies.
     enum class Occasion : std::uint8_t {
         Ordinary,
-        Poll,     ///< the program may be waiting for a write that is never completed
-        EpochEnd, ///< writes can have landed although their origins are not completing them
+        Poll,     ///< The program may be waiting for a write that is never completed.
+        EpochEnd, ///< Writes can have landed although their origins are not completing them.
     };
     enum class Sighting : std::uint8_t {
         First,
         Again,
-        Polled, ///< it will be read again, so contents that the last poll has seen can be left out
+        Polled, ///< It will be read again, so contents that the last poll has seen can be left out.
     };
 
     [[nodiscard]] static std::size_t bytesFor(int members) {
@@ -54,7 +56,7 @@ class WriteBoard {
     }
 
     [[nodiscard]] void* memory() const { return m_header; }
-    /// True while all members announce their writes.
+    /// Returns true while all members announce their writes.
     [[nodiscard]] bool complete() const {
         return m_header != nullptr && m_header->present.load() == m_members;
     }
@@ -77,9 +79,9 @@ class WriteBoard {
         }
         ++member(target).announced;
     }
-    /// Before an unlock or a flush.
+    /// Call it before an unlock or a flush.
     void beginCompletion(int target) { advance(target, &Progress::completing); }
-    /// After those, a fence or MPI_Win_complete.
+    /// Call it after an unlock, a flush, a fence or MPI_Win_complete.
     void endCompletion(int target) { advance(target, &Progress::completed); }
     /// From MPI_Win_post to MPI_Win_wait, a write can land after its origin has completed it.
     void setExposed(bool exposed) { m_exposed = exposed; }
@@ -147,7 +149,7 @@ class WriteBoard {
         std::int64_t unit;
         Counter announced;
     };
-    /// Numbers of notices. The target writes the last one.
+    /// These count notices. The target writes `retired`, and the origin the others.
     struct Progress {
         Counter issued, completing, completed, retired;
     };

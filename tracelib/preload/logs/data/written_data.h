@@ -5,11 +5,13 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `writtenData`. The live rank calls log() at an MPI call, and a replay calls
+/// compare().
 class WrittenData {
   public:
     enum Kind : std::uint8_t { kOutput, kTextFile, kBinaryFile, kKinds };
 
-    /// After a write to standard output, standard error or a file. Any thread may call this.
+    /// Call it after a write to standard output, standard error or a file. Any thread may call this.
     void note(int fd, std::span<const std::byte> bytes);
     [[nodiscard]] bool empty() const { return !m_hasWrites; }
     // Both begin new hashes.

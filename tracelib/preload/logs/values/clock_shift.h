@@ -17,9 +17,9 @@ constexpr trace::ValueKind kindOfClock(clockid_t clock) {
                : static_cast<trace::ValueKind>(static_cast<int>(trace::ValueKind::Clock) + clock);
 }
 
-/// True once a clock value has been replayed.
+/// Returns true once a clock value has been replayed.
 bool clocksAreShifted();
-/// The calling thread was given `recorded` when the system's clock read `system`.
+/// Records that the calling thread was given `recorded` when the system's clock read `system`.
 void noteReplayedClock(trace::ValueKind kind, std::int64_t recorded, std::int64_t system);
 /// Converts a reading of the system's clock to the calling thread's clock.
 std::int64_t toProgramClock(trace::ValueKind kind, std::int64_t system);
