@@ -9,9 +9,10 @@ extern "C" __attribute__((visibility("hidden"))) volatile int stopline_assigned;
 
 namespace stopline::preload {
 
+/// Counts the assignments that this process contains. ReplayLayer owns it, and a fork inherits the count.
 class Assignments {
   public:
-    /// For the live process: enters a new assignment into the table. True while its checkpoint is due.
+    /// Enters a new assignment of the live process into the table. Returns true while its checkpoint is due.
     bool publish(trace::AssignmentTable& table, trace::AssignmentTable::Entry place) {
         if (stopline_assigned != 0) [[unlikely]] {
             add(table, place);
@@ -19,9 +20,9 @@ class Assignments {
         return m_due;
     }
     void checkpointTaken() { m_due = false; }
-    /// The number that this process contains.
+    /// Returns the number of assignments that this process contains.
     [[nodiscard]] std::uint32_t count() const { return m_count; }
-    /// The first one that this process lacks, or null.
+    /// Returns the first assignment that this process lacks, or null.
     [[nodiscard]] const trace::AssignmentTable::Entry* next(const trace::AssignmentTable& table) const {
         return m_count < table.count.load(std::memory_order_acquire)
                    ? &table.entries[std::min(m_count, trace::AssignmentTable::kEntries - 1)]

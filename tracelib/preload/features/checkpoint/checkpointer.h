@@ -22,11 +22,14 @@ struct ForkBlocks {
     trace::ReplayControl* replay = nullptr;
 };
 
+/// Forks the checkpoints of this process, and serves their requests in the frozen copies. ReplayLayer owns
+/// it.
 class Checkpointer {
   public:
     /// Returns nothing in the caller. Returns again, with its control blocks, in each past process. That
-    /// process has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
-    /// outside the budget. With `pause`, the fork is that of a cut, and this returns after its end.
+    /// process has one thread and blocked signals until resume(). `admitted` means that the agent has found
+    /// room for it outside the budget. With `pause`, the fork is that of a cut, and this returns after its
+    /// end.
     ForkBlocks take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
                     trace::CheckpointSlot* ownSlot, HistoryPause* pause);
     /// Follows take() and CheckpointSchedule::taken(). If that was a periodic checkpoint of the live rank, it
@@ -35,7 +38,7 @@ class Checkpointer {
     /// Returns null, or why the past process cannot run.
     const char* resume(std::atomic<std::uint32_t>* threadGate);
 
-    /// The process's private memory in bytes.
+    /// Returns the process's private memory in bytes.
     static std::uint64_t privateBytes();
 
   private:
@@ -47,10 +50,10 @@ class Checkpointer {
     LentPages m_lent;
     trace::CheckpointSlot* m_incomplete = nullptr;
     trace::ThreadGate* m_seekersGate = nullptr;
-    std::int32_t m_interim = 0; ///< its pid
+    std::int32_t m_interim = 0; ///< This is the pid of the interim checkpoint.
     std::uint64_t m_signalMask = 0;
     std::uint32_t m_lineage = 0; ///< see CheckpointSlot
-    std::int64_t m_forkedNs = 0; ///< the time of day at which this process left the live rank
+    std::int64_t m_forkedNs = 0; ///< This is the time of day at which this process left the live rank.
     char m_name[16] = {};
 };
 

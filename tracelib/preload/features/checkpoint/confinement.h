@@ -10,14 +10,15 @@
 
 namespace stopline::preload {
 
-/// Visits the begin and end of each writable shared mapping. False if that or a visit fails.
+/// Visits the begin and end of each writable shared mapping. Returns false if the mappings cannot be listed,
+/// or a visit fails.
 bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit);
-/// Files last changed before the time of day `forkedNs` are still as the live rank saw them. False where
-/// seccomp filters are unavailable.
+/// Installs the filter. Files last changed before the time of day `forkedNs` are still as the live rank saw
+/// them. Returns false where seccomp filters are unavailable.
 bool confineProcess(std::int64_t forkedNs);
-/// The program goes on seeing its own limit.
+/// Sets the limit of core files to zero. The program goes on seeing its own limit.
 void forbidCoreDumps();
-/// For a restored process, which lacks the filters that its memory remembers.
+/// Call it in a restored process, which lacks the filters that its memory remembers.
 void forgetFilters();
 /// Makes the shared mappings inaccessible that the process could write or that others change, except the two
 /// control blocks.
@@ -32,12 +33,12 @@ class LoaderInput {
     LoaderInput(const LoaderInput&) = delete;
     LoaderInput& operator=(const LoaderInput&) = delete;
 
-    /// The result of a trapped opening, if it is the awaited one.
+    /// Returns the result for a trapped open call, if it is the awaited one.
     static std::optional<long> take(const char* path);
     [[nodiscard]] static bool supplies(long descriptor);
 
   private:
-    const char* m_path; ///< null once the loader has the descriptor
+    const char* m_path; ///< It is null once the loader has the descriptor.
     long m_descriptor;
     LoaderInput* m_outer;
 };

@@ -8,9 +8,10 @@ namespace stopline::preload {
 
 using FinalStateEntry = trace::FinalStateResult (*)(const trace::FinalStateRequest& request);
 
-/// For a rank under the flight recorder, once the library has installed its signal handlers.
+/// Call it in a rank under the flight recorder, once the library has installed its signal handlers.
 void prepareFinalState(trace::DataControl& control, FinalStateEntry entry);
-/// The program has set the action of this signal. It has to be the kernel's action during this call.
+/// Call it when the program has set the action of this signal. That has to be the kernel's action during this
+/// call.
 void noteProgramsAction(int number);
 
 /// Keeps the restored process from having effects outside. With the result Runs, the caller makes it a

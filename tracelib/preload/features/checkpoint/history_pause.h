@@ -6,7 +6,8 @@
 
 namespace stopline::preload {
 
-/// Lasts from just before the fork of a cut until the rank goes on.
+/// One pause of the live rank. It lies on the stack of ReplayLayer::cutHistory(), from just before the fork
+/// of a cut until the rank goes on. The live rank must call finish(), whether or not it has forked.
 class HistoryPause {
   public:
     [[nodiscard]] static bool isWanted(const trace::HistoryControl& history) {
@@ -19,13 +20,14 @@ class HistoryPause {
 
     /// From here on, the rank keeps the messages that may cross the cut.
     HistoryPause(trace::DataControl& control, const trace::LogPosition& position);
-    /// False if the set is given up already, if a timer leaves no time, or if a fork would need memory.
+    /// Returns false if the set is given up already, if a timer leaves no time, or if a fork would need
+    /// memory.
     [[nodiscard]] bool mayFork();
-    /// After the fork, while the other threads are held and all signals are blocked. `programsMask` is the
-    /// mask that the thread had before. The pages stay shared while the rank waits, so the image needs no
-    /// memory. The forks are gone when this returns, also if the image is given up.
+    /// Call it after the fork, while the other threads are held and all signals are blocked. `programsMask`
+    /// is the mask that the thread had before. The pages stay shared while the rank waits, so the image needs
+    /// no memory. The forks are gone when this returns, also if the image is given up.
     void awaitImage(SignalMask programsMask);
-    /// The rank goes on, whether or not it has forked.
+    /// Lets the rank go on, whether or not it has forked.
     void finish();
 
   private:

@@ -7,25 +7,28 @@
 
 namespace stopline::preload {
 
+/// The table of those blocks. It is large, so it is mapped only for a process that needs it. A checkpoint
+/// inherits the table that choose() has filled.
 class HotBlocks {
   public:
-    /// Before the fork. A page that no checkpoint shares has been written since the last one, or was copied.
+    /// Call it before the fork. A page that no checkpoint shares has been written since the last one, or was
+    /// copied.
     void choose(std::uint64_t privateBytes);
-    /// In the rank, after the fork. Returns the number of pages that the checkpoint has copied.
+    /// Call it in the rank after the fork. Returns the number of pages that the checkpoint has copied.
     std::int64_t handOver(trace::CheckpointSlot& checkpoint) const;
-    /// In the checkpoint, for CheckpointSlot::kCopiesBlocks.
+    /// Call it in the checkpoint, for a CheckpointSlot::kCopiesBlocks request.
     void copyBatch(std::size_t first);
 
     [[nodiscard]] bool empty() const { return m_count == 0; }
 
   private:
-    /// One of so many hot blocks stays shared, and tells next time whether the rank still writes there.
+    /// One of this many hot blocks stays shared, and tells next time whether the rank still writes there.
     static constexpr std::size_t kPerWitness = 24;
     static constexpr std::size_t kPerBatch = 16;
 
     struct Hot {
         PageBlock block;
-        bool isWhole = false; ///< all its pages are the rank's own
+        bool isWhole = false; ///< All its pages are the rank's own.
     };
     /// The blocks from the last group's end up to this one's.
     struct Group {

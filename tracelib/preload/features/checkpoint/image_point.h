@@ -9,7 +9,8 @@ namespace stopline::preload {
 /// memory. `control` is then the block of the new agent, and the result is the process's slot in it.
 trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::ImageControl& image);
 
-/// For an image of the live process: what the kernel knows of it, and the agent cannot read from outside.
+/// Saves what the kernel knows of the live process and the agent cannot read from outside. An image of that
+/// process needs it.
 void saveKernelState();
 void saveSignalAction(int number);
 void restoreKernelState();

@@ -21,12 +21,13 @@ struct PageBlock {
     void makeWritable() const;
 };
 
-/// Reads /proc/self/pagemap, and calls nothing in libc.
+/// Counts the pages of a block that this process alone maps. It keeps /proc/self/pagemap open while it lives,
+/// and calls nothing in libc.
 class PageOwnership {
   public:
     struct Count {
         unsigned present = 0;
-        unsigned own = 0; ///< that no other process maps
+        unsigned own = 0; ///< No other process maps these pages.
     };
 
     PageOwnership();
@@ -41,17 +42,18 @@ class PageOwnership {
     long m_file;
 };
 
-/// The blocks of the process's private, anonymous memory that are in use.
+/// Lists the blocks of the process's private, anonymous memory that are in use. It is part of the tables of
+/// HotBlocks and of the companion process.
 class PageBlocks {
   public:
     static constexpr std::size_t kFewest = 8;
     static constexpr std::size_t kMost = 1 << 14;
 
-    /// False before Linux 5.14.
+    /// Returns false before Linux 5.14.
     [[nodiscard]] static bool areSupported();
-    /// Finds none without that support, or in a process with fewer than kFewest.
+    /// Lists the blocks. It finds none without that support, or in a process with fewer than kFewest.
     void list(std::uint64_t privateBytes);
-    /// Ascending.
+    /// Returns the blocks in ascending order.
     [[nodiscard]] std::span<const PageBlock> all() const { return {m_blocks, m_count}; }
     /// Gives the process its own copy, in a huge page if possible. It calls nothing in libc.
     void copy(PageBlock block);
@@ -62,7 +64,7 @@ class PageBlocks {
     bool m_usesHugePages = false;
 };
 
-/// Maps a table of blocks once the process is large enough to need it. False if there is none.
+/// Maps a table of blocks once the process is large enough to need it. Returns false if there is none.
 template <typename Table>
 bool provideForBlocks(Table*& table, std::uint64_t privateBytes) {
     if (table == nullptr && privateBytes >= PageBlocks::kFewest * PageBlock::kBytes) {

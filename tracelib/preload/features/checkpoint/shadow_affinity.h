@@ -6,7 +6,8 @@
 
 namespace stopline::preload {
 
-/// Adds them to the binding of a process, or of the calling thread for 0. False if that fails.
+/// Adds the launcher's processors to the binding of a process, or of the calling thread for 0. Returns false
+/// if that fails.
 bool allowLaunchersProcessors(long pid, long agent);
 /// Call it in a new shadow, before its threads start.
 void leaveRanksProcessors(long agent);

@@ -6,9 +6,10 @@
 
 namespace stopline::preload {
 
+/// Tells the verifier which memory MPI may write, and where a replay has begun. ReplayLayer owns it.
 class Verification {
   public:
-    /// The budget allows a checkpoint at the end of the live run.
+    /// Returns true if the budget allows a checkpoint at the end of the live run.
     [[nodiscard]] static bool hasRoom(const trace::DataControl& control);
     static void startAlone(const trace::VerifyOrder& order);
 
@@ -18,13 +19,14 @@ class Verification {
             beforeRareCall(control, call);
         }
     }
-    /// Before the last part of a call, which follows so many others.
+    /// Call it before the last part of a call. `calls` is the number of calls before that part.
     void beforeReturn(const LoggedCall& call, std::uint64_t calls) {
         if (call.spec->action == Action::DetachBuffer) [[unlikely]] {
             m_attached.lastCall = calls;
         }
     }
-    /// In a new past process, before its threads start. `runs`: it returns to the program at once.
+    /// Call it in a new past process, before its threads start. `runs` says that it returns to the program at
+    /// once.
     void enterPast(trace::VerifyControl& control, const trace::CheckpointInfo& info, bool runs);
 
   private:

@@ -8,23 +8,25 @@
 
 namespace stopline::preload {
 
-/// For checkpoints of the live rank. The windows of a replay are private already.
+/// Holds those copies during one fork, and is owned by the Checkpointer. After make(), the child calls
+/// install() and the parent discard(). Only the live rank needs it, because the windows of a replay are
+/// private already.
 class WindowCopies {
   public:
-    /// The memory that the copies would take.
+    /// Returns the memory that the copies would take.
     [[nodiscard]] static std::uint64_t bytes();
-    /// The address space that they would take.
+    /// Returns the address space that they would take.
     [[nodiscard]] static std::uint64_t reservedBytes();
 
-    /// Before the fork. With `lent`, the copies stay empty. False without memory.
+    /// Call it before the fork. With `lent`, the copies stay empty. Returns false without memory.
     bool make(LentPages* lent);
-    /// In the child: moves the copies to the addresses of the windows.
+    /// Call it in the child. It moves the copies to the addresses of the windows.
     bool install();
-    /// In the parent.
+    /// Call it in the parent.
     void discard();
 
   private:
-    std::uint64_t m_area = 0; ///< holds the mappings one after the other
+    std::uint64_t m_area = 0; ///< It holds the mappings one after the other.
     std::uint64_t m_areaBytes = 0;
 };
 

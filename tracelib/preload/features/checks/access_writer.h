@@ -7,10 +7,11 @@ namespace stopline::preload {
 
 using trace::AccessRecord;
 
-/// Writes access records until they have used their share of the value log.
+/// Writes access records until they have used their share of the value log. OpenBuffers and WindowChecks each
+/// own one.
 class AccessWriter {
   public:
-    /// `last` is the record that says so.
+    /// `last` is the kind of the final record, which says that the share is used up.
     AccessWriter(AccessRecord::Kind last, std::size_t mebibytes) : m_last(last), m_share(mebibytes << 20U) {}
 
     [[nodiscard]] bool full() const { return m_used >= m_share; }

@@ -7,12 +7,13 @@
 
 namespace stopline::preload {
 
-/// Reports the first such module of a rank, on standard error and as a Hidden record with its name.
+/// Reports the first such module of a rank, on standard error and as a Hidden record with its name. The
+/// process has one instance, `bypassWatch`, which any thread may use.
 class BypassWatch {
   public:
-    /// The module has got MPI's own function of this name. Local functions do not count.
+    /// Call it when a module has got MPI's own function of this name. Local functions do not count.
     void note(const LoadedModule& module, std::string_view name);
-    /// A library is about to be loaded with RTLD_DEEPBIND.
+    /// Call it when a library is about to be loaded with RTLD_DEEPBIND.
     void expectDeepBinding() { m_hasDeepBinding = true; }
     /// Such a library does not announce itself, but the program needs dlsym to enter it.
     void examineDeepBindings();

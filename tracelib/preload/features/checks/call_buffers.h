@@ -28,7 +28,8 @@ void forEachRegionOf(const TypeLayout& layout, Word origin, std::int64_t count, 
     }
 }
 
-/// Examines the data that a call with valid arguments sends and receives.
+/// Examines the data that a call with valid arguments sends and receives. RankChecker owns it and the objects
+/// that it refers to, and uses them under the lock of the checks.
 class CallBuffers {
   public:
     CallBuffers(Reporter& reporter, const ProcessMemory& memory, TypeCatalog& types, PlaceLog& places)
@@ -36,16 +37,16 @@ class CallBuffers {
 
     /// Logs the datatypes, checks the sizes and types of the buffers and looks for the first NaN.
     void examine(const CheckedCall& call);
-    /// After examine(), for a message whose arguments were all valid.
+    /// Call it after examine(), for a message whose arguments were all valid.
     void remember(const CheckedCall& call);
-    /// The buffer of a message that repeats a remembered one, if examining it would find nothing new.
-    /// Otherwise empty. Valid until the next call.
+    /// Returns the buffer of a message that repeats a remembered one, if examining it would find nothing new.
+    /// Otherwise the result is empty. It is valid until the next call.
     [[nodiscard]] std::span<const BufferUse> recall(const CheckedCall& call);
-    /// A handle may have got another meaning.
+    /// Call it when a handle may have got another meaning.
     void forgetMessages() { ++m_generation; }
     /// Checks that the memory of a new window exists.
     void checkWindow(const CheckedCall& call);
-    /// The input, the output, and any value to compare with. Valid until the next call.
+    /// Returns the input, the output, and any value to compare with. The result is valid until the next call.
     [[nodiscard]] std::span<const BufferUse> usesOf(const CheckedCall& call);
 
   private:
@@ -55,7 +56,7 @@ class CallBuffers {
         Word end = 0;
         bool oneObject = true;
         trace::TypeSignature signature;
-        // Of its first piece, if the datatype has displacements in bytes.
+        // These describe its first piece, if the datatype has displacements in bytes.
         MPI_Datatype type{};
         Word origin = 0;
     };
@@ -63,15 +64,17 @@ class CallBuffers {
         trace::TypeSignature sent;
         trace::TypeSignature received;
         std::uint8_t operation = 0;
-        std::uint64_t pieces = 0; ///< hash of the list
+        std::uint64_t pieces = 0; ///< This is the hash of the list of pieces.
         bool valid = false;
         friend bool operator==(const LoggedTypes&, const LoggedTypes&) = default;
     };
     /// A contiguous message in one direction.
     struct KnownMessage {
         Region region;
-        std::uint32_t typesRecord; ///< the one that its site had then; 0: it is not known
-        std::uint8_t realBytes;    ///< of the floating-point numbers that it sends; 0: none
+        /// This is the Types record that its site had then, or 0 if that is not known.
+        std::uint32_t typesRecord;
+        /// This is the size of the floating-point numbers that it sends, or 0 if it sends none.
+        std::uint8_t realBytes;
         bool output;
     };
     static constexpr std::size_t kRegionsPerBuffer = 1 << 16;
@@ -80,9 +83,9 @@ class CallBuffers {
     void forEachRegion(const CheckedCall& call, const Transfer& transfer, Visit visit);
     void extend(Extent& extent, const CheckedCall& call, const Transfer& transfer);
     void logTypes(const CheckedCall& call, LoggedTypes types);
-    /// Empty unless the call is a collective with a list of counts.
+    /// The result is empty unless the call is a collective with a list of counts.
     [[nodiscard]] std::string_view piecesOf(const CheckedCall& call);
-    /// False if the buffer is known to be too small.
+    /// Returns false if the buffer is known to be too small.
     bool checkSize(const CheckedCall& call, const Extent& extent, bool output);
     void findNan(const CheckedCall& call, const Transfer& transfer);
     [[nodiscard]] KnownMessage& knownMessage(const CheckedCall& call);
@@ -95,7 +98,8 @@ class CallBuffers {
     BufferUse m_uses[3];
     Region m_compared;
     RecentValues<LoggedTypes, 1024> m_loggedTypes;
-    RecentValues<std::uint32_t, 1024> m_typesRecords; ///< by site and thread, the number of the last one
+    /// For each site and thread, this is the number of the last Types record.
+    RecentValues<std::uint32_t, 1024> m_typesRecords;
     std::uint32_t m_lastTypesRecord = 0;
     RecentValues<KnownMessage, 2048> m_messages;
     std::uint64_t m_generation = 1;

@@ -6,7 +6,8 @@
 
 namespace stopline::preload {
 
-/// Numbers the call stacks of a rank, and logs each frame once.
+/// Numbers the call stacks of a rank, and logs each frame once. RankChecker owns one, and end_stacks.cpp has
+/// one for a rank without checks. It serves one thread at a time.
 class CallStacks {
   public:
     explicit CallStacks(Reporter& reporter) : m_reporter(reporter) {}
@@ -14,9 +15,9 @@ class CallStacks {
     /// Sets the mark's stack to that of the caller of the function with this frame address. The stack begins
     /// at the mark's site. A mark without a site gets the innermost one outside MPI.
     void addToCall(CallMark& mark, const void* frame, const ScriptStack& script);
-    /// The same for the whole thread, or for the code that a signal has interrupted.
+    /// Does the same for the whole thread, or for the code that a signal has interrupted.
     void addToEnd(CallMark& mark, bool interrupted, const ScriptStack& script);
-    /// The same for Python frames alone.
+    /// Does the same for Python frames alone.
     void addToScript(CallMark& mark, const ScriptStack& script);
     /// Logs the stack of a traced call, unless the last call from its site had the same.
     void logUse(const CallMark& mark);
@@ -28,13 +29,13 @@ class CallStacks {
     [[nodiscard]] std::uint32_t frameNumber(std::uint32_t caller, Word address, const ScriptFrame* script);
 
     Reporter& m_reporter;
-    Word m_frames[kMostFrames] = {}; ///< return addresses, innermost first
+    Word m_frames[kMostFrames] = {}; ///< These are return addresses, innermost first.
     std::size_t m_count = 0;
     std::uint32_t m_lastNumber = 0;
     StackWalker m_walker;
     RecentValues<std::uint32_t, 16384> m_frameNumbers;
     RecentValues<std::uint32_t, 8192> m_stackNumbers;
-    RecentValues<std::uint32_t, 2048> m_lastUses; ///< by site and thread
+    RecentValues<std::uint32_t, 2048> m_lastUses; ///< They are indexed by site and thread.
 };
 
 } // namespace stopline::preload

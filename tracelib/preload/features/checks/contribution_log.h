@@ -6,7 +6,7 @@
 
 namespace stopline::preload {
 
-/// It belongs to the thread that has the CallTurn.
+/// The one instance lies in replay_layer.cpp. It belongs to the thread that has the CallTurn.
 class ContributionLog {
   public:
     void open(const trace::DataControl& control);

@@ -4,7 +4,7 @@
 namespace stopline::preload {
 
 void startEndStacks();
-/// For an abort, a fatal MPI error or an early exit. It does nothing before startEndStacks().
+/// Call it at an abort, a fatal MPI error or an early exit. It does nothing before startEndStacks().
 void noteUncheckedEndStack();
 
 } // namespace stopline::preload

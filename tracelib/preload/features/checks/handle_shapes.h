@@ -5,9 +5,9 @@
 
 namespace stopline::preload {
 
-/// True for null handles too.
+/// Returns true for null handles too.
 [[nodiscard]] bool isPredefinedHandle(HandleKind kind, HandleKey handle);
-/// False only if the value is certainly no handle of this kind.
+/// Returns false only if the value is certainly no handle of this kind.
 [[nodiscard]] bool mayBeHandle(HandleKind kind, HandleKey handle);
 
 } // namespace stopline::preload

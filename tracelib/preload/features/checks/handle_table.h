@@ -12,13 +12,13 @@ struct HandleFault {
     HandleKind kind;
     HandleKey handle;
     bool freed;
-    CallMark freedAt; ///< it has no site if the place is not known
+    CallMark freedAt; ///< It has no site if the place is not known.
 
     void report(Reporter& reporter, const CheckedCall& call, const char* argument) const;
 };
 
 /// Counts the references that the program holds to each handle. MPI reuses freed handles, so a stale copy is
-/// recognised only until then.
+/// recognised only until then. RankChecker owns it.
 class HandleTable {
   public:
     /// A `mark` without a site stands for a call that is not the program's, or for a handle that is only
@@ -26,7 +26,7 @@ class HandleTable {
     void onMade(HandleKind kind, HandleKey handle, const CallMark& mark);
     void onFreed(HandleKind kind, HandleKey handle, const CallMark& mark);
     void onCommit(HandleKey type, const CallMark& mark);
-    /// MPI vouches for the handle.
+    /// Call it when MPI vouches for the handle.
     void onSeen(HandleKind kind, HandleKey handle);
     /// See noteFortranHandle().
     void onFortran(HandleKind kind, HandleKey handle, int number);
@@ -37,30 +37,31 @@ class HandleTable {
 
   private:
     struct Entry {
-        HandleKey handle; ///< 0: a free slot
+        HandleKey handle; ///< It is 0 in a free slot.
         HandleKind kind;
         bool predefined;
         bool committed;
         std::int32_t references;
-        std::int32_t owed; ///< of the references, those that the program has to free
-        int fortran;       ///< 0: not known
-        CallMark mark;     ///< of its creation, commit or release
+        std::int32_t owed; ///< The program has to free this many of the references.
+        int fortran;       ///< It is 0 if it is not known.
+        CallMark mark;     ///< This marks its creation, commit or release.
     };
 
     [[nodiscard]] std::span<Entry> entries() { return {m_entries.data(), m_entries.capacity()}; }
     [[nodiscard]] Entry& slotOf(HandleKind kind, HandleKey handle);
-    /// Null if there is no room.
+    /// Returns null if there is no room.
     [[nodiscard]] Entry* entryOf(HandleKind kind, HandleKey handle);
     bool grow();
     [[nodiscard]] HandleFault faultOfNull(HandleKind kind);
 
     Pool<Entry, 1024> m_entries;
     std::size_t m_used = 0;
-    bool m_complete = true; ///< no handle has been lost for lack of room
+    bool m_complete = true; ///< No handle has been lost for lack of room.
     std::optional<std::pair<HandleKind, int>> m_unconverted;
 };
 
-/// The handles of one argument of a call.
+/// A view of the handles in one argument of a call. It reads the program's memory, and so is valid only
+/// during that call.
 class HandleList {
   public:
     HandleList(const LoggedCall& call, const HandleArgument& argument);

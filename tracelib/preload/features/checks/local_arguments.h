@@ -6,7 +6,7 @@
 namespace stopline::preload {
 
 struct LocalFault {
-    char text[200]; ///< a sentence; empty if the arguments are valid
+    char text[200]; ///< This is a sentence, or empty if the arguments are valid.
 };
 
 /// The handles of the call must be valid.

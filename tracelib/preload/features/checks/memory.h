@@ -9,19 +9,19 @@ namespace stopline::preload {
 
 using trace::Region;
 
-/// Tells what kind of memory lies at an address of this process.
+/// Tells what kind of memory lies at an address of this process. RankChecker owns it.
 class ProcessMemory {
   public:
     /// `watch` may be null.
     explicit ProcessMemory(const RuntimeWatch* watch);
 
     [[nodiscard]] HeapBlock blockAt(Word address, bool watch = false) const;
-    /// False for unmapped memory and for that of accelerators.
+    /// Returns false for unmapped memory and for that of accelerators.
     [[nodiscard]] bool readable(const Region& region) const;
-    /// True if the address is in a live frame of the main thread, which must be the caller.
+    /// Returns true if the address is in a live frame of the main thread, which must be the caller.
     [[nodiscard]] bool onMainStack(Word address) const;
-    /// True if the range lies in the stack of the main thread, in one allocation or in the program's static
-    /// data.
+    /// Returns true if the range lies in the stack of the main thread, in one allocation or in the program's
+    /// static data.
     [[nodiscard]] bool isOneObject(Word begin, Word end) const;
 
   private:

@@ -8,29 +8,29 @@ namespace stopline::preload {
 
 /// The memory that a call reads or writes through one of its buffer arguments.
 struct BufferUse {
-    std::span<const Region> regions; ///< sorted by their begin; not empty
+    std::span<const Region> regions; ///< The regions are sorted by their begin, and there is at least one.
     bool output = false;
-    std::uint8_t argument = 0; ///< that points to the buffer
+    std::uint8_t argument = 0; ///< This argument points to the buffer.
 };
 
-/// The buffers that belong to MPI until their requests complete. MPI gives one handle to all sends that
-/// complete at once, so completing a handle releases all its buffers. That can miss an error but not invent
-/// one.
+/// Keeps the buffers that belong to MPI until their requests complete. RankChecker owns it. MPI gives one
+/// handle to all sends that complete at once, so completing a handle releases all its buffers. That can miss
+/// an error but not invent one.
 class OpenBuffers {
   public:
     OpenBuffers(Reporter& reporter, const ProcessMemory& memory) : m_reporter(reporter), m_memory(memory) {}
 
     /// Reports the first open buffer that a call must not use.
     void checkOverlap(const CheckedCall& call, std::span<const BufferUse> uses);
-    /// The call has made this request. A one-sided call may have none.
+    /// Call it when the call has made this request. A one-sided call may have none.
     void add(const CheckedCall& call, MPI_Request request, std::span<const BufferUse> uses);
     void start(const CheckedCall& call, MPI_Request request);
     void complete(const CheckedCall& call, MPI_Request request);
     void forget(MPI_Request request);
-    /// The call completes the one-sided transfers of its window, or those to its target.
+    /// Call it when the call completes the one-sided transfers of its window, or those to its target.
     void completeTransfers(const CheckedCall& call);
     void forgetTransfers(MPI_Win window);
-    /// An incomplete request has a buffer in the block.
+    /// Returns true if an incomplete request has a buffer in the block.
     [[nodiscard]] bool isInUse(HeapBlock block);
     void onRelease(HeapBlock block, const CallMark& caller);
     [[nodiscard]] bool empty() const { return m_count == 0; }
@@ -38,22 +38,22 @@ class OpenBuffers {
   private:
     struct Entry {
         MPI_Request request;
-        Word begin; ///< the bounds of its regions
+        Word begin; ///< These are the bounds of its regions.
         Word end;
-        std::size_t first; ///< in m_regions
+        std::size_t first; ///< This is the index of its first region in m_regions.
         std::size_t regions;
         bool output;
         bool active;
         bool persistent;
         bool onStack;
-        std::uint64_t hash; ///< of data being sent; 0: none
+        std::uint64_t hash; ///< This is the hash of the data being sent, or 0.
         const char* function;
         CallMark call;
-        MPI_Win window; ///< of a one-sided call
+        MPI_Win window; ///< `window` and `target` are set for a one-sided call.
         int target;
         std::uint8_t argument;
-        Word pointer;            ///< the value of that argument
-        std::uint64_t madeEvent; ///< of the mark of the call with that argument
+        Word pointer;            ///< This is the value of that argument.
+        std::uint64_t madeEvent; ///< This is the event in the mark of the call with that argument.
 
         [[nodiscard]] const char* noun() const { return request == MPI_Request{} ? "transfer" : "request"; }
     };
@@ -68,7 +68,7 @@ class OpenBuffers {
     void activate(Entry& entry, const CheckedCall& call);
     [[nodiscard]] BufferUse useOf(const Entry& entry);
     [[nodiscard]] std::uint64_t hashOf(const Entry& entry);
-    /// Drops the regions of forgotten entries if need be. False if there is still no room.
+    /// Drops the regions of forgotten entries if need be. Returns false if there is still no room.
     bool makeRoom(std::size_t regions);
 
     Reporter& m_reporter;
@@ -76,7 +76,7 @@ class OpenBuffers {
     AccessWriter m_lent{AccessRecord::Kind::LentCut, 8};
     Entry m_entries[kMostEntries] = {};
     std::size_t m_count = 0;
-    Pool<Region, 1024> m_regions; ///< in the order of the entries
+    Pool<Region, 1024> m_regions; ///< They are in the order of the entries.
     std::size_t m_regionCount = 0;
 };
 

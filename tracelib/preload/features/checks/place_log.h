@@ -5,12 +5,12 @@
 namespace stopline::preload {
 
 /// Logs where arguments lie, so that the debugger can compare them with the program's debug information. It
-/// takes only a sample of the calls.
+/// takes only a sample of the calls. RankChecker owns it.
 class PlaceLog {
   public:
     PlaceLog(Reporter& reporter, const ProcessMemory& memory) : m_reporter(reporter), m_memory(memory) {}
 
-    /// For a buffer that is not on the heap.
+    /// Logs a buffer that is not on the heap.
     void logBuffer(const CheckedCall& call, Word begin, Word bytes, const trace::TypeSignature& type,
                    bool output);
     /// Logs the variables and registers that point to a buffer on the heap.
@@ -19,9 +19,9 @@ class PlaceLog {
     /// Reports an array on the heap that is too short, and logs any other.
     void checkArray(const CheckedCall& call, trace::PlaceUse use, Word begin, Word bytes);
     void logHandle(const CheckedCall& call, Word address);
-    /// The variable in which the call has stored its request.
+    /// Logs the variable in which the call has stored its request.
     void logRequest(const CallMark& call, Word address);
-    /// For a buffer whose datatype may describe a struct. Its displacements count from `origin`.
+    /// Logs a buffer whose datatype may describe a struct. Its displacements count from `origin`.
     void logMembers(const CheckedCall& call, Word origin, MPI_Datatype type,
                     const trace::TypeSignature& signature, bool output);
     void logArgumentList(const CallMark& call, std::size_t arguments, const char* function);

@@ -1,4 +1,4 @@
-// Heap memory has no type, but the pointers to it have.
+// Searches for the variables that point to a buffer. Heap memory has no type, but those pointers have one.
 #pragma once
 
 #include "tracelib/preload/base/unwinding.h"

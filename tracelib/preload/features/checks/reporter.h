@@ -17,11 +17,11 @@ using trace::RankProblem;
 /// A call under examination.
 struct CheckedCall : LoggedCall {
     CallMark mark;
-    Word stackPointer; ///< of its entry point
+    Word stackPointer; ///< This is the stack pointer of its entry point.
     std::span<const HandleArgument> handles;
     std::size_t argumentCount;
-    Word programStatus; ///< the status argument, before the data log has replaced it
-    bool fortran;       ///< it has come through a Fortran entry point
+    Word programStatus; ///< This is the status argument, before the data log has replaced it.
+    bool fortran;       ///< It has come through a Fortran entry point.
 };
 
 /// Builds the text of a record that holds a list of numbers.
@@ -35,7 +35,7 @@ class NumberList {
             m_writer.signedVarint(number);
         }
     }
-    /// Empty if the numbers did not fit.
+    /// The result is empty if the numbers did not fit.
     [[nodiscard]] std::string_view text() const {
         return {reinterpret_cast<const char*>(m_bytes), m_writer.ok() ? m_writer.used() : 0};
     }
@@ -45,18 +45,19 @@ class NumberList {
     trace::ByteWriter m_writer{m_bytes, sizeof m_bytes};
 };
 
-/// Writes the check log, and limits the repeats of each problem.
+/// Writes the check log, and limits the repeats of each problem. RankChecker owns one, and end_stacks.cpp has
+/// one for a rank without checks. It serves one thread at a time.
 class Reporter {
   public:
     static void write(const CheckRecord& record);
     static void write(CheckRecord::Kind kind, const CallMark& call, std::uint64_t count,
                       std::string_view text = {});
-    /// For records that can come with every call. They get half of the log, so that a long run leaves room
-    /// for problems and for the inputs of a replay. False if that half is used up.
+    /// Writes one of the records that can come with every call. They get half of the log, so that a long run
+    /// leaves room for problems and for the inputs of a replay. Returns false if that half is used up.
     bool writeBulk(const CheckRecord& record);
     bool writeBulk(CheckRecord::Kind kind, const CallMark& call, std::uint64_t count,
                    std::string_view text = {});
-    /// An empty list. There is only one.
+    /// Returns the reporter's only list, after emptying it.
     [[nodiscard]] NumberList& numbers();
     /// `other` is a second call that takes part, if any.
     __attribute__((format(printf, 5, 6))) void report(RankProblem problem, const CallMark& call,

@@ -6,13 +6,14 @@
 
 namespace stopline::preload {
 
-/// Knows the datatypes that the program uses.
+/// Caches the facts and layouts of the datatypes that the program uses. RankChecker owns it, and must call
+/// invalidate() when a type is freed.
 class TypeCatalog {
   public:
     [[nodiscard]] const TypeFacts& factsOf(MPI_Datatype type);
-    /// Valid until the next call; may be null.
+    /// The result may be null, and is valid until the next call.
     [[nodiscard]] const TypeLayout* layoutOf(MPI_Datatype type) { return m_layouts.of(type); }
-    /// MPI reuses the handles of freed types.
+    /// Drops all entries, because MPI reuses the handles of freed types.
     void invalidate();
 
   private:

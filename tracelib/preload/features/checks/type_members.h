@@ -5,7 +5,7 @@
 
 namespace stopline::preload {
 
-/// Where the blocks of basic types lie in the first element of a datatype that has a struct in it.
+/// Finds where the blocks of basic types lie in the first element of a datatype that has a struct in it.
 class TypeMembers {
   public:
     struct Block {
@@ -14,7 +14,7 @@ class TypeMembers {
     };
 
     explicit TypeMembers(MPI_Datatype type) { add(type, 0, 1); }
-    /// Some of them, or none for another datatype.
+    /// Returns some of the blocks, or none for a datatype without a struct.
     [[nodiscard]] std::span<const Block> blocks() const { return {m_blocks, m_hasStruct ? m_count : 0}; }
 
   private:

@@ -6,15 +6,16 @@
 namespace stopline::preload {
 
 /// Logs what the debugger needs to check one-sided communication: the windows' memory, the target of each
-/// transfer, and exact times where only they tell the order of locks and atomic operations.
+/// transfer, and exact times where only they tell the order of locks and atomic operations. RankChecker owns
+/// it.
 class WindowChecks {
   public:
     WindowChecks(TypeCatalog& types, CallBuffers& buffers, OpenBuffers& open)
         : m_types(types), m_buffers(buffers), m_open(open) {}
 
-    /// For every call with valid arguments.
+    /// Call it for every call with valid arguments.
     void before(const CheckedCall& call);
-    /// For every such call that has succeeded.
+    /// Call it for every such call that has succeeded.
     void after(const CheckedCall& call);
 
   private:
@@ -33,7 +34,7 @@ class WindowChecks {
     CallBuffers& m_buffers;
     OpenBuffers& m_open;
     AccessWriter m_log{AccessRecord::Kind::Cut, 20};
-    Memory m_memory[256] = {}; ///< own buffers in further windows are not logged
+    Memory m_memory[256] = {}; ///< Own buffers in further windows are not logged.
     std::size_t m_memoryCount = 0;
     bool m_fetchesWithRequests = false;
 };

@@ -7,12 +7,13 @@
 
 namespace stopline::preload {
 
-/// In the handler of a fatal signal. If the library is to blame, it tells the agent and returns true.
+/// Call it in the handler of a fatal signal. If the library is to blame, it tells the agent and returns true.
 bool reportLibraryFault(int signal, const siginfo_t& info, const void* context);
 
 } // namespace stopline::preload
 
-/// The LibraryPart that has caused the signal of the calling thread. The debugger calls it at such a stop.
+/// Returns the LibraryPart that has caused the signal of the calling thread. The debugger calls it at such a
+/// stop.
 // NOLINTNEXTLINE(readability-identifier-naming): an exported name
 extern "C" __attribute__((visibility("default"))) long
 stopline_faulty_part(long signal, long code, long address, long instruction, long stack, long link);

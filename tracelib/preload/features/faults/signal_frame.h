@@ -6,8 +6,8 @@
 
 namespace stopline::preload {
 
-/// While it exists, the agent can find the registers that the thread had at this signal. Of nested ones, the
-/// outermost counts.
+/// While it exists, the agent can find the registers that the thread had at this signal. If scopes are
+/// nested, the outermost one counts. It lies on the stack of the signal handler.
 class SignalFrameScope {
   public:
     SignalFrameScope(const siginfo_t& info, const void* context);
@@ -15,12 +15,12 @@ class SignalFrameScope {
     SignalFrameScope(const SignalFrameScope&) = delete;
     SignalFrameScope& operator=(const SignalFrameScope&) = delete;
 
-    /// The program's handler comes next, and may never return.
+    /// Call it before the program's handler, which may never return.
     void announceHandler() const;
 
-    /// The outermost signal that the calling thread is handling, or 0.
+    /// Returns the outermost signal that the calling thread is handling, or 0.
     [[nodiscard]] static int currentSignal();
-    /// For EndControl::signalFrameOffset.
+    /// Returns the value for EndControl::signalFrameOffset.
     [[nodiscard]] static std::int64_t offsetInThread();
 
   private:

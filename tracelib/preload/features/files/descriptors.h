@@ -10,9 +10,9 @@ namespace stopline::preload::files {
 
 enum class Watch : std::uint8_t {
     None,
-    Unchanged, ///< first run: writable, and not journaled yet
-    Appending, ///< first run: every write so far was beyond the original contents
-    Deferred,  ///< replay: a large real file, opened read-only until the first write
+    Unchanged, ///< In the first run, the file is writable and not journaled yet.
+    Appending, ///< In the first run, every write so far was beyond the original contents.
+    Deferred,  ///< In a replay, a large real file is open read-only until the first write.
 };
 
 inline constexpr int kWatchedDescriptors = 4096;
@@ -38,7 +38,7 @@ inline void beforeWrite(int fd, off_t offset) {
         handleWrite(fd, offset);
     }
 }
-/// Before access that cannot be followed: a duplicate, a stream or a mapping.
+/// Call it before access that cannot be followed, through a duplicate, a stream or a mapping.
 inline void beforeUnseenAccess(int fd) {
     beforeRead(fd);
     beforeWrite(fd, 0);

@@ -33,8 +33,9 @@ void beginAsynchronousWrite(aiocb& request);
 /// request stays as it is.
 void completeAsynchronousWrite(aiocb& request);
 
-/// The program has mapped a file for writing. This returns when the disk has room for the file's holes, or
-/// when Stopline has nothing more to give. Stopline then leaves that room free until the mapping goes.
+/// Call it when the program has mapped a file for writing. It returns when the disk has room for the file's
+/// holes, or when Stopline has nothing more to give. Stopline then leaves that room free until the mapping
+/// goes.
 void makeRoomForMapping(const void* mapping, int fd);
 void releaseRoomOfMapping(const void* mapping);
 

@@ -5,7 +5,8 @@
 
 namespace stopline::preload::files {
 
-/// A snapshot, with "." and "..". It lives in mapped memory, so the program's heap stays as it was recorded.
+/// A snapshot of one directory, with "." and "..". It owns mapped memory for the entries, so the program's
+/// heap stays as it was recorded.
 class Listing {
   public:
     Listing(const View& view, const Path& directory);
@@ -13,10 +14,10 @@ class Listing {
     Listing(const Listing&) = delete;
     Listing& operator=(const Listing&) = delete;
 
-    /// True if the execution may see other entries than the real directory has.
+    /// Returns true if the execution may see other entries than the real directory has.
     static bool differsFromReal(const View& view, const Path& directory);
 
-    /// Null at the end.
+    /// Returns null at the end.
     dirent* next();
     [[nodiscard]] bool isEmpty() const { return !m_hasFiles; }
     [[nodiscard]] std::size_t position() const { return m_position; }

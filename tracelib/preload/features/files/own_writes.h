@@ -5,7 +5,8 @@
 
 namespace stopline::preload::files {
 
-/// Surrounds one call that changes the contents or attributes of an open file. It keeps errno.
+/// Surrounds one call that changes the contents or attributes of an open file. It keeps errno. Construct it
+/// before the call, and pass the call's result to done().
 class OwnWrite {
   public:
     enum class Effect : std::uint8_t { Data, Other };
@@ -25,15 +26,15 @@ class OwnWrite {
 
     int m_fd;
     bool m_logs = false;
-    bool m_inBurst = false; ///< the record is that of the descriptor's burst, not m_single
+    bool m_inBurst = false; ///< The record is that of the descriptor's burst, not m_single.
     stopline::files::WriteRecord m_single;
 };
 
 /// Call before a descriptor is closed or replaced, and after it is opened.
 void endOwnWrites(int fd);
-/// The same for all descriptors, before the process ends.
+/// Does the same for all descriptors, before the process ends.
 void endOwnWrites();
-/// At unload. libc flushes its streams after this, so later writes are logged one by one.
+/// Call it at unload. libc flushes its streams after this, so later writes are logged one by one.
 void endAllWrites();
 /// Passes on the result of closing or flushing a file. Network file systems report a full disk only then.
 int checkedForLateError(int result);
@@ -43,11 +44,12 @@ int checkedForLateError(int result);
 void beginUnseenWrites(const void* key, int fd, std::uint64_t largestSize);
 void endUnseenWrites(const void* key);
 
-/// A call has changed or created the file `changed`, which the program sees at `path`. `before` is its state
-/// at `beginNs`.
+/// Call it when a call has changed or created the file `changed`, which the program sees at `path`. `before`
+/// is its state at `beginNs`.
 void logOwnChange(const stopline::files::Path& path, const char* changed,
                   const stopline::files::FileState& before, std::int64_t beginNs);
-/// The job reads a file that it has changed, and may copy into its output what another program put there.
+/// Call it when the job reads a file that it has changed, and may copy into its output what another program
+/// put there.
 void logOwnRead(const stopline::files::Path& path, const stopline::files::FileState& state);
 
 } // namespace stopline::preload::files

@@ -19,9 +19,9 @@ void enterPast();
 
 /// Calls `call` with the path under which the live job finds the file.
 long withLivePath(At at, Call<const char*> call);
-/// Opens the journaled original of a file that the job has changed. Negative if there is none.
+/// Opens the journaled original of a file that the job has changed. The result is negative if there is none.
 long openOriginal(At at);
-/// Empty if the descriptor has no path.
+/// The result is empty if the descriptor has no path.
 Path pathOfDescriptor(int fd);
 
 } // namespace stopline::preload::files

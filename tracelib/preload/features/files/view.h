@@ -15,15 +15,15 @@ using namespace stopline::files;
 struct Node {
     enum class Place : std::uint8_t {
         Real,
-        Original, ///< described by the journal
-        Private,  ///< in this execution's layer
+        Original, ///< The journal describes it.
+        Private,  ///< It lies in this execution's layer.
     };
     Place place = Place::Real;
     FileState state;
 
     [[nodiscard]] bool exists() const { return state.exists(); }
     [[nodiscard]] bool isDirectory() const { return S_ISDIR(state.mode); }
-    /// A device, pipe or socket.
+    /// Returns true for a device, a pipe or a socket.
     [[nodiscard]] bool isSpecial() const {
         return exists() && !isDirectory() && !S_ISREG(state.mode) && !S_ISLNK(state.mode);
     }
@@ -32,13 +32,13 @@ struct Node {
 enum class Follow : bool { No, Yes };
 
 struct Resolved {
-    Path path; ///< canonical
+    Path path; ///< The path is canonical.
     Node node;
     int error = 0;       ///< errno. A missing last component is no error.
-    bool exempt = false; ///< it belongs to the kernel, to MPI or to Stopline
+    bool exempt = false; ///< It belongs to the kernel, to MPI or to Stopline.
 };
 
-/// Whether a call that failed with this errno may have left a file incomplete.
+/// Returns whether a call that failed with this errno may have left a file incomplete.
 inline bool isDataLoss(int error) {
     return error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO;
 }
@@ -53,13 +53,15 @@ class ViewSuspension {
     ViewSuspension& operator=(const ViewSuspension&) = delete;
 };
 
+/// Resolves the program's paths for its execution, and prepares their changes. A process has at most one,
+/// which current() and instance() return.
 class View {
   public:
-    /// Null when files are not protected, inside MPI_Init, in a past process, and while suspended.
+    /// Returns null when files are not protected, inside MPI_Init, in a past process, and while suspended.
     static View* current();
-    /// Null only when files are not protected.
+    /// Returns null only when files are not protected.
     static View* instance();
-    /// Null also in the first run.
+    /// Works like current(), but also returns null in the first run.
     static View* redirecting() {
         View* view = current();
         return view != nullptr && view->redirects() ? view : nullptr;
@@ -73,7 +75,7 @@ class View {
 
     /// Walks `path` as the kernel would, relative to the descriptor `directory`.
     void resolve(int directory, const char* path, Follow follow, Resolved& result) const;
-    /// The path that a descriptor or AT_FDCWD stands for.
+    /// Finds the path that a descriptor or AT_FDCWD stands for.
     bool pathOf(int fd, Path& path) const;
     /// `inRealDirectory` spares the check that the real file is not reached through a symbolic link.
     [[nodiscard]] Node find(const Path& path, bool inRealDirectory = false) const;
@@ -84,7 +86,7 @@ class View {
     /// Prepares a change: the first run journals the file, other executions make a private copy. Returns 0 or
     /// errno.
     int beforeChange(const Path& path, const Node& node, Change change, int readable = -1);
-    /// The old contents are gone, so it no longer matters whether they were right.
+    /// Call it when the old contents are gone, so that it no longer matters whether they were right.
     void afterDiscard(const Path& path) const;
     void afterRename(const Path& from, const Path& to) const;
     void noteCreated(const Path& path);
@@ -105,8 +107,8 @@ class View {
     Store m_store;
     Journal m_journal{m_store};
     Layer m_own;
-    std::uint32_t m_writer;       ///< identifies this process
-    StorePath m_sessionDirectory; ///< the launcher's
+    std::uint32_t m_writer;       ///< It identifies this process.
+    StorePath m_sessionDirectory; ///< This is the launcher's session directory.
 };
 
 } // namespace stopline::preload::files

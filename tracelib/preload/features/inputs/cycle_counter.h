@@ -8,22 +8,23 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `cycleCounter`.
 class CycleCounter {
   public:
     /// Call it in the main thread, once inputs are logged or replayed.
     void start();
     [[nodiscard]] bool isStarted() const { return m_searches; }
-    /// For each of the program's modules, under the loader's lock.
+    /// Call it for each of the program's modules, under the loader's lock.
     void examine(const LoadedModule& module);
 
   private:
     static void onReading(machine::CycleReading& reading, Word resume);
-    /// False if the reading is one too many.
+    /// Returns false if the reading is one too many.
     bool pay(std::uint64_t cycles);
 
     bool m_searches = false;
     std::uint64_t m_searchedBytes = 0;
-    std::uint64_t m_paidUntil = 0; ///< the count of cycles from which the readings are within their share
+    std::uint64_t m_paidUntil = 0; ///< From this count of cycles on, the readings are within their share.
 };
 extern CycleCounter cycleCounter;
 

@@ -5,7 +5,7 @@
 
 namespace stopline::preload {
 
-/// In the live rank, after it has forked the checkpoint of this slot; null if it has not.
+/// Call it in the live rank after it has forked the checkpoint of this slot. Pass null if it has not forked.
 void noteSharedDescriptors(const trace::CheckpointSlot* slot);
 /// Waits until the newest checkpoint has detached its descriptors. Before that, closing a file would neither
 /// release its flock() lock nor let it be executed.

@@ -12,7 +12,8 @@ void opened(int fd, files::At at, int flags);
 void renamed(files::At from, files::At to);
 void truncated(int fd, long length);
 void sought(int fd, long position);
-/// After a read at the descriptor's position. It varies the numbers in the kernel's accounts of the process.
+/// Call it after a read at the descriptor's position. It varies the numbers in the kernel's accounts of the
+/// process.
 void read(int fd, std::span<char> bytes);
 
 } // namespace stopline::preload::copies

@@ -13,7 +13,7 @@ namespace stopline::preload {
 struct Filled {
     void* data = nullptr;
     std::size_t bytes = 0;
-    bool upToResult = false; ///< the call returns the number of bytes
+    bool upToResult = false; ///< The call returns the number of bytes.
 
     template <typename Object>
     static Filled object(Object* pointer) {
@@ -40,7 +40,8 @@ enum class LogRevision : std::int32_t {
     Latest = Fortified
 };
 
-/// While it exists, further libc calls of the thread belong to it and are not logged.
+/// One such call. It lives on the stack of the wrapper. While it exists, further libc calls of the thread
+/// belong to it and are not logged.
 class InputCall {
   public:
     explicit InputCall(const char* function);
@@ -51,39 +52,41 @@ class InputCall {
     /// Starts logging or replaying inputs, unless the log is of version 1.
     static void enable();
     [[nodiscard]] static bool enabled();
-    /// False also for a log of version 2, which lacks some calls and some of their results.
+    /// Returns false without a log, and for a log of version 2, which lacks some calls and some of their
+    /// results.
     [[nodiscard]] static bool isCurrentLog();
     [[nodiscard]] static bool logHas(LogRevision revision);
 
-    /// How many such calls this thread has made outside MPI, also without a log.
+    /// Returns how many such calls this thread has made outside MPI, even without a log.
     [[nodiscard]] static std::uint64_t countOfThread();
     /// Counts a call that has a log of its own.
     static void countCall();
 
-    /// False if run() just makes the call: there is no log, or the caller is not the program.
+    /// Returns false if run() just makes the call: there is no log, or the caller is not the program.
     [[nodiscard]] bool active() const { return m_active; }
-    /// After run(): the call was not made.
+    /// After run(), returns true if the call was not made.
     [[nodiscard]] bool replayed() const { return m_replayed; }
     void deactivate() { m_active = false; }
 
     // These describe the call before run(). Arguments that select the answer become part of its key.
     InputCall& of(std::int64_t argument);
     InputCall& named(const char* name);
-    /// The call can wait in the kernel for long, and takes no lock.
+    /// Declares that the call can wait in the kernel for long, and takes no lock.
     InputCall& sleeps(bool can = true);
-    /// The call reads nothing that depends on its name.
+    /// Declares that the call reads nothing that depends on its name.
     InputCall& changes(bool only = true);
-    /// A replay may make the call itself only if this descriptor still has its file.
+    /// Declares that a replay may make the call itself only if this descriptor still has its file.
     InputCall& needs(int descriptor);
-    /// A replay cannot make the call itself.
+    /// Declares that a replay cannot make the call itself.
     InputCall& needsLog(bool needs);
 
     /// Returns the call's result, and sets errno. If a replay finds no record, it makes the call and the
     /// object becomes inactive.
     long run(Call<> call, Filled filled = {});
-    /// For a call that a replay makes as well, without an effect. Only another result than `usual` is logged.
+    /// Runs a call that a replay makes as well, without an effect. Only another result than `usual` is
+    /// logged.
     long runExpecting(long usual, Call<> call);
-    /// After run(): logs or restores a further result.
+    /// Logs or restores a further result. Call it after run().
     void exchange(void* data, std::size_t bytes);
 
   private:

@@ -8,11 +8,11 @@
 
 namespace stopline::preload {
 
-/// In a replay: a read-only descriptor of the file, or of its journaled original if the job has changed it.
+/// Opens the file read-only in a replay, or its journaled original if the job has changed it.
 long openLargeFile(files::At at);
-/// After a read: logs the place and a hash of `part`, or fills it from that place.
+/// Call it after a read. It logs the place and a hash of `part`, or fills `part` from that place.
 void exchangeLargeRead(InputCall& input, int fd, iovec part, off_t offset);
-/// In a replay: makes sure that the descriptor has the version that the live rank had.
+/// Makes sure in a replay that the descriptor has the version that the live rank had.
 void requireVersion(int fd, const struct stat& live);
 
 } // namespace stopline::preload

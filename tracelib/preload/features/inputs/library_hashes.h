@@ -9,12 +9,13 @@
 
 namespace stopline::preload {
 
-/// Its callers have the loader's lock.
+/// The process has one instance, `libraryHashes`. Its callers hold the loader's lock.
 class LibraryHashes {
   public:
-    /// For a library that the program has just loaded. The live rank logs its hash, and a replay reads that.
+    /// Call it for a library that the program has just loaded. The live rank logs its hash, and a replay
+    /// reads that.
     void add(const char* path);
-    /// In a past process: true if the file has the contents that the live rank loaded.
+    /// In a past process, returns true if the file has the contents that the live rank loaded.
     [[nodiscard]] bool isUnchanged(int descriptor);
 
   private:

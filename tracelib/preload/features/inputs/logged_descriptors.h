@@ -10,12 +10,14 @@
 
 namespace stopline::preload {
 
+/// Keeps the kind and the identity of each descriptor, and logs or replays the calls on it. The process has
+/// one instance, `loggedDescriptors`. All descriptors count as unlogged before start().
 class LoggedDescriptors {
   public:
     enum class Kind : std::uint32_t {
         Unlogged,
         File,
-        LargeFile, ///< older than the job; only hashes of its contents are logged
+        LargeFile, ///< The file is older than the job, and only hashes of its contents are logged.
         Directory,
         Stream,
     };
@@ -28,16 +30,18 @@ class LoggedDescriptors {
 
     /// Runs a call that returns a descriptor. `at` names its file, if it has one.
     int open(InputCall& input, Call<> call, files::At at = {AT_FDCWD, ""});
-    /// The same for a stream. `call` returns its descriptor. A replay lets `substitute` open another path.
+    /// Does the same for a stream. `call` returns its descriptor. A replay lets `substitute` open another
+    /// path.
     FILE* openStream(InputCall& input, const char* path, FILE*& stream, Call<> call,
                      Call<const char*> substitute);
-    /// After a call that has made `fd`. Returns its number in this process.
+    /// Call it after a call that has made `fd`. Returns its number in this process.
     int add(InputCall& input, int fd, files::At at = {AT_FDCWD, ""});
     /// Runs dup or a relative of it.
     int duplicate(int fd, Call<> call);
     void close(int fd);
 
-    /// Makes the call specific to the descriptor. `consumes`: the next such call gets another answer.
+    /// Makes the call specific to the descriptor. `consumes` says that the next such call gets another
+    /// answer.
     InputCall& concern(InputCall& input, int fd, bool consumes = false);
     /// `offset` is -1 for the descriptor's own.
     long read(int fd, const iovec* parts, int count, off_t offset, Call<> call);
@@ -49,7 +53,7 @@ class LoggedDescriptors {
     long write(int fd, std::size_t usual, std::span<const iovec> data, Call<> call);
     long ask(const char* function, int fd, long argument, Call<> call, Filled filled = {});
     long seek(int fd, long argument, Call<> call);
-    /// For a change of the file that a replay must not make.
+    /// Runs a change of the file that a replay must not make.
     long change(const char* function, int fd, Call<> call);
     void* map(std::size_t length, int protection, int flags, int fd, off_t offset, Call<> call);
     static void unmap(AddressRange range);
@@ -58,7 +62,7 @@ class LoggedDescriptors {
   private:
     static constexpr int kEntries = 1 << 16;
     struct Entry {
-        std::uint64_t identity; ///< of this opening, in the live rank and in a replay
+        std::uint64_t identity; ///< It identifies this opening, in the live rank and in a replay.
         std::uint64_t reads;
         std::uint32_t writes;
         Kind kind;
@@ -74,7 +78,7 @@ class LoggedDescriptors {
 };
 extern LoggedDescriptors loggedDescriptors;
 
-/// True for the kernel's names of memory that has no file on a disk.
+/// Returns true for the kernel's names of memory that has no file on a disk.
 [[nodiscard]] bool isSharedMemory(std::string_view path);
 
 } // namespace stopline::preload

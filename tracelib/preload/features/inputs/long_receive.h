@@ -6,8 +6,9 @@
 
 namespace stopline::preload {
 
-/// Lasts as long as a receive from a socket. With MSG_WAITALL, the kernel goes on filling the buffer while a
-/// pause holds the thread, and each of those pages would be copied for the fork.
+/// Counts a large receive from a socket, and lives on the stack as long as that call. With MSG_WAITALL, the
+/// kernel goes on filling the buffer while a pause holds the thread, and each of those pages would be copied
+/// for the fork.
 class LongReceive {
   public:
     LongReceive(std::size_t bytes, int flags) : m_counts((flags & MSG_WAITALL) != 0 && bytes > kMostBytes) {

@@ -10,18 +10,18 @@
 
 namespace stopline::preload {
 
-/// A page that the rank accesses between two calls may change meanwhile. The log then has its hash, and a
-/// replay whose own stores do not explain that hash is marked.
+/// The process has one instance, `sharedMappings`. A page that the rank accesses between two calls may change
+/// meanwhile. The log then has its hash, and a replay whose own stores do not explain that hash is marked.
 class SharedMappings {
   public:
-    /// Of a larger mapping of a file, only the pages that the rank accesses are compared, and none is logged.
+    /// In a larger mapping of a file, only the pages that the rank accesses are compared, and none is logged.
     static constexpr std::uint64_t kMostLoggedFileBytes = std::uint64_t{1} << 20;
 
     struct Mapping {
         AddressRange range;
         std::uint64_t liveAddress = 0;
         int protection = 0;
-        bool isMemory = false; ///< and no file on a disk, which other processes seldom write
+        bool isMemory = false; ///< It is not a file on a disk, which other processes seldom write.
     };
 
     /// `contents` are those that a replay starts with; zeros follow them. Any thread may call these two.
@@ -33,7 +33,7 @@ class SharedMappings {
     /// These two surround a call that makes events.
     void beforeCall() { exchange(Moment::BeforeCall); }
     void afterCall() { exchange(Moment::AfterCall); }
-    /// A checkpoint has seen changes that are not logged yet.
+    /// Call it when a checkpoint has seen changes that are not logged yet.
     void noteCheckpoint();
     /// An image may have other contents there than the log, so the next call logs these pages.
     void markChanged(AddressRange range);
@@ -44,13 +44,14 @@ class SharedMappings {
     struct Entry {
         std::atomic<State> state{State::Free};
         Mapping mapping;
-        std::atomic<std::uint64_t> firstPage{0}; ///< the pages before it were unmapped
+        std::atomic<std::uint64_t> firstPage{0}; ///< The pages before it were unmapped.
         std::atomic<std::uint64_t> endPage{0};
-        std::uint64_t* hashes = nullptr; ///< of the pages as a replay has them
+        std::uint64_t* hashes = nullptr; ///< These are the hashes of the pages as a replay has them.
     };
     /// The data of a record. After a call, the contents follow.
     struct Piece {
-        std::uint64_t liveAddress; ///< of the mapping; 0: there was no time to look for changes
+        /// This is the address of the mapping. Zero means that there was no time to look for changes.
+        std::uint64_t liveAddress;
         std::uint64_t page;
         std::uint64_t hash;
     };
@@ -59,7 +60,7 @@ class SharedMappings {
     void releaseUnmapped();
     void scanAll(Moment moment);
     void scan(Entry& entry, Moment moment, long pageMap);
-    /// Into m_record.
+    /// Reads a page into m_record.
     bool readPage(const Entry& entry, std::uint64_t page);
     void examinePage(Entry& entry, std::uint64_t page, Moment moment);
     void log(Moment moment, const Piece& piece);
@@ -67,11 +68,11 @@ class SharedMappings {
 
     Entry m_entries[64];
     std::atomic<std::uint32_t> m_count{0};
-    TimeNs m_paidUntil = 0; ///< the time from which the scans are within their share
+    TimeNs m_paidUntil = 0; ///< From this time on, the scans are within their share.
     bool m_skipIsLogged = false;
     struct {
         Piece piece;
-        std::byte contents[machine::kLargestPageBytes]; ///< one page
+        std::byte contents[machine::kLargestPageBytes]; ///< It holds one page.
     } m_record = {};
 };
 extern SharedMappings sharedMappings;

@@ -9,6 +9,8 @@
 
 namespace stopline::preload {
 
+/// Keeps the named semaphores, and logs or replays the calls on all shared ones. The process has one
+/// instance, `sharedSemaphores`.
 class SharedSemaphores {
   public:
     enum class Use : std::uint8_t { Wait, Try, Post, Read };
@@ -22,14 +24,14 @@ class SharedSemaphores {
     int use(Use use, sem_t* semaphore, const void* caller, Call<> call, Filled filled = {});
 
   private:
-    /// Null for one that is not open. A semaphore has one entry for each opening.
+    /// Returns null for one that is not open. A semaphore has one entry for each opening.
     [[nodiscard]] std::atomic<Word>* entryOf(const sem_t* semaphore) const;
     void add(Word address);
-    /// An inaccessible page in place of the live rank's mapping.
+    /// Maps an inaccessible page in place of the live rank's mapping.
     Word placeholderFor(Word live);
     [[nodiscard]] bool lacksMemory() const;
 
-    LazyTable<std::atomic<Word>, 1 << 16> m_named; ///< as many as a process can map
+    LazyTable<std::atomic<Word>, 1 << 16> m_named; ///< It has as many entries as a process can map.
     std::atomic<std::size_t> m_used{0};
     std::atomic<bool> m_hasPlaceholders{false};
 };

@@ -10,6 +10,7 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `codePatcher`. Only the holder of the loader's lock may add detours.
 class CodePatcher {
   public:
     /// A pad above the program ends the growth of its heap. malloc then maps memory that it never returns.
@@ -17,16 +18,17 @@ class CodePatcher {
 
     // These are called under the loader's lock.
     static bool hasRoom(Word address);
-    /// Calls `plan` with a machine::HasRoom. True if it would succeed in the heap's room.
+    /// Calls `plan` with a machine::HasRoom. Returns true if it would succeed in the heap's room.
     template <typename Plan>
     static bool fitsAboveHeap(Plan plan) {
         return plan(hasRoomAnywhere).has_value();
     }
-    /// The end of the message about a replay that differs after that.
+    /// This text ends the message about a replay that differs after such a detour was left out.
     static constexpr const char* kHeapAdvice = "; STOPLINE_JUMPS=anywhere logs more of its instructions";
-    /// Memory for a body, below the module that begins at this address. 0 if there is none in reach.
+    /// Reserves memory for a body, below the module that begins at this address. Returns 0 if there is none
+    /// in reach.
     Word reserveBody(Word module);
-    /// No thread may be running the instruction. False if it has stayed as it was.
+    /// Writes a detour. No thread may be running the instruction. Returns false if it has stayed as it was.
     bool insert(const machine::Detour& detour);
     bool insert(const machine::AtomicDetour& detour);
 

@@ -9,7 +9,8 @@
 
 namespace stopline::preload {
 
-/// Hides and reveals symbols in the library's own table in memory. The loader passes over hidden ones.
+/// Hides and reveals symbols in the library's own table in memory. The loader passes over hidden ones. The
+/// process has one instance, `exportedNames`.
 class ExportedNames {
   public:
     /// Decides for the modules that the program started with, and corrects what the loader has bound in them.
@@ -19,7 +20,7 @@ class ExportedNames {
     /// modules are bound.
     void update();
 
-    /// Called after each update(), when the new modules have not run yet.
+    /// It is called after each update(), when the new modules have not run yet.
     void (*afterLoad)() = nullptr;
     /// See ImportBinder::wrapLateLocks().
     bool wrapsLateLocks = false;
@@ -48,10 +49,10 @@ class ExportedNames {
 
     bool m_started = false;
     trace::MpiFamily m_family = trace::MpiFamily::Unknown;
-    bool m_foreignMpi = false; ///< all MPI names stay hidden, because the wrappers would misread its handles
+    bool m_foreignMpi = false; ///< All MPI names stay hidden, because the wrappers would misread its handles.
     DynamicModule m_library;
     LoadedModule m_libc;
-    Pool<Module, 64> m_modules; ///< in the order of loading
+    Pool<Module, 64> m_modules; ///< They are in the order of loading.
     std::size_t m_count = 0;
 };
 extern ExportedNames exportedNames;

@@ -17,6 +17,8 @@ struct ListedModule {
     bool definesOurs;
 };
 
+/// Does one round of that correction. ExportedNames makes it as a temporary, and owns the modules that it
+/// refers to.
 class ImportBinder {
   public:
     /// `modules` are in the order of loading.
@@ -35,15 +37,15 @@ class ImportBinder {
 
   private:
     struct Definition {
-        const ListedModule* module = nullptr; ///< null: there is none
+        const ListedModule* module = nullptr; ///< Null means that there is none.
         const Symbol* symbol = nullptr;
 
         [[nodiscard]] Word function() const { return module->dynamic.functionOf(*symbol); }
     };
     /// A module's use of a wrapped name.
     struct Reference {
-        const Symbol* wrapper = nullptr; ///< null: the loader's choice is right
-        Definition plain;                ///< without this library
+        const Symbol* wrapper = nullptr; ///< Null means that the loader's choice is right.
+        Definition plain;                ///< This is the definition in a run without this library.
         bool fitsWrapper = false;
     };
 

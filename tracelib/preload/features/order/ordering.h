@@ -1,3 +1,4 @@
+// The order of messages: following the order log, and finding races while the rank runs.
 #pragma once
 
 #include "tracelib/preload/features/order/controls.h"
@@ -7,7 +8,7 @@
 
 namespace stopline::preload {
 
-/// The state of all that concerns the order of messages.
+/// All state that concerns the order of messages. The process has one instance, `ordering`.
 struct Ordering {
     Forced forced;
     ControlMessages controls;

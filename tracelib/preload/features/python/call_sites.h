@@ -6,19 +6,22 @@
 
 namespace stopline::preload {
 
+/// Finds and caches those sites. PythonRank owns it.
 class PythonCallSites {
   public:
     struct Line {
-        PythonObject code = nullptr; ///< null: the thread runs no script
+        PythonObject code = nullptr; ///< Null means that the thread runs no script.
         int instruction = 0;
-        std::uint64_t key = 0; ///< of the code
+        std::uint64_t key = 0; ///< This is the key of the code object.
     };
 
     explicit PythonCallSites(FrameReader& frames) : m_frames(frames) {}
 
-    /// Of the thread's innermost frame of the user, or else of its innermost frame with a file.
+    /// Returns the line of the thread's innermost frame of the user, or else of its innermost frame with a
+    /// file.
     [[nodiscard]] Line callingLine() const;
-    /// `native` itself if that is a better site: in an extension module that the user has built.
+    /// Returns the site of a call. That is `native` itself if it lies in an extension module that the user
+    /// has built.
     [[nodiscard]] std::uint64_t siteOf(std::uint64_t native, std::uint16_t function);
     /// Logs an uncaught exception as the checks would, with the innermost line of the user.
     static void logException(const char* text, const ScriptStack& stack);

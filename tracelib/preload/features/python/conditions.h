@@ -5,7 +5,8 @@
 
 namespace stopline::preload {
 
-/// A collection would run the program's finalizers, whose lines are then not reported.
+/// Turns Python's garbage collector off for a scope. A collection would run the program's finalizers, whose
+/// lines are then not reported.
 class CollectorPause {
   public:
     CollectorPause() : m_wasOn(python.disableCollector != nullptr && python.disableCollector() != 0) {}
@@ -21,18 +22,19 @@ class CollectorPause {
     bool m_wasOn;
 };
 
-/// There is one instance. Its functions need the interpreter's lock, and look at the thread's current frame.
+/// LineStops owns the one instance. Its functions need the interpreter's lock, and look at the thread's
+/// current frame.
 class PythonConditions {
   public:
     /// Sets the rule's outcome and text.
     void decide(trace::PythonRule& rule);
-    /// A hash of the numbers in all frames; 0 if they cannot be read.
+    /// Returns a hash of the numbers in all frames, or 0 if they cannot be read.
     [[nodiscard]] std::uint64_t fingerprint();
-    /// The variables of the script, borrowed.
+    /// Returns a borrowed reference to the variables of the script.
     [[nodiscard]] PythonObject names() { return function("decide") != nullptr ? m_script : nullptr; }
 
   private:
-    /// Borrowed. The script is run at its first use.
+    /// Returns a borrowed reference to a function of the script, which is run at its first use.
     [[nodiscard]] PythonObject function(const char* name);
 
     PythonObject m_script = nullptr;

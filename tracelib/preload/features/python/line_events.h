@@ -5,24 +5,24 @@
 
 namespace stopline::preload {
 
-/// All its functions are called with the interpreter's lock.
+/// Receives the events of LineEvents. All its functions are called with the interpreter's lock.
 class LineListener {
   public:
     [[nodiscard]] virtual bool wantsCode(PythonObject code) = 0;
-    /// False if the line is of no interest until the next LineEvents::update().
+    /// Returns false if the line is of no interest until the next LineEvents::update().
     virtual bool onLine(PythonObject code, int line) = 0;
     /// An exception has been raised in the frame, or has come to it from a callee. `traceback` starts there.
     virtual void onException(PythonObject code, int line, PythonObject exception, PythonObject traceback) = 0;
 
-    /// Only with the scope Everything. `result` is null if an exception leaves the frame.
+    /// It is called only with the scope Everything. `result` is null if an exception leaves the frame.
     virtual void onLeave(PythonObject result) = 0;
 
   protected:
     ~LineListener() = default;
 };
 
-/// Uses sys.monitoring. Before Python 3.12 it has a trace function, and switches that on for each wanted
-/// frame. There is one instance.
+/// Passes the interpreter's events to a listener, through sys.monitoring. Before Python 3.12 it has a trace
+/// function, and switches that on for each wanted frame. LineStops owns the one instance.
 class LineEvents {
   public:
     enum class Scope : std::uint8_t { Nothing, Some, Everything };

@@ -5,7 +5,7 @@
 
 namespace stopline::preload {
 
-/// Runs the seeker's script in the main thread of a probe. See python_observation.h.
+/// Runs the seeker's script in the main thread of a probe. LineStops owns it. See python_observation.h.
 class ProbeObserver {
   public:
     ProbeObserver(trace::PythonControl& control, FrameReader& frames, PythonConditions& conditions);

@@ -7,15 +7,16 @@
 namespace stopline::preload {
 
 class PythonRank;
-/// Null unless the rank runs a supported interpreter.
+/// It is null unless the rank runs a supported interpreter.
 extern PythonRank* pythonRank;
 
 /// Call it when the process becomes the rank.
 void startPython();
-/// This process has been forked from a checkpoint. Safe in a signal handler.
+/// Call it when this process has been forked from a checkpoint. Safe in a signal handler.
 void enterPythonPast(bool isProbe);
 
-/// Lives as long as the entry point of a traced call.
+/// Tells the Python support that a traced call is in progress. It lives on the stack of the call's entry
+/// point.
 class PythonCall {
   public:
     PythonCall() {

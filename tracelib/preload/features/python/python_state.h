@@ -7,7 +7,8 @@
 
 namespace stopline::preload {
 
-/// It lies in fresh pages, of which few are ever touched. So its large members have no initialisers.
+/// The one instance, `pythonRank`, lies in fresh pages, of which few are ever touched. Its large members
+/// therefore have no initialisers.
 class PythonRank {
   public:
     trace::PythonControl control;
@@ -18,10 +19,10 @@ class PythonRank {
     bool watchesExceptions = false;
 };
 
-/// Makes `pythonRank` unless it exists. False if the interpreter is not supported.
-/// An embedded one need not have started yet.
+/// Makes `pythonRank` unless it exists. Returns false if the interpreter is not supported. An embedded one
+/// need not have started yet.
 bool mapPythonRank(bool isEmbedded = false);
-/// An audit hook.
+/// This function is installed as an audit hook.
 int stopAtUncaught(const char* event, PythonObject arguments, void*);
 
 } // namespace stopline::preload

@@ -5,9 +5,9 @@
 
 namespace stopline::preload {
 
-/// True if one of the exception's classes has this name. Modules in names are ignored.
+/// Returns true if one of the exception's classes has this name. Modules in names are ignored.
 [[nodiscard]] bool isInstanceNamed(PythonObject exception, const char* name);
-/// False for the exceptions with which iterators and generators end.
+/// Returns false for the exceptions with which iterators and generators end.
 [[nodiscard]] bool isRealException(PythonObject exception);
 
 /// Calls `visit(code)` for each frame of a traceback, from the outermost one. The traceback may be null or

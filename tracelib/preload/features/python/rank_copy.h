@@ -8,11 +8,12 @@
 namespace stopline::preload {
 
 /// Any thread may call it at any instruction. In the copy, `work` has the interpreter's lock and writes a
-/// terminated text into its argument, which then arrives in `reply`. False if the copy has failed; `reply`
-/// then says why.
+/// terminated text into its argument, which then arrives in `reply`. Returns false if the copy has failed;
+/// `reply` then says why.
 bool runInCopy(Call<std::span<char>> work, std::span<char> reply);
 
-/// In the copy: the rank itself would have waited for another thread to take the interpreter's lock.
+/// Call it in the copy. Returns true if the rank itself would have waited for another thread to take the
+/// interpreter's lock.
 [[nodiscard]] bool hasCopyAwaitedThread();
 
 } // namespace stopline::preload

@@ -13,14 +13,14 @@ struct EarlyDebugger {
     void (*leave)();
 };
 
-/// At load, in a process that is not linked with MPI. `noted` is MappingHeader::alsoNoted.
+/// Call it at load, in a process that is not linked with MPI. `noted` is MappingHeader::alsoNoted.
 void expectScript(std::uint32_t noted, EarlyDebugger debugger);
 /// Hooks into the interpreter that expectScript() has found. The interpreter sets its signal actions after it
 /// has chosen its allocator, and before it runs the script.
 void onSignalAction();
-/// True if the debugger has a say in this process: it is the rank, or has met gdb before MPI_Init.
+/// Returns true if the debugger has a say in this process: it is the rank, or has met gdb before MPI_Init.
 [[nodiscard]] bool isScriptDebugged();
-/// The process is now the rank, or a copy. True if it had met gdb.
+/// Call it when the process has become the rank, or a copy. Returns true if it had met gdb.
 bool endScriptStart();
 /// Makes breakpoint() stop in the debugger. It needs the interpreter's lock.
 void replaceBreakpointHook();

@@ -7,20 +7,21 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `atomicOrder`. Every thread that reaches a detoured instruction calls it.
 class AtomicOrder {
   public:
     /// Call it before the first instruction gets a detour.
     void start();
 
-    // For a replay.
+    // These functions serve a replay.
     [[nodiscard]] bool isFollowed() const;
-    /// No thread has a logged turn left, as far as that is known.
+    /// Returns true if no thread has a logged turn left, as far as that is known.
     [[nodiscard]] bool isComplete() const;
-    /// Changes with each turn, and when the order is given up.
+    /// The result changes with each turn, and when the order is given up.
     [[nodiscard]] std::uint32_t progress() const { return m_turns + (m_lost ? 1 : 0); }
-    /// The waiting threads look again.
+    /// Makes the waiting threads look again.
     void wake();
-    /// Gives the order up if it may be the cause of the wait. True if threads go on for that reason.
+    /// Gives the order up if it may be the cause of the wait. Returns true if threads go on for that reason.
     bool resolveStall(bool stalled, std::int64_t waitedNs);
 
   private:
@@ -29,26 +30,26 @@ class AtomicOrder {
     struct Step;
 
     Route visit(machine::AtomicVisit& visit);
-    /// Nothing if the process has become a replay.
+    /// Returns nothing if the process has become a replay.
     std::optional<Route> log(Attempt& attempt);
-    /// Under the lock. False if the process has become a replay.
+    /// The caller holds the lock. Returns false if the process has become a replay.
     bool putStep(const Attempt& attempt, trace::AtomicDetails::End end);
-    /// False if the site has become too busy.
+    /// Returns false if the site has become too busy.
     bool pay(PatchedAtomic& site, std::uint64_t cycles);
     bool tryLock();
     void lock();
 
     Route follow(Attempt& attempt);
-    /// Nothing if the thread must wait. `isNear` is set if no wake-up will come when it can go on.
+    /// Returns nothing if the thread must wait. `isNear` is set if no wake-up will come when it can go on.
     std::optional<Route> decide(Attempt& attempt, bool& isNear);
     void takeStep(const Step& step, PatchedAtomic& site);
     void end(trace::AtomicDetails::End what, PatchedAtomic& site);
 
-    alignas(64) std::atomic<std::uint32_t> m_lock{
-        0}; ///< the slot of the thread between its turn and its instruction
+    /// It holds the slot of the thread that is between its turn and its instruction.
+    alignas(64) std::atomic<std::uint32_t> m_lock{0};
     std::atomic<std::uint32_t> m_turns{0};
-    std::atomic<std::uint64_t> m_paidUntil{
-        0}; ///< the count of cycles from which the steps are within their share
+    /// From this count of cycles on, the steps are within their share.
+    std::atomic<std::uint64_t> m_paidUntil{0};
     std::atomic<std::uint8_t> m_gapBits{0};
     alignas(64) std::atomic<bool> m_ended{false};
     std::atomic<bool> m_lost{false};

@@ -5,12 +5,13 @@
 
 namespace stopline::preload {
 
-/// A point in a thread to which it can return although the frames around it have been left or changed.
+/// A point in a thread to which it can return although the frames around it have been left or changed. A
+/// CallTurn::Suspension owns it.
 class Continuation {
   public:
     /// Keeps the stack up to `top`, a STOPLINE_FRAME_TOP(). Returns false, and true again after resume().
     [[gnu::noinline]] bool save(const void* top);
-    /// False if the frames were too large.
+    /// Returns false if the frames were too large.
     [[nodiscard]] bool isComplete() const { return m_begin != nullptr; }
     /// The frame at `top` must still exist, and the caller must run below the kept ones.
     [[noreturn, gnu::noinline]] void resume();

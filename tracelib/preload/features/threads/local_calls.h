@@ -6,11 +6,11 @@
 
 namespace stopline::preload {
 
-/// True for a local function that has only plain outputs.
+/// Returns true for a local function that has only plain outputs.
 bool isPlainQuery(const CallSpec& spec);
-/// In a replay. False if the log lacks the call.
+/// Call it in a replay. Returns false if the log lacks the call.
 bool replayQuery(const LoggedCall& call, Word& result);
-/// After MPI has answered.
+/// Call it after MPI has answered.
 void logQuery(const LoggedCall& call, Word result);
 
 } // namespace stopline::preload

@@ -15,7 +15,7 @@ class OpenCall {
     OpenCall(const OpenCall&) = delete;
     OpenCall& operator=(const OpenCall&) = delete;
 
-    /// The process begins MPI_Init.
+    /// Call it when the process begins MPI_Init.
     static void noteInit();
 
   private:

@@ -8,18 +8,19 @@ namespace stopline::preload {
 
 enum class CodeKind : std::uint8_t {
     Program,
-    Interpreter, ///< Python or Guile: its mutexes follow its own timing, and its semaphores the script
-    OpenMp,      ///< LLVM's or Intel's runtime: only its threads count
-    Private,     ///< MPI, allocators, and the thread pools of numerical libraries
+    /// This is Python or Guile. Its mutexes follow its own timing, and its semaphores the script.
+    Interpreter,
+    OpenMp,  ///< This is LLVM's or Intel's runtime. Only its threads count.
+    Private, ///< This is MPI, an allocator, or the thread pool of a numerical library.
 };
 
-/// Takes none of the loader's locks that a constructor holds.
+/// Classifies the code at an address. It takes none of the loader's locks that a constructor holds.
 CodeKind kindOfCode(const void* address);
 
-/// For the replay of a log that has the order of Guile's mutexes.
+/// Call it for the replay of a log that has the order of Guile's mutexes.
 void orderLocksOfGuile();
 
-/// True if the locks that the code at `caller` takes now are logged or replayed.
+/// Returns true if the locks that the code at `caller` takes now are logged or replayed.
 inline bool isOrdered(const void* caller) {
     return threadLog.servesProgram() && kindOfCode(caller) == CodeKind::Program;
 }

@@ -5,10 +5,11 @@
 
 namespace stopline::preload {
 
-/// A lock whose waiters give up if its holder does not change.
+/// A lock whose waiters give up if its holder does not change. ThreadOrder has one, which is the lock of
+/// CallTurn.
 class PatientLock {
   public:
-    /// False after about `patienceMs` in which the debugger has not held the process.
+    /// Returns false after about `patienceMs` in which the debugger has not held the process.
     bool lock(std::uint32_t patienceMs) {
         constexpr int kSpins = 200;
         constexpr std::int64_t kMillisecond = 1'000'000;
@@ -43,7 +44,7 @@ class PatientLock {
     static constexpr std::uint32_t kWanted = 2;
 
     std::atomic<std::uint32_t> m_state{kFree};
-    std::atomic<std::uint32_t> m_releases{0}; ///< that a thread was waiting for
+    std::atomic<std::uint32_t> m_releases{0}; ///< This counts the releases that a thread was waiting for.
 };
 
 } // namespace stopline::preload

@@ -8,15 +8,17 @@
 
 namespace stopline::preload {
 
+/// Counts those regions, and marks the checkpoints inside them. The process has one instance,
+/// `runtimeRegions`, which any thread may use.
 class RuntimeRegions {
   public:
     void enter();
     void leave() { --m_open; }
-    /// A thread of such a region creates a task.
+    /// Call it when a thread of such a region creates a task.
     void noteTask();
 
     [[nodiscard]] bool holdTasks() const { return m_open.load() != 0 && m_hasTasks.load(); }
-    /// True if a checkpoint would probably become a last resort.
+    /// Returns true if a checkpoint would probably become a last resort.
     [[nodiscard]] bool spoilCheckpoint() const { return m_open.load() != 0 && m_hadTasks.load(); }
     /// Sets `inexact`. checkpointTaken() must follow.
     void classify(trace::CheckpointInfo& checkpoint);
@@ -26,12 +28,12 @@ class RuntimeRegions {
     void demoteCheckpoints();
 
     std::atomic<int> m_open{0};
-    std::atomic<bool> m_hadTasks{false}; ///< in any region so far
+    std::atomic<bool> m_hadTasks{false}; ///< Some region so far has had tasks.
     // The others concern the time since no region was open.
     std::atomic<std::uint64_t> m_firstCall{0};
     std::atomic<bool> m_hasTasks{false};
     std::atomic<bool> m_hasCheckpoints{false};
-    std::atomic<bool> m_hasGap{false}; ///< a replay from before the region cannot get here
+    std::atomic<bool> m_hasGap{false}; ///< A replay from before the region cannot get here.
 };
 extern RuntimeRegions runtimeRegions;
 

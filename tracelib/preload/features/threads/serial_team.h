@@ -9,10 +9,10 @@
 
 namespace stopline::preload {
 
-/// Of one parallel region. It lies on the stack of the thread that starts the region.
+/// The team of one parallel region. It lies on the stack of the thread that starts the region.
 class SerialTeam {
   public:
-    /// Before the program's first parallel region.
+    /// Call it before the program's first parallel region.
     static void enable();
     [[nodiscard]] static bool isEnabled();
 
@@ -22,13 +22,13 @@ class SerialTeam {
     void run(std::uint32_t number, std::uint32_t size, Call<> work);
 
     // These do nothing more in a thread outside such a team.
-    /// For a call in which all threads of the team meet.
+    /// Runs a call in which all threads of the team meet.
     static long meet(Call<> barrier);
-    /// The same for a call that the first thread passes at once.
+    /// Does the same for a call that the first thread passes at once.
     static long meetUnlessFirst(Call<> barrier) {
         return member == nullptr || member->number == 0 ? barrier() : meet(barrier);
     }
-    /// The thread is about to wait for others in a way that cannot be followed.
+    /// Call it when the thread is about to wait for others in a way that cannot be followed.
     static void release();
 
   private:
@@ -45,7 +45,7 @@ class SerialTeam {
     void releaseAll();
 
     const void* m_region;
-    std::atomic<std::uint32_t> m_running{0}; ///< the number of a thread, or kReleased
+    std::atomic<std::uint32_t> m_running{0}; ///< This is the number of a thread, or kReleased.
 };
 
 } // namespace stopline::preload

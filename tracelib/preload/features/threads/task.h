@@ -41,7 +41,7 @@ struct TaskAccess {
     std::uintptr_t address = kAllMemory;
     bool writes = false;
     bool isGranted = false;
-    Task* task = nullptr; ///< null if the task has another access to this address
+    Task* task = nullptr; ///< It is null if the task has another access to this address.
     TaskAccess* earlier = nullptr;
     TaskAccess* later = nullptr;
     TaskAccess* nextInBucket = nullptr;
@@ -53,27 +53,27 @@ struct alignas(64) Task {
 
     [[nodiscard]] void* payload() { return this + 1; }
 
-    Function run = nullptr;     ///< null for a wait that only has dependences
-    Task* parent = nullptr;     ///< null once the task has finished
-    Task* suspended = nullptr;  ///< the task that its thread goes on with
-    TaskGroup* group = nullptr; ///< also one that the running task has opened
+    Function run = nullptr;     ///< It is null for a wait that only has dependences.
+    Task* parent = nullptr;     ///< It is null once the task has finished.
+    Task* suspended = nullptr;  ///< This is the task that its thread goes on with.
+    TaskGroup* group = nullptr; ///< This can also be a group that the running task has opened.
     std::span<TaskAccess> accesses;
     bool isFinal = false;
-    bool isUntied = false;    ///< it may yield to tasks that do not descend from it
-    bool isShared = false;    ///< other threads may refer to it
-    bool hasChildren = false; ///< deferred ones, since its last taskwait
+    bool isUntied = false;    ///< It may yield to tasks that do not descend from it.
+    bool isShared = false;    ///< Other threads may refer to it.
+    bool hasChildren = false; ///< It has had deferred children since its last taskwait.
 
     // The others belong to TaskQueues.
-    bool isCounted = false; ///< as unfinished
-    bool isKept = false;    ///< for one thread, so it enters no queue
+    bool isCounted = false; ///< It is counted as unfinished.
+    bool isKept = false;    ///< It is kept for one thread, and so enters no queue.
     std::uint8_t queue = 0;
-    std::uint32_t blockers = 0;   ///< accesses that are not granted
-    std::uint32_t references = 1; ///< its own, and one for each shared child
+    std::uint32_t blockers = 0;   ///< This counts the accesses that are not granted.
+    std::uint32_t references = 1; ///< It has one reference of its own, and one for each shared child.
     std::uint32_t unfinishedChildren = 0;
     TaskList<kInParent> readyChildren;
-    std::uint64_t name = 0; ///< in the TaskLog, until the task is taken
+    std::uint64_t name = 0; ///< This is its name in the TaskLog, until the task is taken.
     Task* nextNamed = nullptr;
-    const void* queues = nullptr; ///< those that have it under its name
+    const void* queues = nullptr; ///< These are the queues that have it under its name.
     TaskLinks links[kTaskListKinds] = {};
 };
 

@@ -7,24 +7,25 @@
 
 namespace stopline::preload {
 
+/// The one instance lies in task_queues.cpp. Its callers hold the lock of the tasks.
 class TaskDependences {
   public:
     /// Sets the task's blockers.
     void add(Task& task);
     /// `onReady` gets each task that has lost its last blocker.
     void remove(Task& task, Call<Task&> onReady);
-    /// True if `later` has to wait for its sibling `earlier` itself.
+    /// Returns true if `later` has to wait for its sibling `earlier` itself.
     [[nodiscard]] static bool conflict(const Task& earlier, const Task& later);
 
   private:
     static constexpr unsigned kBucketBits = 14;
 
-    /// The link to the last access of a queue, or the end of its bucket.
+    /// Returns the link to the last access of a queue, or the end of its bucket.
     TaskAccess*& lastOf(const Task& task, std::uintptr_t address);
     void append(Task& task, TaskAccess& access);
     void unlink(const TaskAccess& access);
 
-    TaskAccess** m_buckets = nullptr; ///< made on first use
+    TaskAccess** m_buckets = nullptr; ///< They are made on first use.
 };
 
 } // namespace stopline::preload

@@ -9,7 +9,8 @@ namespace stopline::preload {
 struct Task;
 class TaskMember;
 
-/// Without a log to follow, each function does nothing and returns false or nothing.
+/// Each TaskMember owns one. Without a log to follow, each function does nothing and returns false or
+/// nothing.
 class TaskFollower {
   public:
     explicit TaskFollower(TaskMember& member) : m_member(member) {}
@@ -18,9 +19,9 @@ class TaskFollower {
     std::optional<std::uint64_t> beginCreation();
     void add(Task& task, std::uint64_t name);
     void endCreation(bool mayDefer);
-    /// The running task is untied, and has come to the end of a part.
+    /// Call it when the running task is untied, and has come to the end of a part.
     bool resubmit(const TaskBody& nextPart);
-    /// True if another part of the task whose code has just returned is still to run, or has run.
+    /// Returns true if another part of the task whose code has just returned is still to run, or has run.
     [[nodiscard]] bool hasResubmitted() const { return m_hasResubmitted; }
 
     bool wait();

@@ -12,16 +12,17 @@ namespace stopline::preload {
 
 /// The kinds of calls in which a runtime begins tasks. Stored logs have these numbers as the sites of steps.
 enum class TaskPoint : std::uint8_t {
-    Barrier,  ///< its tasks follow TaskLog::arrive()
-    Creation, ///< its tasks follow TaskLog::create()
-    Wait,     ///< its tasks precede TaskLog::leaveWait()
-    Yield,    ///< its tasks follow TaskLog::yield()
+    Barrier,  ///< Its tasks follow TaskLog::arrive().
+    Creation, ///< Its tasks follow TaskLog::create().
+    Wait,     ///< Its tasks precede TaskLog::leaveWait().
+    Yield,    ///< Its tasks follow TaskLog::yield().
 };
 
 /// The operands of ThreadStep::Kind::Began.
 struct TaskBegin {
     std::uint64_t name = 0;
-    Word stack = 0; ///< the task's frames lie at a fixed distance below this address; 0: anywhere
+    /// The task's frames lie at a fixed distance below this address. If it is 0, they may lie anywhere.
+    Word stack = 0;
 };
 
 /// The program's code and private data of a task.
@@ -32,8 +33,8 @@ struct TaskBody {
     Word arguments[2];
 };
 
-/// The live rank logs each step. A replay waits for it, and then calls `change` under the lock of the tasks.
-/// The result is false or empty if the log has no such step.
+/// This class has only static functions. The live rank logs each step. A replay waits for it, and then calls
+/// `change` under the lock of the tasks. The result is false or empty if the log has no such step.
 class TaskLog {
   public:
     /// Precedes the creation of a task or of a loop's tasks, and returns their name.
@@ -46,14 +47,15 @@ class TaskLog {
     /// A polling loop may make more or fewer of these steps in a replay.
     static void yield();
 
-    /// In a replay: the task that the thread begins next, if it does so in its present call.
+    /// In a replay, returns the task that the thread begins next, if it does so in its present call.
     static std::optional<TaskBegin> next(TaskPoint point);
     /// `offset` is the distance of the task's first iteration from that of the loop.
     static std::uint64_t nameInLoop(std::uint64_t loop, Word offset) {
         return loop + static_cast<std::uint64_t>(offset) * 0x9e3779b97f4a7c15ULL;
     }
 
-    /// For a task that the runtime begins. It leaves room for the frames that a TaskTeam needs instead.
+    /// Chooses the stack address for a task that the runtime begins. It leaves room for the frames that a
+    /// TaskTeam needs instead.
     static Word chooseStack(TaskPoint point);
     /// Maps the table of running tasks.
     static void prepare();
@@ -63,13 +65,14 @@ class TaskLog {
 };
 
 /// Tells whether the running task of a thread may have deferred children. A `taskwait` without any needs no
-/// step, and recursive programs make millions of those below their cutoff.
+/// step, and recursive programs make millions of those below their cutoff. Each thread has one,
+/// `deferredChildren`.
 class DeferredChildren {
   public:
     void enterUndeferredTask() { m_none = m_none << 1U | 1U; }
     void leaveUndeferredTask() { m_none >>= 1U; }
     void add() { m_none &= ~std::uint64_t{1}; }
-    /// For a `taskwait`. False if it has nothing to wait for.
+    /// Call it at a `taskwait`. Returns false if it has nothing to wait for.
     bool take() {
         const bool some = (m_none & 1U) == 0;
         m_none |= 1U;
@@ -77,7 +80,7 @@ class DeferredChildren {
     }
 
   private:
-    std::uint64_t m_none; ///< a bit for each nested task; the lowest is the running one's
+    std::uint64_t m_none; ///< There is a bit for each nested task. The lowest is that of the running one.
 };
 extern __thread DeferredChildren deferredChildren __attribute__((tls_model("initial-exec")));
 
@@ -90,7 +93,8 @@ class TaskFrame {
     TaskFrame(const TaskFrame&) = delete;
     TaskFrame& operator=(const TaskFrame&) = delete;
 
-    /// The thread is in a recursion of tasks, which needs its stack more than equal addresses in a replay.
+    /// Returns true if the thread is in a recursion of tasks, which needs its stack more than equal addresses
+    /// in a replay.
     static bool isDeep();
 
     [[gnu::always_inline]] static void call(TaskBegin task, const TaskBody& body) {

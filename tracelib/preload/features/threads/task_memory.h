@@ -8,11 +8,12 @@
 
 namespace stopline::preload {
 
+/// An allocator with free lists by size. Each thread with a slot has its own, which ofThread() returns.
 class alignas(64) TaskMemory {
   public:
     static TaskMemory& ofThread();
 
-    /// Aligned to 64 bytes. Without memory the program ends, as it does in the OpenMP runtimes.
+    /// The block is aligned to 64 bytes. Without memory the program ends, as it does in the OpenMP runtimes.
     void* take(std::size_t bytes);
     /// A block of another thread needs the lock of the tasks.
     void give(void* memory);
@@ -23,11 +24,11 @@ class alignas(64) TaskMemory {
     struct alignas(64) Block {
         TaskMemory* owner;
         Block* next;
-        unsigned order; ///< of its size, which is a power of two
+        unsigned order; ///< The block has 2^order bytes.
     };
     Block* carve(unsigned order);
 
-    std::atomic<bool> m_lock{false}; ///< threads without a slot share one object
+    std::atomic<bool> m_lock{false}; ///< Threads without a slot share one object.
     Block* m_free[48] = {};
     Block* m_returned = nullptr;
     std::byte* m_fresh = nullptr;

@@ -8,11 +8,12 @@
 
 namespace stopline::preload {
 
+/// Each TaskTeam owns one.
 class TaskQueues {
   public:
     enum class Rules : std::uint8_t {
-        Gnu,  ///< one queue, oldest first; a waiting task runs its children, newest first
-        Llvm, ///< a thread takes the newest task of its own queue, or else the oldest of another one
+        Gnu,  ///< There is one queue, taken oldest first. A waiting task runs its children, newest first.
+        Llvm, ///< A thread takes the newest task of its own queue, or else the oldest of another one.
     };
     struct Thread {
         std::uint32_t number;
@@ -21,29 +22,29 @@ class TaskQueues {
 
     explicit TaskQueues(Rules rules) : m_rules(rules) {}
 
-    /// False if the caller has to run the task, once that has no blockers.
+    /// Returns false if the caller has to run the task, once that has no blockers.
     bool add(Task& task, Thread by, bool mayDefer);
-    /// For a shared task. It may be freed.
+    /// Finishes a shared task, which may be freed by that.
     void finish(Task& task, Thread by);
 
-    // For a replay whose log chooses the tasks.
+    // These serve a replay whose log chooses the tasks.
     void addNamed(Task& task, Thread by, std::uint64_t name);
-    /// For a running task, whose next part any thread may take.
+    /// Queues a running task again, so that any thread may take its next part.
     void putBack(Task& task, Thread by, std::uint64_t name);
-    /// Null unless that task waits here.
+    /// Returns null unless that task waits here.
     [[nodiscard]] Task* named(std::uint64_t name) const;
-    /// It may have blockers, because the runtime orders fewer tasks than TaskDependences does.
+    /// The task may have blockers, because the runtime orders fewer tasks than TaskDependences does.
     Task* takeNamed(std::uint64_t name) { return take(named(name)); }
 
     // These return null if no such task is ready.
     Task* takeAny(Thread by);
     Task* takeDescendant(const Task& waiting, Thread by);
     Task* takeForGroup(const Task& waiting, Thread by);
-    /// For the creator of a task that it has to run.
+    /// Takes a task for a creator that has to run the task `kept` itself.
     Task* takeBefore(const Task& kept, Thread by);
 
     [[nodiscard]] bool isEmpty() const { return m_unfinished == 0; }
-    /// True if a waiting thread may have become able to go on since the last call.
+    /// Returns true if a waiting thread may have become able to go on since the last call.
     bool takeNews() { return std::exchange(m_hasNews, false); }
 
   private:
@@ -63,7 +64,7 @@ class TaskQueues {
     Rules m_rules;
     bool m_hasNews = false;
     std::uint32_t m_unfinished = 0;
-    std::uint32_t m_running = 0; ///< of those that were queued
+    std::uint32_t m_running = 0; ///< This counts the running tasks among those that were queued.
     TaskList<kInQueue> m_queues[kQueues];
 };
 

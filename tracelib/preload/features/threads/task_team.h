@@ -9,25 +9,25 @@
 
 namespace stopline::preload {
 
-/// It lies on the stack of the thread that starts the region.
+/// The team of one parallel region. It lies on the stack of the thread that starts the region.
 class TaskTeam {
   public:
     enum class Mode : std::uint8_t {
-        Schedules, ///< it chooses the tasks, and each change of its queues is a step
-        Follows,   ///< it replays the choices of the runtime; see TaskLog
+        Schedules, ///< It chooses the tasks, and each change of its queues is a step.
+        Follows,   ///< It replays the choices of the runtime; see TaskLog.
     };
 
-    /// For --schedule-tasks, before the program's first parallel region.
+    /// Call it for --schedule-tasks, before the program's first parallel region.
     static void wantLive() { wantedLive = true; }
     [[nodiscard]] static bool isWantedLive() { return wantedLive; }
 
     TaskTeam(TaskQueues::Rules rules, Mode mode) : m_queues(rules), m_mode(mode) {}
 
     [[nodiscard]] Mode mode() const { return m_mode; }
-    /// True while the log chooses the tasks.
+    /// Returns true while the log chooses the tasks.
     [[nodiscard]] bool isGuided() const;
     void leaveLog();
-    /// They need the lock of the tasks.
+    /// The caller must hold the lock of the tasks.
     [[nodiscard]] TaskQueues& queues() { return m_queues; }
     /// Wakes the threads that wait for a change of the queues.
     void announce();
@@ -41,16 +41,19 @@ class TaskTeam {
 
     TaskQueues m_queues;
     Mode m_mode;
-    std::uint32_t m_idle = 0; ///< threads that have come to a barrier with tasks, summed over those barriers
+    /// This counts the threads that have come to a barrier with tasks, summed over those barriers.
+    std::uint32_t m_idle = 0;
     alignas(64) std::atomic<std::uint32_t> m_news{0};
     std::atomic<bool> m_hasSleepers{false};
     std::atomic<bool> m_hasLeftLog{false};
-    std::atomic<std::uint64_t> m_arrivals{0};          ///< summed over all barriers
-    std::atomic<std::uint64_t> m_barrierWithTasks{0};  ///< the number of the latest one
-    std::atomic<std::uint64_t> m_barrierWithWinner{0}; ///< the same; see winsElection()
+    std::atomic<std::uint64_t> m_arrivals{0}; ///< The count is summed over all barriers.
+    /// This is the number of the latest barrier with tasks.
+    std::atomic<std::uint64_t> m_barrierWithTasks{0};
+    /// This is the number of the latest barrier with a winner; see winsElection().
+    std::atomic<std::uint64_t> m_barrierWithWinner{0};
 };
 
-/// One thread of the team.
+/// One thread of the team. It lies on that thread's stack, and the team must outlive it.
 class TaskMember {
   public:
     /// `level` is the number of regions around the thread.
@@ -63,21 +66,22 @@ class TaskMember {
     [[nodiscard]] Task& runningTask() const { return *m_task; }
     [[nodiscard]] TaskFollower& follower() { return m_follower; }
 
-    /// A child of the running task. start() or TaskFollower::add() must follow, or enter() and leave().
+    /// Creates a child of the running task. start() or TaskFollower::add() must follow, or enter() and
+    /// leave().
     [[nodiscard]] Task& create(std::size_t payloadBytes, Task::Function function, bool isFinal) const;
-    /// The caller fills them in.
+    /// Adds accesses to a task. The caller fills them in.
     static std::span<TaskAccess> addAccesses(Task& task, std::size_t count);
     void start(Task& task, bool mayDefer);
     void enter(Task& task);
     void leave();
 
-    // For TaskFollower.
+    // TaskFollower calls these.
     void noteDeferredTask();
     /// It does not finish the task.
     void run(Task& task, const TaskBegin& begin);
 
     void openGroup();
-    /// True in the one thread that runs a `single` with `copyprivate`. The others go to its barrier.
+    /// Returns true in the one thread that runs a `single` with `copyprivate`. The others go to its barrier.
     bool winsElection();
     // These run other tasks meanwhile.
     void closeGroup();
@@ -103,8 +107,8 @@ class TaskMember {
     TaskQueues::Thread m_self;
     int m_level;
     bool m_meets = false;
-    std::uint32_t m_allIdle = 0; ///< the team's count at the end of the latest barrier with tasks
-    std::uint64_t m_barrier = 1; ///< the number of the next one
+    std::uint32_t m_allIdle = 0; ///< This is the team's count at the end of the latest barrier with tasks.
+    std::uint64_t m_barrier = 1; ///< This is the number of the next barrier.
     Task* m_task = &m_implicit;
 };
 

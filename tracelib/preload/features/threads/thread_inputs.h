@@ -8,23 +8,23 @@ namespace stopline::preload {
 
 // All of these need ThreadLog::servesThread().
 
-/// False if the process is a replay.
+/// Returns false if the process is a replay.
 bool logThreadValue(std::uint8_t kind, std::int64_t value, std::span<const std::byte> bytes);
-/// False if the log lacks the step. It may have fewer bytes.
+/// Returns false if the log lacks the step. It may have fewer bytes.
 bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes);
-/// One or the other, after the system has answered. True if the answer was replaced.
+/// Logs or replays a value after the system has answered. Returns true if the answer was replaced.
 inline bool exchangeThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes = {},
                                 std::size_t usedBytes = 0) {
     return !logThreadValue(kind, value, bytes.first(usedBytes)) && replayThreadValue(kind, value, bytes);
 }
-/// After a sleep. A replay waits until the rank has made the calls that it had made live.
+/// Call it after a sleep. A replay waits until the rank has made the calls that it had made live.
 void keepPace(const void* caller);
 /// A thread that sleeps more often than it did live gives a stalled replay no hope.
 void beginReplayedSleep(const void* caller);
 
-/// The thread has logged an input at this position of the call stream.
+/// Call it when the thread has logged an input at this position of the call stream.
 void logThreadInput(std::uint64_t position);
-/// Null unless the thread's next input has this key.
+/// Returns null unless the thread's next input has this key.
 const trace::InputRecord* replayThreadInput(std::uint64_t key);
 
 /// Sleeps for the code at `caller`.

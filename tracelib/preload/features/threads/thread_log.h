@@ -43,36 +43,38 @@ class StepScope {
 /// A place in the calling thread's stream. A copy can look ahead.
 struct StepCursor {
     std::uint64_t word;
-    std::uint64_t calls;   ///< of the last ThreadStep::Kind::Calls
-    std::uint64_t scanned; ///< the records that follow `block` lie after this position of the call stream
+    std::uint64_t calls;   ///< This is the count in the last ThreadStep::Kind::Calls.
+    std::uint64_t scanned; ///< The records that follow `block` lie after this position of the call stream.
     const trace::InputRecord* block;
 };
 extern __thread StepCursor stepCursor __attribute__((tls_model("initial-exec")));
 
+/// The process has one instance, `threadLog`. Each thread writes or reads only its own stream, except that
+/// flush() copies those of all threads.
 class ThreadLog {
   public:
-    /// Not for a log before version 3.
+    /// Do not call it for a log before version 3.
     void open(trace::DataControl& control);
-    /// The process begins to replay at this position of the call stream.
+    /// Call it when the process begins to replay at this position of the call stream.
     void startReplay(std::uint64_t position) { m_start = m_start != 0 ? m_start : position; }
-    /// The program has started a thread whose steps are to be logged.
+    /// Call it when the program has started a thread whose steps are to be logged.
     void activate() { m_hasThreads.store(true, std::memory_order_relaxed); }
 
     [[nodiscard]] bool isOpen() const { return m_control != nullptr; }
     [[nodiscard]] bool isActive() const {
         return m_hasThreads.load(std::memory_order_relaxed) && isOpen() && rank.logMode != LogMode::Off;
     }
-    /// True if the calling thread has a stream, and may use it now.
+    /// Returns true if the calling thread has a stream, and may use it now.
     [[nodiscard]] bool servesThread() const {
         return isActive() && thread.slot != 0 && rank.owner && !thread.inStep;
     }
-    /// The same, for a call that the program itself makes.
+    /// Does the same, for a call that the program itself makes.
     [[nodiscard]] bool servesProgram() const {
         return servesThread() && !thread.inLibrary && !thread.inInput;
     }
 
-    // For the live rank, inside a StepScope.
-    /// Its operands must follow.
+    // The live rank calls these inside a StepScope.
+    /// Appends a step. Its operands must follow.
     void put(ThreadStep step) { put(step, completedCalls()); }
     /// For a step with a turn, `calls` must be read before that is drawn. A later call can follow a later
     /// turn, and a replay would then wait for both in a circle.
@@ -88,13 +90,13 @@ class ThreadLog {
         return m_control->threads[slot].length.load();
     }
 
-    // For a replay.
-    /// The next step that is complete, without those of the kind Calls. Its operands are read next.
+    // A replay calls these.
+    /// Returns the next step that is complete, without those of the kind Calls. Its operands are read next.
     std::optional<ThreadStep> next(StepCursor& cursor, bool withAtomics = false) const;
     std::optional<std::uint64_t> read(StepCursor& cursor) const;
-    /// True if the log has a step of another thread than the calling one.
+    /// Returns true if the log has a step of another thread than the calling one.
     [[nodiscard]] bool hasOtherThreads() const;
-    /// Of all threads, modulo 2^32. Unknown for a stored log.
+    /// These return the totals of all threads, modulo 2^32. They are unknown for a stored log.
     [[nodiscard]] std::optional<std::uint32_t> turns() const { return total(&trace::ThreadRing::turns); }
     [[nodiscard]] std::optional<std::uint32_t> atomics() const { return total(&trace::ThreadRing::atomics); }
 
@@ -107,10 +109,11 @@ class ThreadLog {
     trace::DataControl* m_control = nullptr;
     std::atomic<bool> m_hasThreads{false};
     std::uint64_t m_start = 0;
-    std::atomic<bool> m_flushing{false}; ///< the lock of the next member
+    std::atomic<bool> m_flushing{false}; ///< This lock guards m_flushed.
     std::atomic<std::uint64_t> m_flushed[trace::kThreadSlots] = {};
-    std::atomic<std::uint64_t> m_changed[trace::kThreadSlots / 64] = {};       ///< one bit for each slot
-    std::atomic<std::uint64_t> m_changedBefore[trace::kThreadSlots / 64] = {}; ///< at the last flush
+    std::atomic<std::uint64_t> m_changed[trace::kThreadSlots / 64] = {}; ///< There is one bit for each slot.
+    /// These are the bits of m_changed at the last flush.
+    std::atomic<std::uint64_t> m_changedBefore[trace::kThreadSlots / 64] = {};
 };
 extern ThreadLog threadLog;
 

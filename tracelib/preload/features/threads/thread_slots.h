@@ -6,31 +6,33 @@
 
 namespace stopline::preload {
 
+/// The process has one instance, `threadSlots`.
 class ThreadSlots {
   public:
     using Function = void* (*)(void*);
 
     /// `create` starts a thread with the function and the argument that it is given.
     int start(const void* caller, Function function, void* argument, Call<Function, void*> create);
-    /// In the live rank.
+    /// Returns true if a thread with this id has a slot. Call it only in the live rank.
     [[nodiscard]] bool hasThread(int tid) const;
 
   private:
     static constexpr int kStarting = -1;
     struct Slot {
-        std::atomic<int> tid; ///< 0: unused
+        std::atomic<int> tid; ///< It is 0 in an unused slot.
         Function function;
         void* argument;
         StepCursor cursor;
         trace::ThreadPhase phase;
-        std::atomic<std::uint32_t> needsArena; ///< futex word; the creating thread waits while it is 1
+        /// The creating thread waits on this futex word while it is 1.
+        std::atomic<std::uint32_t> needsArena;
     };
 
     Slot* claim();
     Slot* assign(const void* caller);
     static void* run(void* slot);
 
-    Slot m_slots[trace::kThreadSlots] = {}; ///< the first one is the main thread's
+    Slot m_slots[trace::kThreadSlots] = {}; ///< The first one is the main thread's.
     std::atomic<unsigned> m_next{0};
 };
 extern ThreadSlots threadSlots;

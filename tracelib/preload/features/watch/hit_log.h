@@ -14,12 +14,13 @@ struct FaultedAccess {
 };
 
 /// Decides whether a fault is an access to watched bytes, and writes it into the watch file with its stack.
+/// MemoryWatcher owns it.
 class HitLog {
   public:
     void open(const trace::WatchTables& tables);
-    /// The first byte of the region that the program means to access, or 0.
+    /// Returns the first byte of the region that the program means to access, or 0.
     [[nodiscard]] Word firstByte(const FaultedAccess& access, const trace::Region& region) const;
-    /// For the signal handler, while no page is protected.
+    /// Call it in the signal handler, while no page is protected.
     void add(const FaultedAccess& access, const trace::Watch& watch, Word byte);
 
   private:

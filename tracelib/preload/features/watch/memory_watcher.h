@@ -11,16 +11,17 @@
 namespace stopline::preload {
 
 class MemoryWatcher;
-/// Null unless the process watches. The last two functions need it to.
+/// It is null unless the process watches memory. watchedCallBegins() and watchedCallEnds() need it.
 extern MemoryWatcher* memoryWatcher;
 
 /// Does nothing unless the environment names a watch file.
 void startWatching();
-/// Closes the descriptor. Null if the file does not fit.
+/// Maps the watch file and closes the descriptor. Returns null if the file does not fit.
 trace::WatchHeader* mapWatchFile(long file);
-/// For a past process, whose system calls on protected pages fail. False without memory.
+/// Starts watching in a past process, whose system calls on protected pages fail. Returns false without
+/// memory.
 bool watchAccesses(trace::WatchHeader* file);
-/// The replay's own accesses follow.
+/// Call it before the replay makes its own accesses for a call.
 void watchedCallBegins();
 /// `arguments` are those of the latest MPI call, and `event` is the latest event. Ends the process after the
 /// last watch.

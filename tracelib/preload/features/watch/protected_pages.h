@@ -7,17 +7,17 @@
 
 namespace stopline::preload {
 
-/// The active watches, and the page protections that follow from them. It calls nothing of libc, so a signal
-/// handler may use it whichever pages are protected.
+/// Keeps the active watches, and the page protections that follow from them. MemoryWatcher owns it. It calls
+/// nothing of libc, so a signal handler may use it whichever pages are protected.
 class ProtectedPages {
   public:
     struct Active {
-        trace::Region region; ///< absolute
+        trace::Region region; ///< The region has absolute addresses.
         const trace::Watch* watch;
     };
 
     [[nodiscard]] std::span<const Active> active() const { return {m_active, m_count}; }
-    /// False if there are too many.
+    /// Returns false if there are too many.
     bool add(const Active& one);
     template <typename Predicate>
     void removeIf(Predicate ends) {
@@ -31,10 +31,10 @@ class ProtectedPages {
     /// Makes pages accessible until the next protect().
     void open(AddressRange pages) const;
     void protect(AddressRange pages) const;
-    /// These nest.
+    /// Calls of these two can be nested.
     void suspend();
     void resume();
-    /// Code runs on the stack, as for nested functions.
+    /// Call it when code runs on the stack, as for nested functions.
     void allowExecution() { m_executable = true; }
 
   private:
