@@ -7,8 +7,8 @@
 
 namespace stopline::preload {
 
-/// Lasts as long as a wait with an absolute deadline. The program computes that from its own clock; the
-/// kernel uses the system's.
+/// Converts the absolute deadline of a wait, and lives on the stack as long as that wait. The program
+/// computes the deadline from its own clock, but the kernel uses the system's.
 class Deadline {
   public:
     enum class Of : std::uint8_t { Condition, Other };

@@ -4,8 +4,8 @@
 
 namespace stopline::preload {
 
-/// MPI has looked up libc's mmap to patch it. Logs before LogRevision::HookedMappings lack all later
-/// mappings.
+/// It is set once MPI has looked up libc's mmap to patch it. Logs before LogRevision::HookedMappings lack all
+/// later mappings.
 inline constinit std::atomic<bool> mpiPatchesMmap{false};
 
 } // namespace stopline::preload

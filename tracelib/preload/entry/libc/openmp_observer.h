@@ -7,9 +7,9 @@
 namespace stopline::preload::observer {
 
 [[gnu::noinline]] void startGnuTask(STOPLINE_WORDS);
-/// For an undeferred task without dependences and without a copy function. It takes less stack.
+/// Runs an undeferred task without dependences and without a copy function. It takes less stack.
 [[gnu::noinline]] void runGnuTaskAtOnce(gnu::Body body, void* data, Word flags);
-/// For any task of a deep recursion. It keeps its state on the heap.
+/// Starts any task of a deep recursion. It keeps its state on the heap.
 void startDeepGnuTask(Word a, Word b, Word c, Word d, Word e, Word f, Word g, Word h, Word i, Word j);
 void startGnuLoop(STOPLINE_WORDS);
 void startUnsignedGnuLoop(STOPLINE_WORDS);

@@ -16,11 +16,11 @@ using stopline::preload::Word;
 
 namespace stopline::preload {
 
-/// True if the program has tasks, and uses nothing with them that only the runtime can do.
+/// Returns true if the program has tasks, and uses nothing with them that only the runtime can do.
 bool ordersTasks(const void* caller);
-/// The same for the caller's module alone, which may have been loaded inside the region.
+/// Asks the same about the caller's module alone, which may have been loaded inside the region.
 bool hasOnlyPlainTasks(const void* caller);
-/// With --schedule-tasks, and in replays of the logs that were always made in that way.
+/// Returns true with --schedule-tasks, and in replays of the logs that were always made in that way.
 bool schedulesTasks();
 
 /// The settings that a task inherits from its creator.
@@ -40,18 +40,20 @@ Word callWith(Word (*function)(STOPLINE_WORDS), Arguments... arguments) {
     return fromWord<Word (*)(Arguments...)>(toWord(function))(arguments...);
 }
 
-/// For a call that allocates a task or a group, and begins no logged task.
+/// Makes a call of the runtime that allocates a task or a group, and begins no logged task.
 template <typename... Arguments>
 Word callRuntime(Word (*function)(STOPLINE_WORDS), Arguments... arguments) {
     const TaskScope inRuntime(TaskPoint::Creation, true);
     return callWith(function, arguments...);
 }
 
-/// The context for the code of a task that the thread's TaskTeam runs. `includesChildren`: it is final.
+/// Returns the context for the code of a task that the thread's TaskTeam runs. `includesChildren` says that
+/// the task is final.
 TaskContext contextInTask(bool includesChildren);
 int awaitChildTasks();
 
-/// Hands the tasks of a `taskloop` to the thread's TaskTeam.
+/// Hands the tasks of a `taskloop` to the thread's TaskTeam. It lives on the stack of the call that starts
+/// the loop.
 class TaskLoop {
   public:
     TaskLoop(Word firstIteration, bool mayDefer);
@@ -126,7 +128,7 @@ inline constexpr unsigned kTied = 1;
 inline constexpr unsigned kFinal = 2;
 inline constexpr unsigned kHasDestructors = 8;
 
-/// True if the children of such a task run at once.
+/// Returns true if the children of such a task run at once.
 inline bool includesChildren(unsigned flags) {
     return (flags & kFinal) != 0 && (flags & kTied) != 0;
 }

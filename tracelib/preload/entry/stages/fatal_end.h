@@ -36,12 +36,13 @@ class PendingResult {
 /// The handle that the program has set for MPI_COMM_WORLD, or 0. MPICH cannot always be asked for it.
 inline constinit std::atomic<Word> worldErrorHandler{0};
 
-/// Stops before something that would end the rank, if a debugger is there. Once for each reason to end.
-/// `code` is as MappingHeader::stopCode.
+/// Stops before something that would end the rank, if a debugger is there. It stops once for each reason to
+/// end. `code` is as MappingHeader::stopCode.
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code);
-/// The rank has passed a NaN to a reduction. Waits until the flight recorder has saved the job.
+/// Call it when the rank has passed a NaN to a reduction. It waits until the flight recorder has saved the
+/// job.
 void holdAtNan();
-/// The same for a signal that is about to end the rank.
+/// Does the same for a signal that is about to end the rank.
 void holdAtSignal(int signal);
 
 } // namespace stopline::preload

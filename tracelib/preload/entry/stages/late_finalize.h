@@ -3,9 +3,10 @@
 
 namespace stopline::preload {
 
-/// Main has returned this code without MPI_Finalize. Stops, unless that call can still come.
+/// Call it when main has returned this code without MPI_Finalize. It stops, unless that call can still come.
 void stopAfterMain(int code);
-/// For the library's destructor. A deferred stop then follows the destructors of all other libraries.
+/// Call it from the library's destructor. A deferred stop then follows the destructors of all other
+/// libraries.
 void scheduleDeferredStop();
 
 } // namespace stopline::preload

@@ -10,21 +10,22 @@
 
 namespace stopline::preload {
 
-/// True in another thread than the main one, if its values are logged now.
+/// Returns true in another thread than the main one, if its values are logged now.
 bool threadValuesConcernHere();
-/// True if the code at `caller` must use valueOf() and randomBytes(), in any thread.
+/// Returns true if the code at `caller` must use valueOf() and randomBytes(), in any thread.
 bool readingsConcern(const void* caller);
-/// A thread that waits for a lock of Python reads the clock any number of times, and no script sees that.
+/// Returns true if the code at `caller` belongs to the interpreter, and the thread lacks its lock. A thread
+/// that waits for a lock of Python reads the clock any number of times, and no script sees that.
 bool awaitsInterpreter(const void* caller);
-/// valueOf() outside the main thread.
+/// Does the work of valueOf() outside the main thread.
 std::int64_t threadValueOf(trace::ValueKind kind, std::int64_t system);
 
-/// Where the data log is replayed: sets `value` and `bytes` from it. Otherwise false, and logValue() must
-/// follow.
+/// Sets `value` and `bytes` from the data log if that is replayed. Otherwise it returns false, and logValue()
+/// must follow.
 bool replayValue(trace::ValueKind kind, std::int64_t& value, std::span<std::byte> bytes = {});
 void logValue(trace::ValueKind kind, std::int64_t value, std::span<const std::byte> bytes = {});
 
-/// The value of an integer kind: the recorded one or, where there is none, `now()`.
+/// Returns the recorded value of an integer kind or, where there is none, `now()`.
 template <typename Now>
 std::int64_t valueOf(trace::ValueKind kind, Now now) {
     if (!isMainThread()) {
@@ -50,7 +51,8 @@ std::int64_t valueOf(trace::ValueKind kind, Now now) {
     return value;
 }
 
-/// Random bytes: those recorded or, where there are none, what `ask` answers. Returns what it returned.
+/// Supplies the recorded random bytes or, where there are none, those of `ask`. Returns the result of that
+/// call.
 ssize_t randomBytes(void* buffer, std::size_t length,
                     ssize_t (*ask)(void* context, void* buffer, std::size_t length), void* context);
 template <typename Ask>

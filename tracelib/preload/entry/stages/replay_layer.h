@@ -19,24 +19,25 @@ struct ThreadCall {
     LoggedCall call;
     Word result;
     MPI_Status* statuses;
-    const void* frame; ///< of the entry point
+    const void* frame; ///< This is the frame address of the entry point.
     std::uint64_t eventAtEntry;
-    unsigned callbacks; ///< in progress
-    bool isAside;       ///< it stays out of the call stream
-    bool takesTurns;    ///< the thread has made a call that needs the turn
+    unsigned callbacks; ///< This many callbacks are in progress.
+    bool isAside;       ///< It stays out of the call stream.
+    bool takesTurns;    ///< The thread has made a call that needs the turn.
 };
 extern __thread ThreadCall threadCall __attribute__((tls_model("initial-exec")));
 
 /// Where a value of the main thread goes, or where it has come from.
 enum class ValueRoute : std::uint8_t { None, Replayed, Call, Thread };
 
-/// One instance, in static memory. Its state belongs to the thread that has the CallTurn.
+/// Joins the data log and the features around each MPI call. The process has one instance, `replayLayer`, in
+/// static memory. Its state belongs to the thread that has the CallTurn.
 class ReplayLayer {
   public:
     /// Starts as the agent asks. `openFile` opens a descriptor of the agent.
     void open(int (*openFile)(std::int32_t number, int flags));
 
-    /// True if the entry point must go through begin().
+    /// Returns true if the entry point must go through begin().
     [[nodiscard]] bool concerns(Events events) {
         if (rank.logMode == LogMode::Off || (thread.depth != 0 && !inCallback()) || !rank.owner) {
             return false;
@@ -47,13 +48,14 @@ class ReplayLayer {
         }
         return !thread.inCall;
     }
-    /// The same for MPI_Abort, which any thread may call without ending the log.
+    /// Does the same for MPI_Abort, which any thread may call without ending the log.
     [[nodiscard]] bool concernsAbort();
-    /// True in the program's code below a traced call.
+    /// Returns true in the program's code below a traced call.
     [[nodiscard]] bool inCallback() const {
         return threadCall.callbacks != 0 && !thread.inCall && thread.depth != 0;
     }
-    /// True: the call was replayed and has result(). False: the caller performs it and calls end().
+    /// Returns true if the call was replayed and has its result(). Otherwise the caller performs the call,
+    /// and then calls end().
     template <typename... Arguments>
     [[gnu::always_inline]] bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
         static_assert(sizeof...(arguments) <= trace::kArgumentBases);
@@ -73,12 +75,12 @@ class ReplayLayer {
     static void wrapCallbacks(void*& copy, void*& remove, void*& state);
     static void wrapFortranCallbacks(void*& copy, void*& remove);
 
-    /// The same for a clock reading or random bytes, of a trace::ValueKind, in the main thread. endValue()
-    /// must follow ValueRoute::Call.
+    /// Works like begin() for a clock reading or random bytes, of a trace::ValueKind, in the main thread.
+    /// endValue() must follow ValueRoute::Call.
     ValueRoute beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current = 0);
     void endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes);
 
-    /// Called by the library's exit handlers.
+    /// The library's exit handlers call it.
     void beforeExit();
 
   private:
@@ -120,7 +122,7 @@ class ReplayLayer {
     trace::DataControl* m_control = nullptr;
     trace::ReplayControl* m_replay = nullptr;
     TimeNs m_replayOrigin = 0;
-    bool m_mpiIsReady = false; ///< false in a replay that has started before MPI_Init
+    bool m_mpiIsReady = false; ///< It is false in a replay that has started before MPI_Init.
     unsigned m_gapCheckpoints = 0;
     Checkpointer m_checkpointer;
     CheckpointSchedule m_schedule;

@@ -1,13 +1,14 @@
+// The start and the end of the process's life as a rank.
 #pragma once
 
 namespace stopline::preload {
 
-/// At load: claims the mapping if the process is linked with MPI, and waits for the debugger.
+/// Call it at load. It claims the mapping if the process is linked with MPI, and waits for the debugger.
 void startSession();
-/// At MPI_Init: makes this process the rank and maps the recording, unless another one is the rank. True when
-/// this one is.
+/// Call it at MPI_Init. It makes this process the rank and maps the recording, unless another process is the
+/// rank. Returns true if this one is.
 bool claim();
-/// At unload.
+/// Call it at unload.
 void endSession();
 
 } // namespace stopline::preload
