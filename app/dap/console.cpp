@@ -112,10 +112,10 @@ Task<bool> Console::startsWithVariable(Context& c, RankFrame frame, QString text
     // Python's built-in names, such as `next`, are no variables. An expression's globals include the locals.
     const bool python = frame.id.interpreted();
     const QString question = python ? u"'%1' in globals()"_s.arg(name) : name;
-    const Result<QString> value =
+    const Result<EvaluatedValue> value =
         co_await c.tryAsk(m_session.inspector().evaluate(frame.rank, frame.id, question));
     static const QRegularExpression kFunction(uR"(^\{.*\} 0x[0-9a-f]+ <)"_s);
-    co_return value && (python ? value.value() == u"True" : !value.value().contains(kFunction));
+    co_return value && (python ? value.value().text == u"True" : !value.value().text.contains(kFunction));
 }
 
 Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text) {
@@ -167,7 +167,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
     if (language.isAssignment(text)) { // as for `print`
         const auto value = co_await c.ask(m_session.inspector().assign(frame.rank, frame.id, text));
         co_await m_variables.refresh(c);
-        co_return textResult(value);
+        co_return textResult(textWithDoubt(value));
     }
     const Variables::Place place{frame, text};
     const QJsonObject body = co_await m_variables.evaluate(c, place, Variables::Purpose::Look);

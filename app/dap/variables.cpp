@@ -3,7 +3,6 @@
 #include "app/verbs/state/last_value_report.h"
 #include "replay/debugger/job/verdicts.h"
 #include "replay/debugger/session/language/language.h"
-#include "replay/debugger/session/language/value_doubt.h"
 
 #include <QRegularExpression>
 
@@ -157,9 +156,10 @@ Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<Varia
                              (node->value.startsWith(u'"') && node->type.endsWith(u']'));
         co_return !frame.id.interpreted() && isArray ? parts : 0;
     }
-    const Result<QString> length = co_await c.tryAsk(m_inspector.evaluate(
+    const Result<EvaluatedValue> length = co_await c.tryAsk(m_inspector.evaluate(
         frame.rank, frame.id, u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base)));
-    co_return length ? std::max(0, length.value().toInt()) : 0;
+    const bool isCertain = length && length.value().doubt.isEmpty();
+    co_return isCertain ? std::max(0, length.value().text.toInt()) : 0;
 }
 
 /// gdb gives a structure no value of its own. Printing all of it could read megabytes.
@@ -173,8 +173,8 @@ Task<QString> Variables::previewOf(Context& c, RankId rank, QString handle) {
     }
     QStringList members;
     for (const mi::ValueTree& part : parts.value().mid(0, kMostMembers)) {
-        const QString value =
-            part.value.size() > kMostCharacters ? part.value.left(kMostCharacters) + u"..."_s : part.value;
+        const QString shown = textWithDoubt(part.value, part.doubt);
+        const QString value = shown.size() > kMostCharacters ? shown.left(kMostCharacters) + u"..."_s : shown;
         members << u"%1 = %2"_s.arg(shortType(part.name), value.isEmpty() ? u"?"_s : value);
     }
     if (parts.value().size() > kMostMembers) {
@@ -193,9 +193,11 @@ Task<QJsonObject> Variables::describe(Context& c, RankFrame frame, mi::ValueTree
     node->name = whole ? partName(*whole, value.name) : value.name;
     node->type = value.type;
     node->value = value.value;
+    node->doubt = value.doubt;
     node->handle = value.handle;
+    const QString shown = node->shownValue();
     QJsonObject object =
-        plainVariable(node->name, value.value.isEmpty() ? u"<not available>"_s : value.value, value.type);
+        plainVariable(node->name, shown.isEmpty() ? u"<not available>"_s : shown, value.type);
     if (const QString expression = expressionOf(*node); !expression.isEmpty()) {
         object[u"evaluateName"] = expression;
     }
@@ -276,7 +278,8 @@ Task<> Variables::listScope(Context& c, Shared scope) {
         // gdb lists the arguments, and then the blocks from the innermost one on.
         const auto visible = std::ranges::find_if(
             found, [&](const mi::Variable& other) { return other.name == variable.name && !other.argument; });
-        QJsonObject object = plainVariable(variable.name, variable.value, variable.type);
+        const QString shown = textWithDoubt(variable.value, variable.doubt);
+        QJsonObject object = plainVariable(variable.name, shown, variable.type);
         if (visible != found.end() && &*visible != &variable) {
             const int depth = ++shadowed[variable.name];
             object[u"name"] =
@@ -295,12 +298,12 @@ Task<> Variables::listScope(Context& c, Shared scope) {
                 object = co_await describe(c, frame, opened.value(), nullptr);
                 if (!variable.value.startsWith(u'<') && !variable.value.isEmpty() &&
                     variable.value != kNoPreview) {
-                    object[u"value"] = variable.value; // it shows the first elements
+                    object[u"value"] = shown; // it shows the first elements
                 }
             }
         }
         if (frame.id.interpreted() && variable.type.endsWith(u']')) { // editors show types only on request
-            object[u"value"] = u"%1 %2"_s.arg(variable.type, variable.value);
+            object[u"value"] = u"%1 %2"_s.arg(variable.type, shown);
         }
         list << object;
     }
@@ -388,14 +391,12 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
         }
     }
     // A process in the past makes calls in a copy of itself.
-    Task<QString> request = m_inspector.evaluate(rank, place.frame.id, place.expression);
-    Task<QString> answer = purpose == Purpose::Hover
-                               ? std::move(request)
-                               : withCalls(c.session.origin(), rank, place.expression, std::move(request));
-    QString text = co_await c.ask(std::move(answer));
-    if (purpose == Purpose::Copy) {
-        takeDoubt(text);
-    }
+    Task<EvaluatedValue> request = m_inspector.evaluate(rank, place.frame.id, place.expression);
+    Task<EvaluatedValue> answer =
+        purpose == Purpose::Hover ? std::move(request)
+                                  : withCalls(c.session.origin(), rank, place.expression, std::move(request));
+    const EvaluatedValue value = co_await c.ask(std::move(answer));
+    const QString text = purpose == Purpose::Copy ? value.text : textWithDoubt(value);
     co_return QJsonObject{{u"result"_s, text}, {u"variablesReference"_s, 0}};
 }
 

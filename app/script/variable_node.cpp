@@ -1,10 +1,16 @@
 #include "app/script/variable_node.h"
 
+#include "replay/debugger/session/api/evaluated_value.h"
+
 #include <QRegularExpression>
 
 #include <algorithm>
 
 namespace stopline::app {
+
+QString VariableNode::shownValue() const {
+    return replay::textWithDoubt(value, doubt);
+}
 
 int VariableNode::row() const {
     if (parent == nullptr) {

@@ -25,6 +25,7 @@ struct VariableNode {
     Kind kind = Kind::Root;
     QString name; ///< as shown; of a part with its index's brackets
     QString value;
+    QString doubt; ///< The reason why the value may be wrong. It is usually empty.
     QString bounds; ///< of a Fortran array that is a variable of the frame
     QString type;
     bool argument = false;
@@ -39,6 +40,8 @@ struct VariableNode {
     VariableNode* parent = nullptr;
     std::vector<std::unique_ptr<VariableNode>> children;
 
+    /// The value, followed by its doubt.
+    [[nodiscard]] QString shownValue() const;
     [[nodiscard]] int row() const;
     /// Children that are parts, without "more…".
     [[nodiscard]] int partCount() const;

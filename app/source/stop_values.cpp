@@ -72,9 +72,9 @@ std::map<QString, NotedValue*> lastShownValues(const CallQuestion& question, Cal
 
 /// Empty if gdb has none.
 Task<QString> valueAtStop(Uses<InspectorApi> session, const CallQuestion& question, QString name) {
-    const Result<QString> now =
+    const Result<EvaluatedValue> now =
         co_await attempt(session.inspector().evaluate(question.rank, question.frames.last(), name));
-    co_return now ? now.value() : QString();
+    co_return now ? textWithDoubt(now.value()) : QString();
 }
 
 Task<> updateCounters(Uses<InspectorApi> session, const CallQuestion& question, LineNote& head) {

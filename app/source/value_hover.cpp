@@ -60,11 +60,11 @@ QString ValueHover::elementAt(const QPoint& point) const {
     return variable.isEmpty() || element == variable || hasEffects ? QString() : element;
 }
 
-void ValueHover::read(const QString& expression, const ResultHandler<QString>& handler) {
+void ValueHover::read(const QString& expression, const ResultHandler<EvaluatedValue>& handler) {
     const auto ban = std::make_shared<std::optional<mi::EffectBan>>(std::in_place);
     m_look->lastingRequests().start(
         m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()), expression),
-        [self = QPointer(this), ban, handler](const Result<QString>& value) {
+        [self = QPointer(this), ban, handler](const Result<EvaluatedValue>& value) {
             ban->reset();
             if (self) {
                 handler(value);
@@ -112,7 +112,7 @@ void ValueHover::showValue(QStringList expressions, const QString& label, const 
         return;
     }
     const QString expression = expressions.takeFirst();
-    read(expression, [=, this, moves = m_moves](const Result<QString>& value) {
+    read(expression, [=, this, moves = m_moves](const Result<EvaluatedValue>& value) {
         if (m_moves != moves || !showsSelectedFrame()) {
             return;
         }
@@ -122,7 +122,7 @@ void ValueHover::showValue(QStringList expressions, const QString& label, const 
         }
         ValuePopup::Moment atStop;
         atStop.text = label;
-        openPopup(expression, value.value(), atStop, globalPoint);
+        openPopup(expression, textWithDoubt(value.value()), atStop, globalPoint);
     });
 }
 
@@ -139,7 +139,7 @@ void ValueHover::showMenuOfElement(const QPoint& point) {
     const QString variable = m_editor->variableAt(point);
     const QString element = elementAt(point);
     QTimer::singleShot(kPatience, this, [=] { open(variable); });
-    read(element, [=](const Result<QString>& value) { open(value ? element : variable); });
+    read(element, [=](const Result<EvaluatedValue>& value) { open(value ? element : variable); });
 }
 
 } // namespace stopline::app

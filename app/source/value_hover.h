@@ -24,7 +24,7 @@ class ValueHover : public QObject {
     [[nodiscard]] bool showsSelectedFrame() const;
     /// The variable with its subscripts, which may turn out to be a call. Empty if it has none.
     [[nodiscard]] QString elementAt(const QPoint& point) const;
-    void read(const QString& expression, const ResultHandler<QString>& handler);
+    void read(const QString& expression, const ResultHandler<replay::EvaluatedValue>& handler);
     /// Shows the first of them that has a value at the rank's place. `label` may say so.
     void showValue(QStringList expressions, const QString& label, const QPoint& globalPoint);
     /// False unless the line shows an earlier iteration, which has assigned the expression.

@@ -129,7 +129,8 @@ void ValuePopup::listParts(QTreeWidgetItem* item) {
     m_listings.start(m_session.inspector().valueParts(m_rank, handle, 0, kMostParts),
                      [this, item](const Result<QVector<mi::ValueTree>>& parts) {
                          for (const mi::ValueTree& part : parts ? parts.value() : QVector<mi::ValueTree>()) {
-                             QTreeWidgetItem* row = newValueRow(part.name, part.value);
+                             QTreeWidgetItem* row =
+                                 newValueRow(part.name, replay::textWithDoubt(part.value, part.doubt));
                              offerParts(*row, part);
                              item->addChild(row);
                          }

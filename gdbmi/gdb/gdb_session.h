@@ -3,6 +3,7 @@
 
 #include "gdbmi/base/tasks/result.h"
 #include "gdbmi/gdb/deferred.h"
+#include "gdbmi/gdb/logged_message.h"
 
 #include <QByteArray>
 #include <QObject>
@@ -50,6 +51,7 @@ struct Variable {
     bool argument = false;
     bool composite = false; ///< an array or a structure: it has parts
     QString bounds = {};    ///< of a Fortran array, such as "(1:6,0:5)"
+    QString doubt = {}; ///< The reason why the value may be wrong in optimised code. It is usually empty.
 };
 
 /// A value that gdb keeps, to be looked into: a variable, a member, an element. Members of base classes stand under
@@ -61,6 +63,7 @@ struct ValueTree {
     QString value;  ///< "{...}" and "[100]" for what has parts
     int parts = 0;  ///< members or elements; more than that may be listed of a C++ class. Of what a printer of gdb's
                     ///< shows (std::vector) only whether there are any is known: 1 or 0
+    QString doubt = {}; ///< The reason why the value may be wrong in optimised code. It is usually empty.
 };
 
 /// What has become of a kept value since it was last looked at.
@@ -71,6 +74,7 @@ struct ValueChange {
     int parts = -1;    ///< when their number has changed, else -1
     bool inScope = true;
     bool typeChanged = false; ///< its parts are gone
+    QString doubt = {}; ///< The reason why the value may be wrong in optimised code. It is usually empty.
 };
 
 struct Breakpoint {
@@ -260,7 +264,7 @@ class GdbSession : public QObject {
     void conditionFailed(int number, const QString& why);
     void consoleOutput(const QString& text);
     /// A logpoint was passed. `id` is the number given to the helper "breakpoints.define".
-    void logged(int id, const QString& text);
+    void logged(int id, const stopline::mi::LoggedMessage& message);
     void hitIgnored(int id);
     /// The connection to gdb has ended, also after quit(): `why` names what was pending. state() is Dead.
     void died(const QString& why);

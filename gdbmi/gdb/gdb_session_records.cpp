@@ -97,7 +97,11 @@ void GdbSession::Impl::handle(Record&& record) {
         qCDebug(gdbmiLog) << "gdb:" << record.text.c_str();
         if (constexpr std::string_view mark = "stopline-log "; record.text.starts_with(mark)) {
             const QJsonArray entry = QJsonDocument::fromJson(record.text.c_str() + mark.size()).array();
-            emit q->logged(entry.at(0).toInt(), entry.at(1).toString());
+            LoggedMessage message{.text = entry.at(1).toString()};
+            for (const QJsonValue doubt : entry.at(2).toArray()) {
+                message.doubts.append({.expression = doubt[0].toString(), .reason = doubt[1].toString()});
+            }
+            emit q->logged(entry.at(0).toInt(), message);
             break;
         }
         if (constexpr std::string_view mark = "stopline-ignored "; record.text.starts_with(mark)) {

@@ -62,12 +62,19 @@ void insertWithCondition(GdbSession& gdb, const QString& location, const QString
     askToRewrite(gdb, {}, "rewriting.prepare", {location, condition}, assignment, insert);
 }
 
-void qualifyCommand(GdbSession& gdb, Scope scope, const QString& command,
-                    const GdbSession::Handler<QString>& handler) {
+bool takesExpression(const QString& command) {
     static const QRegularExpression evaluates(
         QStringLiteral(R"(^\s*(p|print|printf|output|x|call|set|whatis|ptype|thread)\b)"));
-    command.contains(evaluates) ? rewriteText(gdb, scope, "commands.qualified", {command}, handler)
-                                : handler(command);
+    return command.contains(evaluates);
+}
+
+void qualifyCommand(GdbSession& gdb, Scope scope, const QString& command,
+                    const GdbSession::Handler<QString>& handler) {
+    if (takesExpression(command)) {
+        rewriteText(gdb, scope, "commands.qualified", {command}, handler);
+    } else {
+        handler(command);
+    }
 }
 
 } // namespace stopline::mi

@@ -13,6 +13,8 @@ void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QString
 /// The condition may be empty.
 void insertWithCondition(GdbSession& gdb, const QString& location, const QString& condition,
                          const GdbSession::Handler<Breakpoint>& handler);
+/// True for gdb's commands that may take an expression, such as printf.
+[[nodiscard]] bool takesExpression(const QString& command);
 /// Rewrites the expressions of a command such as printf. For other commands it answers at once.
 void qualifyCommand(GdbSession& gdb, Scope scope, const QString& command,
                     const GdbSession::Handler<QString>& handler);

@@ -76,9 +76,10 @@ class DebuggerAlone : public testing::Test {
     /// The counter of the master's loop over the rows.
     std::string row() {
         const auto text = std::make_shared<std::optional<QString>>();
-        m_tasks.start(
-            api.inspector.evaluate(kMaster, FrameId(), u"i"_s),
-            [text](const Result<QString>& value) { *text = value ? value.value() : value.error().text; });
+        m_tasks.start(api.inspector.evaluate(kMaster, FrameId(), u"i"_s),
+                      [text](const Result<EvaluatedValue>& value) {
+                          *text = value ? value.value().text : value.error().text;
+                      });
         waitFor([text] { return text->has_value(); }, kSeconds);
         return text->value_or(u"no answer"_s).toStdString();
     }

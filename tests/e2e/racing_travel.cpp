@@ -136,8 +136,8 @@ class Travel {
         const QStringList expressions{QStringLiteral("status.MPI_SOURCE"), QStringLiteral("status.MPI_TAG"),
                                       QStringLiteral("value")};
         for (const QString& expression : expressions) {
-            requests.start(m_session.api().inspector.print(RankId(0), FrameId(), expression), [&found, &answers](const Result<QString>& value) {
-                found << (value.ok() ? value.value() : QStringLiteral("?"));
+            requests.start(m_session.api().inspector.print(RankId(0), FrameId(), expression), [&found, &answers](const Result<replay::EvaluatedValue>& value) {
+                found << (value.ok() ? value.value().text : QStringLiteral("?"));
                 ++answers;
             });
         }

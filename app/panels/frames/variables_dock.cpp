@@ -225,7 +225,7 @@ void VariablesDock::assign(const QString& expression, const QString& value) {
     if (m_look->frame() < 0 || m_look->stale()) {
         return;
     }
-    const auto done = [session = m_session, look = QPointer(m_look), expression](const Result<QString>& answer) {
+    const auto done = [session = m_session, look = QPointer(m_look), expression](const Result<replay::EvaluatedValue>& answer) {
         if (look && answer) {
             emit look->valueEdited();
         } else if (look) {
@@ -372,10 +372,10 @@ void VariablesDock::evaluateWatches() {
 
 void VariablesDock::evaluateWatch(const QString& expression, int level) {
     const mi::Frame frame = m_look->frames().at(level);
-    const auto show = [this, expression, level, frame](const Result<QString>& answer) {
+    const auto show = [this, expression, level, frame](const Result<replay::EvaluatedValue>& answer) {
         constexpr int kMostCallers = 16;
         // gdb finds a function of libc for names such as `step` and `time`.
-        const bool isFunction = answer && answer.value().startsWith(u"{<text ");
+        const bool isFunction = answer && answer.value().text.startsWith(u"{<text ");
         const bool isUnknown = isFunction || (!answer && answer.error().text.startsWith(u"No symbol"));
         if (isUnknown && level + 1 < m_look->frames().size() && level < m_look->frame() + kMostCallers) {
             evaluateWatch(expression, level + 1);
@@ -386,12 +386,13 @@ void VariablesDock::evaluateWatch(const QString& expression, int level) {
             m_watchHomes.insert(expression, frame.function);
         }
         m_model->setWatchValue(expression,
-                               hasValue     ? answer.value()
+                               hasValue     ? answer.value().text
                                : isFunction ? tr("No such variable here.")
                                             : answer.error().text,
                                !hasValue,
                                hasValue && level != m_look->frame() ? replay::functionLabel(frame.function)
-                                                                    : QString());
+                                                                    : QString(),
+                               hasValue ? answer.value().doubt : QString());
     };
     m_reads.start(m_session.inspector().evaluate(m_look->rank(), frame, expression), show);
 }

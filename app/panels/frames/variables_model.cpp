@@ -2,7 +2,7 @@
 
 #include "app/widgets/short_values.h"
 #include "app/widgets/theme.h"
-#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/debugger/session/api/evaluated_value.h"
 #include "replay/debugger/session/api/last_value_api.h"
 
 #include <QRegularExpression>
@@ -27,9 +27,8 @@ QString boundsPrefix(const VariableNode& node) {
     return node.bounds.isEmpty() ? QString() : node.bounds + u' ';
 }
 
-QString editableText(QString value) {
+QString editableText(const QString& value) {
     static const QRegularExpression glyph(QStringLiteral("(?<=\\d) '.+'$"));
-    replay::takeDoubt(value);
     return withoutReference(value).remove(glyph);
 }
 
@@ -71,8 +70,9 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
         Node& node = *m_root->children[static_cast<std::size_t>(watchCount() + i)];
         const mi::Variable& variable = sorted.at(i);
         const auto last = m_last.constFind(variable.name);
-        node.changed = last != m_last.cend() && *last != variable.value;
+        node.changed = last != m_last.cend() && *last != replay::textWithDoubt(variable.value, variable.doubt);
         node.value = variable.value;
+        node.doubt = variable.doubt;
         node.bounds = variable.bounds;
         node.expandable = mayHaveParts(variable);
         if (!node.expandable) {
@@ -82,7 +82,7 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
     }
     m_last.clear();
     for (const mi::Variable& variable : std::as_const(sorted)) {
-        m_last.insert(variable.name, variable.value);
+        m_last.insert(variable.name, replay::textWithDoubt(variable.value, variable.doubt));
     }
     refetch(*m_root);
 }
@@ -136,6 +136,7 @@ void VariablesModel::matchRows(const QVector<mi::Variable>& variables) {
             node->type = wanted.type;
             node->argument = wanted.argument;
             node->value = wanted.value;
+            node->doubt = wanted.doubt;
             node->expandable = mayHaveParts(wanted);
             insertTop(watchCount() + i, std::move(node));
         }
@@ -171,10 +172,10 @@ QVariant VariablesModel::lastValueData(const Node& node, int role) const {
     const QString name = expressionOf(node);
     const QStringList lines = name.isEmpty() ? QStringList() : m_optimised->linesAbout(name, hiddenBy);
     if (lines.isEmpty() || role == Qt::ToolTipRole) {
-        return lines.isEmpty() ? QVariant() : QVariant(node.value + u'\n' + lines.join(u'\n'));
+        return lines.isEmpty() ? QVariant() : QVariant(node.shownValue() + u'\n' + lines.join(u'\n'));
     }
     if (const replay::MergedVariable* merged = m_optimised->mergedOf(name, hiddenBy)) {
-        return role == Qt::DisplayRole ? tr("%1 (merged with %2)").arg(withoutReference(node.value), merged->others.join(u", "))
+        return role == Qt::DisplayRole ? tr("%1 (merged with %2)").arg(withoutReference(node.shownValue()), merged->others.join(u", "))
                                        : QVariant();
     }
     const replay::LastValue last = m_optimised->lastOf(name, hiddenBy).first();
@@ -210,15 +211,16 @@ QStringList VariablesModel::watches() const {
 }
 
 void VariablesModel::setWatchValue(const QString& expression, const QString& value, bool error,
-                                   const QString& caller) {
+                                   const QString& caller, const QString& doubt) {
     m_watchCallers[expression] = caller;
     for (int i = 0; i < watchCount(); ++i) {
         Node& node = *m_root->children[static_cast<std::size_t>(i)];
         if (node.name != expression) {
             continue;
         }
-        node.changed = !node.value.isEmpty() && node.value != value;
+        node.changed = !node.value.isEmpty() && (node.value != value || node.doubt != doubt);
         node.value = value;
+        node.doubt = doubt;
         node.error = error;
         node.expandable = !error && caller.isEmpty() && mayHaveParts(value);
         if (!node.expandable) {
@@ -233,6 +235,7 @@ void VariablesModel::clearWatchValues() {
     for (int i = 0; i < watchCount(); ++i) {
         Node& node = *m_root->children[static_cast<std::size_t>(i)];
         node.value.clear();
+        node.doubt.clear();
         node.changed = false;
         node.error = false;
         node.expandable = false;
@@ -349,11 +352,11 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     const bool changed = node.changed && index.column() == Value;
     const bool marks = !plain && !m_stale && m_difference && index.column() != Type &&
                        (role == Qt::DisplayRole || role == Qt::ToolTipRole || role == Qt::ForegroundRole);
-    if (const QString difference = marks ? m_difference(expressionOf(node), node.value) : QString(); !difference.isEmpty()) {
+    if (const QString difference = marks ? m_difference(expressionOf(node), node.shownValue()) : QString(); !difference.isEmpty()) {
         return role == Qt::ToolTipRole      ? QVariant(tr("Differs from the live run at the end of its interval: %1").arg(difference))
                : role == Qt::ForegroundRole ? QVariant(accent(Accent::Red, isDark(QGuiApplication::palette())))
                : index.column() == Name     ? QVariant(node.name + QStringLiteral(" ≠"))
-                                            : QVariant(withoutReference(node.value));
+                                            : QVariant(withoutReference(node.shownValue()));
     }
     if (QVariant last = m_optimised && !plain && !m_stale && index.column() == Value ? lastValueData(node, role) : QVariant(); last.isValid()) {
         return last;
@@ -363,7 +366,7 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
         return index.column() == Name     ? node.name
-               : index.column() == Value  ? boundsPrefix(node) + shortValue(withoutReference(node.value))
+               : index.column() == Value  ? boundsPrefix(node) + shortValue(withoutReference(node.shownValue()))
                : node.kind == Kind::Watch ? (m_watchCallers.value(node.name).isEmpty()
                                                  ? tr("watched")
                                                  : tr("in %1").arg(m_watchCallers.value(node.name)))
@@ -371,8 +374,8 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     case Qt::ToolTipRole:
         return node.kind == Kind::Variable || node.kind == Kind::Part
                    ? QStringLiteral("%1%2 %3 = %4")
-                         .arg(node.argument ? tr("argument: ") : QString(), node.type, node.name, node.value)
-                   : node.value;
+                         .arg(node.argument ? tr("argument: ") : QString(), node.type, node.name, node.shownValue())
+                   : node.shownValue();
     case Qt::FontRole: {
         QFont font = index.column() == Value ? fixedFont() : QFont();
         font.setItalic(plain || (node.kind == Kind::Watch && index.column() == Type));
@@ -437,6 +440,7 @@ bool VariablesModel::setData(const QModelIndex& index, const QVariant& value, in
         dropParts(node, true);
         node.name = expression;
         node.value.clear();
+        node.doubt.clear();
         node.expandable = false;
         changedRow(&node);
     } else {

@@ -46,7 +46,7 @@ class VariablesModel : public QAbstractItemModel {
     [[nodiscard]] QStringList watches() const;
     /// `caller` names the function in which it was evaluated, unless that is the selected frame's.
     void setWatchValue(const QString& expression, const QString& value, bool error,
-                       const QString& caller = {});
+                       const QString& caller = {}, const QString& doubt = {});
     void clearWatchValues();
     void removeWatch(const QModelIndex& index);
     [[nodiscard]] bool isWatch(const QModelIndex& index) const;

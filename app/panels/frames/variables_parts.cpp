@@ -93,6 +93,7 @@ void VariablesModel::partsListed(quint64 row, int from, const QVector<mi::ValueT
         auto one = make(Kind::Part, partName(*node, part.name));
         one->parent = node;
         one->value = part.value;
+        one->doubt = part.doubt;
         one->type = part.type;
         one->handle = part.handle;
         one->expandable = part.parts > 0 && part.value != QLatin1StringView("0x0");
@@ -191,8 +192,10 @@ void VariablesModel::applyChanges(const QVector<mi::ValueChange>& changes) {
             refetch(*node);
             changedRow(node);
         }
-        if (node->kind == Kind::Part && node->value != change.value && change.inScope) {
+        const bool differs = node->value != change.value || node->doubt != change.doubt;
+        if (node->kind == Kind::Part && differs && change.inScope) {
             node->value = change.value;
+            node->doubt = change.doubt;
             node->changed = true;
             // A pointer that points somewhere else may be looked into, or not any more.
             if (node->type.trimmed().endsWith(u'*')) {

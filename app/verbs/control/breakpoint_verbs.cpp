@@ -8,7 +8,6 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
-#include "replay/debugger/session/language/value_doubt.h"
 #include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
@@ -94,12 +93,11 @@ Task<> breakVerb(Context& c) {
     co_return Unit{};
 }
 
-QJsonObject printLogged(Context& c, RankId rank, QString text) {
-    const auto doubts = takeLoggedDoubts(text);
-    c.print(rank, c.tidy(text));
-    QJsonObject object{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
+QJsonObject printLogged(Context& c, RankId rank, const mi::LoggedMessage& message) {
+    c.print(rank, c.tidy(message.text));
+    QJsonObject object{{u"rank"_s, toJson(rank)}, {u"text"_s, message.text}};
     QJsonObject reasons;
-    for (const auto& [expression, doubt] : doubts) {
+    for (const auto& [expression, doubt] : message.doubts) {
         c.print(rank, u"    %1: %2"_s.arg(expression, doubt));
         reasons[expression] = doubt;
         object[u"doubts"] = reasons;
@@ -111,9 +109,9 @@ Task<> logsVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     QJsonArray& list = c.reply.list(u"messages");
     for (const RankId rank : ranks) {
-        for (const auto& [from, text] : c.session.breakpoints().log()) {
+        for (const auto& [from, message] : c.session.breakpoints().log()) {
             if (from == rank) {
-                list << printLogged(c, rank, text);
+                list << printLogged(c, rank, message);
             }
         }
     }

@@ -24,20 +24,21 @@ bool mayRepeat(const QString& expression) {
     return !expression.contains(kEffect) && !expression.contains(kCall);
 }
 
-Task<QString> valueOrNothing(Context& c, RankId rank, FrameId frame, QString expression) {
-    const Result<QString> answer = co_await c.tryAsk(c.session.inspector().evaluate(rank, frame, expression));
-    co_return answer ? answer.value() : QString();
+Task<EvaluatedValue> valueOrNothing(Context& c, RankId rank, FrameId frame, QString expression) {
+    const Result<EvaluatedValue> answer =
+        co_await c.tryAsk(c.session.inspector().evaluate(rank, frame, expression));
+    co_return answer ? answer.value() : EvaluatedValue();
 }
 
 } // namespace
 
-Task<QString> recoverValue(Context& c, RankId rank, FrameId frame, QString expression) {
+Task<EvaluatedValue> recoverValue(Context& c, RankId rank, FrameId frame, QString expression) {
     if (!mayRepeat(expression)) {
-        co_return QString();
+        co_return EvaluatedValue();
     }
     OptimisedByRank found = co_await askAboutOperands(c, rank, expression);
     if (!hasAllOperands(found[rank])) {
-        co_return QString();
+        co_return EvaluatedValue();
     }
     const QString recovered = withLastOperands(expression);
     co_return co_await valueOrNothing(c, rank, frame, recovered);
@@ -65,9 +66,9 @@ Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString
         }
     }
     if (isKnown && !lost.isEmpty()) {
-        const QString value = co_await valueOrNothing(c, rank, frame, expression);
-        if (!value.isEmpty()) {
-            c.print(rank, u"with the last values, %1 = %2"_s.arg(expression, c.tidy(value)));
+        const EvaluatedValue value = co_await valueOrNothing(c, rank, frame, expression);
+        if (!value.text.isEmpty()) {
+            c.print(rank, u"with the last values, %1 = %2"_s.arg(expression, c.tidy(textWithDoubt(value))));
         }
     }
     co_return lost.join(u"; ");

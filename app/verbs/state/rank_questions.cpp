@@ -2,7 +2,6 @@
 
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
-#include "replay/debugger/session/language/value_doubt.h"
 
 namespace stopline::app {
 
@@ -21,21 +20,21 @@ Status listAnswers(Context& c, const QVector<AnswerGroup>& groups) {
                                                              : Status(Unit{});
 }
 
-QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, QString value, QJsonObject object,
-                            const QString& suffix) {
-    const QString doubt = takeDoubt(value);
-    c.print(rank, name + u" = "_s + c.tidy(value) + suffix);
-    object[u"value"] = value;
-    if (!doubt.isEmpty()) {
-        c.print(rank, u"    "_s + doubt);
-        object[u"doubt"] = doubt;
+QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, const EvaluatedValue& value,
+                            QJsonObject object, const QString& suffix) {
+    c.print(rank, name + u" = "_s + c.tidy(value.text) + suffix);
+    object[u"value"] = value.text;
+    if (!value.doubt.isEmpty()) {
+        c.print(rank, u"    "_s + value.doubt);
+        object[u"doubt"] = value.doubt;
     }
     return object;
 }
 
 QJsonObject printPart(Context& c, RankId rank, const QString& name, const mi::ValueTree& part) {
     const QString type = shortType(part.type);
-    return printNamedValue(c, rank, name, part.value, {{u"name"_s, name}, {u"type"_s, type}}, u"  "_s + type);
+    const EvaluatedValue value{.text = part.value, .doubt = part.doubt};
+    return printNamedValue(c, rank, name, value, {{u"name"_s, name}, {u"type"_s, type}}, u"  "_s + type);
 }
 
 Task<> printConsole(Context& c, QString command, QString ranks) {

@@ -11,8 +11,8 @@ Task<QVector<replay::ThreadStack>> askStacks(Context& c, QString ranks, replay::
 /// Puts the answers into the data. It fails only if no rank could answer.
 Status listAnswers(Context& c, const QVector<replay::AnswerGroup>& groups);
 /// Adds the value to `object`. A doubt about it gets a line and a member of its own.
-QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, QString value, QJsonObject object,
-                            const QString& suffix = {});
+QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, const replay::EvaluatedValue& value,
+                            QJsonObject object, const QString& suffix = {});
 QJsonObject printPart(Context& c, RankId rank, const QString& name, const mi::ValueTree& part);
 /// Runs a command of gdb on a list of ranks, and prints the merged answers.
 Task<> printConsole(Context& c, QString command, QString ranks);

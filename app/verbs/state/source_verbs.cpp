@@ -65,10 +65,10 @@ Task<> listVerb(Context& c) {
     static const QRegularExpression kObject(uR"(^[^\W\d][\w.]*$)"_s);
     if (c.line.rest.contains(kObject) && !QFileInfo(c.line.rest).isFile() &&
         &selectedLanguage(c.session) == &pythonLanguage()) {
-        const Result<QString> text = co_await c.tryAsk(
+        const Result<EvaluatedValue> text = co_await c.tryAsk(
             c.session.inspector().console(c.session.ranks().shownRank(), u"list "_s + c.line.rest));
         if (text) { // otherwise it may be a function of an extension module
-            c.reply.text << text.value().split(u'\n');
+            c.reply.text << text.value().text.split(u'\n');
             co_return Unit{};
         }
     }

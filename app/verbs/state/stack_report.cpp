@@ -3,7 +3,6 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
 #include "replay/debugger/job/frames/user_frames.h"
-#include "replay/debugger/session/language/value_doubt.h"
 #include "replay/model/symbols/function_label.h"
 
 #include <QFileInfo>
@@ -42,13 +41,12 @@ Status printParts(Context& c, const std::map<qsizetype, QVector<RankAnswer>>& pa
     return Unit{};
 }
 
-QJsonObject appendVariable(const Context& c, QString& text, mi::Variable variable) {
-    const QString doubt = takeDoubt(variable.value);
+QJsonObject appendVariable(const Context& c, QString& text, const mi::Variable& variable) {
     text += u"\n    %1 = %2"_s.arg(variable.name, c.tidy(variable.value));
     QJsonObject object{{u"name"_s, variable.name}, {u"type"_s, variable.type}, {u"value"_s, variable.value}};
-    if (!doubt.isEmpty()) {
-        text += u"\n        "_s + doubt;
-        object[u"doubt"] = doubt;
+    if (!variable.doubt.isEmpty()) {
+        text += u"\n        "_s + variable.doubt;
+        object[u"doubt"] = variable.doubt;
     }
     return object;
 }

@@ -12,7 +12,6 @@
 #include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/chains/pointer_target.h"
 #include "replay/debugger/job/frames/user_frames.h"
-#include "replay/debugger/session/language/value_doubt.h"
 #include "replay/model/describe/words.h"
 
 #include <QJsonDocument>
@@ -109,7 +108,7 @@ Task<> printBlocks(Context& c, QString expression, QVector<RankId> ranks) {
 
 /// For `$`. It fails in a gdb without Python, whose history then stays empty.
 Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> printed) {
-    std::vector<Task<QString>> additions;
+    std::vector<Task<EvaluatedValue>> additions;
     for (const RankAnswer& one : printed) {
         if (!frameOf(c.session, one.rank).interpreted()) {
             const QByteArray arguments = QJsonDocument(QJsonArray{expression, one.text}).toJson().toHex();
@@ -130,19 +129,18 @@ Task<> printVerb(Context& c) {
         co_await printBlocks(c, expression.remove(option), ranks);
         co_return Unit{};
     }
-    std::vector<Task<QString>> requests;
+    std::vector<Task<EvaluatedValue>> requests;
     for (const RankId rank : ranks) {
-        Task<QString> plain = c.session.inspector().print(rank, frameOf(c.session, rank), expression);
+        Task<EvaluatedValue> plain = c.session.inspector().print(rank, frameOf(c.session, rank), expression);
         requests.push_back(withCalls(c.session.origin(), rank, expression, std::move(plain)));
     }
-    const std::vector<Result<QString>> answers = co_await c.ask(allOf(requests));
+    const std::vector<Result<EvaluatedValue>> answers = co_await c.ask(allOf(requests));
     QVector<RankId> answered;
     QVector<RankAnswer> printed;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         if (answers[std::size_t(i)]) {
             answered << ranks[i];
-            printed.append({ranks[i], answers[std::size_t(i)].value()});
-            takeDoubt(printed.last().text);
+            printed.append({ranks[i], answers[std::size_t(i)].value().text});
         }
     }
     const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
@@ -150,10 +148,10 @@ Task<> printVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        if (const Result<QString>& answer = answers[std::size_t(i)]) {
+        if (const Result<EvaluatedValue>& answer = answers[std::size_t(i)]) {
             QJsonObject object =
                 printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});
-            const QString value = object.value(u"value").toString();
+            const QString& value = answer.value().text;
             if (value.startsWith(u"{<text variable")) {
                 c.print(
                     ranks[i],
@@ -172,11 +170,11 @@ Task<> printVerb(Context& c) {
             // gdb's methods for containers hide the reason.
             const bool lacksOperand = answer.error().text.contains(u"optimized out") ||
                                       answer.error().text.contains(u"executing Python");
-            QString recovered;
+            EvaluatedValue recovered;
             if (lacksOperand) {
                 recovered = co_await recoverValue(c, ranks[i], frameOf(c.session, ranks[i]), expression);
             }
-            if (!recovered.isEmpty()) {
+            if (!recovered.text.isEmpty()) {
                 list << printNamedValue(c, ranks[i], expression, recovered, {{u"rank"_s, toJson(ranks[i])}});
                 continue;
             }
@@ -261,8 +259,9 @@ Task<> localsVerb(Context& c) {
         }
         QJsonArray variables;
         for (const mi::Variable& variable : answer.value()) {
+            const EvaluatedValue value{.text = variable.value, .doubt = variable.doubt};
             QJsonObject object = printNamedValue(
-                c, rank, (variable.argument ? u"argument "_s : QString()) + variable.name, variable.value,
+                c, rank, (variable.argument ? u"argument "_s : QString()) + variable.name, value,
                 {{u"name"_s, variable.name},
                  {u"type"_s, shortType(variable.type)},
                  {u"argument"_s, variable.argument}});

@@ -61,9 +61,9 @@ Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expres
         const QString question =
             u"(lambda c, m: 1 if c == m.COMM_WORLD else 2 if c == m.COMM_SELF else id(c))"
             u"((%1), __import__('sys').modules['mpi4py.MPI'])"_s.arg(expression);
-        const Result<QString> answer =
+        const Result<EvaluatedValue> answer =
             co_await c.tryAsk(c.session.inspector().evaluate(rank, FrameId(), question));
-        const quint64 object = answer ? answer.value().toULongLong() : 0;
+        const quint64 object = answer ? answer.value().text.toULongLong() : 0;
         if (object == 1 || object == 2) {
             co_return std::optional(CommHandle{0, object == 1 ? kCommWorld : kCommSelf});
         }

@@ -208,14 +208,27 @@ Task<QVector<mi::Variable>> ScriptedSession::variables(RankId, FrameId) {
     return answer<QVector<mi::Variable>>(m_script, m_script.variables);
 }
 
-Task<QString> ScriptedSession::evaluate(RankId, FrameId, const QString& expression) {
+namespace {
+
+Task<replay::EvaluatedValue> withoutDoubt(Task<QString> request) {
+    const QString text = co_await request;
+    co_return replay::EvaluatedValue{.text = text};
+}
+
+} // namespace
+
+Task<replay::EvaluatedValue> ScriptedSession::console(RankId rank, const QString& command) {
+    return withoutDoubt(gdbCommand(rank, command));
+}
+
+Task<replay::EvaluatedValue> ScriptedSession::evaluate(RankId, FrameId, const QString& expression) {
     const auto found = m_script.values.find(expression);
     if (found == m_script.values.end()) {
-        return answer<QString>(m_script,
+        return answer<replay::EvaluatedValue>(m_script,
                         Error{ErrorCode::GdbError,
                               QStringLiteral("No symbol \"%1\" in current context.").arg(expression)});
     } else {
-        return answer<QString>(m_script, found->second);
+        return answer<replay::EvaluatedValue>(m_script, replay::EvaluatedValue{.text = found->second});
     }
 }
 

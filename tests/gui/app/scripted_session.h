@@ -112,8 +112,8 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     QVector<UserBreakpoint> list() const override;
     Task<QVector<mi::Frame>> stack(RankId) override;
     Task<QVector<mi::Variable>> variables(RankId, FrameId) override;
-    Task<QString> evaluate(RankId, FrameId, const QString& expression) override;
-    Task<QString> assign(RankId rank, FrameId frame, const QString& expression) override {
+    Task<replay::EvaluatedValue> evaluate(RankId, FrameId, const QString& expression) override;
+    Task<replay::EvaluatedValue> assign(RankId rank, FrameId frame, const QString& expression) override {
         return evaluate(rank, frame, expression);
     }
     Task<mi::ValueTree> openValue(RankId, FrameId, const QString& expression) override;
@@ -191,11 +191,11 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void goExact() override { m_script.calls << QStringLiteral("go exact"); }
     QString whyNotExact() const override { return m_idle.api().travel.whyNotExact(); }
     void present() override { m_script.calls << QStringLiteral("present"); }
-    const std::deque<std::pair<RankId, QString>>& log() const override { return m_idle.api().breakpoints.log(); }
+    const std::deque<std::pair<RankId, mi::LoggedMessage>>& log() const override { return m_idle.api().breakpoints.log(); }
     std::optional<mi::Frame> selectedFrame(RankId rank) const override { return m_script.selected[rank]; }
     bool readable(RankId) const override { return false; }
     QStringList ownLibraries(RankId) const override { return {}; }
-    Task<QString> console(RankId rank, const QString& command) override { return gdbCommand(rank, command); }
+    Task<replay::EvaluatedValue> console(RankId rank, const QString& command) override;
     bool hasEvents() const override { return m_script.timeline->rankCount() > 0; }
     bool hasChecks() const override { return false; }
     const CommunicatorLog& communicators(RankId rank) const override { return m_idle.api().recording.communicators(rank); }

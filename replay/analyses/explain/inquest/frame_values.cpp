@@ -1,7 +1,7 @@
 #include "replay/analyses/explain/inquest/frame_values.h"
 
+#include "replay/debugger/session/api/evaluated_value.h"
 #include "replay/debugger/session/language/language.h"
-#include "replay/debugger/session/language/value_doubt.h"
 
 namespace stopline::replay {
 
@@ -15,7 +15,9 @@ Task<FrameValues> askForValues(Inquest& inquest, RankFrame at, const char* helpe
         co_await attempt(inquest.session.queries.callHelper(at.rank, at.frame, helper, line));
     FrameValues values;
     for (const QJsonValue row : rows ? rows.value().toArray() : QJsonArray()) {
-        values.append({row[0].toString(), withDoubt(row[1].toString(), row[2].toString()), row[3].toInt()});
+        const QString value = row[1].toString();
+        const QString doubt = applicableDoubt(value, row[2].toString());
+        values.append({row[0].toString(), textWithDoubt(value, doubt), row[3].toInt()});
     }
     co_return values;
 }
@@ -45,9 +47,9 @@ Task<FrameValues> evaluateInPython(Inquest& inquest, RankFrame at, FrameValues n
     constexpr qsizetype kMostNames = 12;
     names.resize(std::min(names.size(), kMostNames));
     for (explain::Fact::Value& name : names) {
-        const Result<QString> value =
+        const Result<EvaluatedValue> value =
             co_await attempt(inquest.session.inspector.evaluate(at.rank, at.frame, name.expression));
-        name.text = value ? value.value() : QString();
+        name.text = value ? textWithDoubt(value.value()) : QString();
     }
     names.removeIf([](const auto& one) { return !showsValue(one.text); });
     co_return names;
@@ -93,7 +95,7 @@ Task<FrameValues> variablesOfFrame(Inquest& inquest, RankFrame at, bool onlyArgu
     for (const mi::Variable& row : rows ? rows.value() : QVector<mi::Variable>()) {
         if ((row.argument || !onlyArguments) && (!row.composite || at.frame.interpreted()) &&
             showsValue(row.value)) {
-            addNewValues(values, {{row.name, row.value}});
+            addNewValues(values, {{row.name, textWithDoubt(row.value, row.doubt)}});
         }
     }
     co_return values;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/gdb/logged_message.h"
 #include "replay/debugger/session/api/interface.h"
 #include "replay/debugger/session/api/session_types.h"
 
@@ -36,7 +37,7 @@ class BreakpointApi : public Interface {
     /// Every gdb concerned has accepted or refused the breakpoint.
     [[nodiscard]] virtual bool settled(int id) const = 0;
     /// The most recent messages of logpoints in this job.
-    [[nodiscard]] virtual const std::deque<std::pair<RankId, QString>>& log() const = 0;
+    [[nodiscard]] virtual const std::deque<std::pair<RankId, mi::LoggedMessage>>& log() const = 0;
 };
 
 } // namespace stopline::replay

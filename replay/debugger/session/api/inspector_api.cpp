@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-Task<QString> InspectorApi::peek(RankId rank, QString function, QString expression) {
+Task<EvaluatedValue> InspectorApi::peek(RankId rank, QString function, QString expression) {
     const FrameId frame = co_await findFrame(rank, function);
     co_return co_await evaluate(rank, frame, expression);
 }
@@ -27,7 +27,7 @@ Task<FrameId> InspectorApi::findFrame(RankId rank, QString function) {
     co_return found;
 }
 
-Task<QString> InspectorApi::print(RankId rank, FrameId frame, const QString& expression) {
+Task<EvaluatedValue> InspectorApi::print(RankId rank, FrameId frame, const QString& expression) {
     return languageOf(frame).isAssignment(expression) ? assign(rank, frame, expression)
                                                       : evaluate(rank, frame, expression);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/debugger/session/api/evaluated_value.h"
 #include "replay/debugger/session/api/interface.h"
 #include "replay/debugger/session/api/session_types.h"
 
@@ -22,14 +23,14 @@ class InspectorApi : public Interface {
     /// One row for each Fortran module. openValue() accepts their names.
     virtual Task<QVector<mi::Variable>> modules(RankId rank, FrameId frame) = 0;
     /// Refuses an expression that assigns, as do all functions that take one, except assign().
-    virtual Task<QString> evaluate(RankId rank, FrameId frame, const QString& expression) = 0;
+    virtual Task<EvaluatedValue> evaluate(RankId rank, FrameId frame, const QString& expression) = 0;
     /// Performs an assignment that the user has asked for, and gives the new value.
-    virtual Task<QString> assign(RankId rank, FrameId frame, const QString& expression) = 0;
+    virtual Task<EvaluatedValue> assign(RankId rank, FrameId frame, const QString& expression) = 0;
     /// As `print`: assign() if the whole expression is an assignment, and otherwise evaluate().
-    Task<QString> print(RankId rank, FrameId frame, const QString& expression);
+    Task<EvaluatedValue> print(RankId rank, FrameId frame, const QString& expression);
     /// As evaluate() in the frame that findFrame() gives. It spares a rank of a large job the start of its
     /// gdb where it can.
-    virtual Task<QString> peek(RankId rank, QString function, QString expression);
+    virtual Task<EvaluatedValue> peek(RankId rank, QString function, QString expression);
     /// The rank's innermost frame of `function`, unless its selected frame is one. The default frame if there
     /// is none.
     Task<FrameId> findFrame(RankId rank, QString function);
@@ -56,7 +57,7 @@ class InspectorApi : public Interface {
 
     virtual Task<QString> gdbCommand(RankId rank, const QString& command) = 0;
     /// As gdbCommand(), in the selected frame.
-    virtual Task<QString> console(RankId rank, const QString& command) = 0;
+    virtual Task<EvaluatedValue> console(RankId rank, const QString& command) = 0;
 };
 
 /// The rank's selected frame. It has the language of the rank's line, even if its level is not known yet.

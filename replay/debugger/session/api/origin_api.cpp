@@ -2,13 +2,15 @@
 
 namespace stopline::replay {
 
-Task<QString> withCalls(OriginApi& origin, RankId rank, QString expression, Task<QString> plain) {
-    const Result<QString> value = co_await attempt(std::move(plain));
+Task<EvaluatedValue> withCalls(OriginApi& origin, RankId rank, QString expression,
+                               Task<EvaluatedValue> plain) {
+    const Result<EvaluatedValue> value = co_await attempt(std::move(plain));
     if (value) {
         co_return value;
     }
     Task<QString> inCopy = origin.evaluateCalls(rank, expression, value.error());
-    co_return co_await inCopy;
+    const QString text = co_await inCopy;
+    co_return EvaluatedValue{.text = text};
 }
 
 } // namespace stopline::replay

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/debugger/chains/nan_list.h"
+#include "replay/debugger/session/api/evaluated_value.h"
 #include "replay/debugger/session/api/interface.h"
 #include "replay/debugger/session/api/session_types.h"
 
@@ -57,6 +58,7 @@ class OriginApi : public Interface {
 
 /// The result of `plain`, which evaluates the expression. If that fails, the result of
 /// OriginApi::evaluateCalls().
-Task<QString> withCalls(OriginApi& origin, RankId rank, QString expression, Task<QString> plain);
+Task<EvaluatedValue> withCalls(OriginApi& origin, RankId rank, QString expression,
+                               Task<EvaluatedValue> plain);
 
 } // namespace stopline::replay

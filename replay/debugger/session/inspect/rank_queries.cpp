@@ -10,22 +10,28 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-Task<QVector<AnswerGroup>> gatherAnswers(QVector<RankId> ranks, std::function<Task<QString>(RankId)> ask) {
-    std::vector<Task<QString>> requests;
+Task<QVector<AnswerGroup>> gatherAnswers(QVector<RankId> ranks,
+                                         std::function<Task<EvaluatedValue>(RankId)> ask) {
+    std::vector<Task<EvaluatedValue>> requests;
     std::ranges::transform(ranks, std::back_inserter(requests), ask);
-    const std::vector<Result<QString>> results = co_await allOf(requests);
+    const std::vector<Result<EvaluatedValue>> results = co_await allOf(requests);
     QVector<RankAnswer> answers;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        const Result<QString>& result = results[std::size_t(i)];
-        answers.append({ranks[i], result ? result.value() : result.error().text, !result});
+        const Result<EvaluatedValue>& result = results[std::size_t(i)];
+        if (result) {
+            answers.append({.rank = ranks[i], .text = result.value().text, .doubt = result.value().doubt});
+        } else {
+            answers.append({.rank = ranks[i], .text = result.error().text, .failed = true});
+        }
     }
     co_return groupAnswers(answers);
 }
 
-Task<QString> consoleOutput(InspectorApi& inspector, RankId rank, QString command) {
+Task<EvaluatedValue> consoleOutput(InspectorApi& inspector, RankId rank, QString command) {
     static const QRegularExpression historyNumber(u"^\\$\\d+ = "_s); // differs between ranks
-    QString output = co_await inspector.console(rank, command);
-    co_return output.remove(historyNumber);
+    EvaluatedValue output = co_await inspector.console(rank, command);
+    output.text.remove(historyNumber);
+    co_return output;
 }
 
 QString whyNotInConsole(const QString& command) {

@@ -1,7 +1,6 @@
 #include "replay/debugger/session/inspect/rank_values.h"
 
 #include "replay/debugger/session/inspect/stack_tree.h"
-#include "replay/debugger/session/language/value_doubt.h"
 
 #include <cmath>
 
@@ -98,16 +97,15 @@ std::optional<long double> numberIn(const QString& value) {
 QVector<AnswerGroup> groupAnswers(const QVector<RankAnswer>& answers) {
     QVector<AnswerGroup> groups;
     std::map<std::pair<bool, QString>, qsizetype> positions;
-    for (RankAnswer answer : answers) {
-        const QString doubt = takeDoubt(answer.text);
+    for (const RankAnswer& answer : answers) {
         const auto [position, added] = positions.try_emplace({answer.failed, answer.text}, groups.size());
         if (added) {
             groups.append(
                 {{}, answer.text, answer.failed, answer.failed ? std::nullopt : numberIn(answer.text)});
         }
         groups[position->second].ranks << answer.rank;
-        if (!doubt.isEmpty()) {
-            groups[position->second].doubts[doubt] << answer.rank;
+        if (!answer.doubt.isEmpty()) {
+            groups[position->second].doubts[answer.doubt] << answer.rank;
         }
     }
     markOutliers(groups);

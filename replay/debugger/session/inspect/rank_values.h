@@ -11,6 +11,7 @@ struct RankAnswer {
     RankId rank{0};
     QString text;
     bool failed = false;
+    QString doubt = {}; ///< As in EvaluatedValue.
 };
 
 /// Ranks that gave the same answer.
@@ -20,7 +21,7 @@ struct AnswerGroup {
     bool failed = false;
     std::optional<long double> number; ///< wide enough for every 64-bit integer
     bool outlier = false;
-    QMap<QString, QVector<RankId>> doubts = {}; ///< the reasons of value_doubt.h, each with its ranks
+    QMap<QString, QVector<RankId>> doubts = {}; ///< Each reason has the ranks that gave it.
 
     /// "error", "NaN", "infinite", "outlier" or nothing.
     [[nodiscard]] QString mark() const;

@@ -470,10 +470,14 @@ void BreakpointTable::onStopped(RankProcess* rank) {
     }
 }
 
-void BreakpointTable::onLogged(RankId rank, int id, const QString& text) {
-    m_job->log.emplace_back(rank, text);
+void BreakpointTable::onLogged(RankId rank, int id, const mi::LoggedMessage& message) {
+    m_job->log.emplace_back(rank, message);
     if (m_job->log.size() > kLogEntries) {
         m_job->log.pop_front();
+    }
+    QString text = message.text;
+    for (const mi::LoggedMessage::Doubt& doubt : message.doubts) {
+        text += QStringLiteral("\n    %1: %2").arg(doubt.expression, doubt.reason);
     }
     // Shown with the output, but not stored with it: a replay compares the stored output.
     emit m_events.outputAdded(rank, 1, "log: " + text.toUtf8() + '\n');

@@ -56,11 +56,13 @@ class BreakpointTable final : public BreakpointApi {
 
     /// Counts the hit, retires spent breakpoints, and sets the watchpoints that have come into scope.
     void onStopped(RankProcess* rank);
-    void onLogged(RankId rank, int id, const QString& text);
+    void onLogged(RankId rank, int id, const mi::LoggedMessage& message);
     void onIgnored(RankId rank, int id, int count = 1);
     /// gdb decides at each hit of the breakpoint with this number, because the rank cannot.
     void onSlow(RankId rank, int number, int hitsPerSecond, const QString& reason);
-    [[nodiscard]] const std::deque<std::pair<RankId, QString>>& log() const override { return m_job->log; }
+    [[nodiscard]] const std::deque<std::pair<RankId, mi::LoggedMessage>>& log() const override {
+        return m_job->log;
+    }
     /// By breakpoint id.
     [[nodiscard]] std::map<int, int> hitCounts() const;
     void setHitCounts(const std::map<int, int>& hits);
@@ -150,7 +152,7 @@ class BreakpointTable final : public BreakpointApi {
     int m_nextBreakpoint = 1;
 
     struct JobState {
-        std::deque<std::pair<RankId, QString>> log;
+        std::deque<std::pair<RankId, mi::LoggedMessage>> log;
         bool heldAtStart = false;
     };
     PerJob<JobState> m_job;

@@ -2,7 +2,7 @@
 
 #include "gdbmi/gdb/user_expressions.h"
 #include "replay/debugger/job/countdown.h"
-#include "replay/debugger/session/language/value_doubt.h"
+#include "replay/debugger/session/api/evaluated_value.h"
 
 #include <QPointer>
 
@@ -56,7 +56,7 @@ void KeptValueDoubts::markChanges(const Changes& changes, const std::function<vo
             }
         }
         for (mi::ValueChange& change : all) {
-            change.value = self ? self->marked(change.handle, change.value) : change.value;
+            change.doubt = self ? self->doubtOf(change.handle, change.value) : QString();
         }
         done(all);
     });
@@ -74,7 +74,7 @@ void KeptValueDoubts::mark(const Values& values, const std::function<void(Values
     renew(handles, [self = QPointer(this), values, done](const QStringList&) {
         Values all = values;
         for (mi::ValueTree& one : all) {
-            one.value = self ? self->marked(one.handle, one.value) : one.value;
+            one.doubt = self ? self->doubtOf(one.handle, one.value) : QString();
         }
         done(all);
     });
@@ -109,8 +109,8 @@ void KeptValueDoubts::renew(const QStringList& handles, const std::function<void
     answered();
 }
 
-QString KeptValueDoubts::marked(const QString& handle, const QString& value) const {
-    return m_kept.contains(handle) ? withDoubt(value, m_kept.at(handle).doubt) : value;
+QString KeptValueDoubts::doubtOf(const QString& handle, const QString& value) const {
+    return m_kept.contains(handle) ? applicableDoubt(value, m_kept.at(handle).doubt) : QString();
 }
 
 } // namespace stopline::replay

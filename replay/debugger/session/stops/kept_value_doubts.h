@@ -6,8 +6,7 @@
 
 namespace stopline::replay {
 
-/// Adds the marks of value_doubt.h to the values that one gdb keeps, and to their parts. It is a member of
-/// KeptValues.
+/// Sets the doubts of the values that one gdb keeps, and of their parts. It is a member of KeptValues.
 class KeptValueDoubts final : public QObject {
   public:
     using Values = QVector<mi::ValueTree>;
@@ -18,7 +17,7 @@ class KeptValueDoubts final : public QObject {
     void markOpened(const mi::ValueTree& value, const QString& expression, mi::Scope scope, bool fortran,
                     const std::function<void(Values)>& done);
     void markParts(const QString& whole, const Values& parts, const std::function<void(Values)>& done);
-    /// A value whose mark comes or goes counts as changed.
+    /// A value whose doubt comes or goes counts as changed.
     void markChanges(const Changes& changes, const std::function<void(Changes)>& done);
     void close(const QString& handle);
 
@@ -37,7 +36,7 @@ class KeptValueDoubts final : public QObject {
     void mark(const Values& values, const std::function<void(Values)>& done);
     /// Renews the doubts of these values, and passes on the handles of those that now have another one.
     void renew(const QStringList& handles, const std::function<void(const QStringList&)>& done);
-    [[nodiscard]] QString marked(const QString& handle, const QString& value) const;
+    [[nodiscard]] QString doubtOf(const QString& handle, const QString& value) const;
 
     mi::GdbSession& m_gdb;
     std::map<QString, Kept> m_kept; ///< by gdb's handles

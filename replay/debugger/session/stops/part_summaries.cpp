@@ -11,6 +11,19 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
+namespace {
+
+/// A doubt is about the text that gdb gave, so it does not pass to the summary.
+template <typename Part>
+void replaceBySummary(Part& part, const QMap<QString, QString>& summaries) {
+    if (const auto summary = summaries.find(part.handle); summary != summaries.end()) {
+        part.value = summary.value();
+        part.doubt.clear();
+    }
+}
+
+} // namespace
+
 void PartSummaries::describe(const Parts& parts, const std::function<void(Parts)>& done) {
     static const QRegularExpression placeholder(uR"(^(\{\.\.\.\}|\[\d+\])$|^std::)"_s);
     QStringList fresh;
@@ -32,7 +45,9 @@ void PartSummaries::describe(const Parts& parts, const std::function<void(Parts)
     read(fresh, [self = QPointer(this), parts, done](const QStringList&) {
         Parts all = parts;
         for (mi::ValueTree& part : all) {
-            part.value = self ? self->m_texts.value(part.handle, part.value) : part.value;
+            if (self) {
+                replaceBySummary(part, self->m_texts);
+            }
         }
         done(all);
     });
@@ -52,7 +67,9 @@ void PartSummaries::update(const Changes& changes, const std::function<void(Chan
             }
         }
         for (mi::ValueChange& change : all) {
-            change.value = self ? self->m_texts.value(change.handle, change.value) : change.value;
+            if (self) {
+                replaceBySummary(change, self->m_texts);
+            }
         }
         done(all);
     });

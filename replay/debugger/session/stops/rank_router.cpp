@@ -158,7 +158,9 @@ void RankRouter::watchGdb(RankProcess* rank) {
                 }
             });
     connect(rank->gdb(), &mi::GdbSession::logged, this,
-            [this, rank](int id, const QString& text) { m_breakpoints.onLogged(rank->rank(), id, text); });
+            [this, rank](int id, const mi::LoggedMessage& message) {
+                m_breakpoints.onLogged(rank->rank(), id, message);
+            });
     connect(rank->gdb(), &mi::GdbSession::hitIgnored, this,
             [this, rank](int id) { m_breakpoints.onIgnored(rank->rank(), id); });
     // An attached process would outlive its gdb with the patches in it.

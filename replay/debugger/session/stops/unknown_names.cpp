@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-Task<QString> UnknownNames::evaluate(const QString& question, Task<QString> askGdb) {
+Task<EvaluatedValue> UnknownNames::evaluate(const QString& question, Task<EvaluatedValue> askGdb) {
     std::shared_ptr<Question>& state = m_questions[question];
     if (state) {
         return askLater(state, std::move(askGdb));
@@ -16,7 +16,7 @@ Task<QString> UnknownNames::evaluate(const QString& question, Task<QString> askG
     return askFirst(state, std::move(askGdb));
 }
 
-Task<QString> UnknownNames::askFirst(std::shared_ptr<Question> question, Task<QString> askGdb) {
+Task<EvaluatedValue> UnknownNames::askFirst(std::shared_ptr<Question> question, Task<EvaluatedValue> askGdb) {
     // The others go on from the event loop. If this task is being cancelled, they may be next.
     const auto release = qScopeGuard([&question] {
         question->answered = true;
@@ -26,14 +26,14 @@ Task<QString> UnknownNames::askFirst(std::shared_ptr<Question> question, Task<QS
             }
         });
     });
-    Result<QString> answer = co_await attempt(std::move(askGdb));
+    Result<EvaluatedValue> answer = co_await attempt(std::move(askGdb));
     if (!answer && answer.error().text.startsWith(u"No symbol")) {
         question->unknown = answer.error();
     }
     co_return std::move(answer);
 }
 
-Task<QString> UnknownNames::askLater(std::shared_ptr<Question> question, Task<QString> askGdb) {
+Task<EvaluatedValue> UnknownNames::askLater(std::shared_ptr<Question> question, Task<EvaluatedValue> askGdb) {
     if (!question->answered) {
         Future<> turn;
         question->waiting.emplace_back(turn.handler());

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/base/tasks/task.h"
+#include "replay/debugger/session/api/evaluated_value.h"
 
 #include <functional>
 #include <map>
@@ -15,7 +16,7 @@ class UnknownNames {
   public:
     /// `question` names the scope and the expression. The first task for a question runs its `askGdb`. The
     /// others wait until that has ended or is cancelled, and run theirs unless the name is unknown.
-    Task<QString> evaluate(const QString& question, Task<QString> askGdb);
+    Task<EvaluatedValue> evaluate(const QString& question, Task<EvaluatedValue> askGdb);
 
   private:
     struct Question {
@@ -23,8 +24,8 @@ class UnknownNames {
         std::optional<Error> unknown;
         std::vector<std::function<void()>> waiting;
     };
-    static Task<QString> askFirst(std::shared_ptr<Question> question, Task<QString> askGdb);
-    static Task<QString> askLater(std::shared_ptr<Question> question, Task<QString> askGdb);
+    static Task<EvaluatedValue> askFirst(std::shared_ptr<Question> question, Task<EvaluatedValue> askGdb);
+    static Task<EvaluatedValue> askLater(std::shared_ptr<Question> question, Task<EvaluatedValue> askGdb);
 
     std::map<QString, std::shared_ptr<Question>> m_questions;
 };

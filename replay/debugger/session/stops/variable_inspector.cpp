@@ -9,7 +9,6 @@
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/language/python_console.h"
-#include "replay/debugger/session/language/value_doubt.h"
 #include "replay/debugger/session/stops/assignment_log.h"
 #include "replay/debugger/session/stops/kept_value_doubts.h"
 #include "replay/debugger/session/stops/part_summaries.h"
@@ -83,18 +82,36 @@ std::shared_ptr<QJsonObject> askAbout(const Language& language, FrameContext in,
     return texts;
 }
 
+/// Adapts `handler` to a request that answers with text. The doubt is the entry `key` of `doubts`, if there
+/// is one.
+ResultHandler<QString> takingText(const ResultHandler<EvaluatedValue>& handler,
+                                  const std::shared_ptr<QJsonObject>& doubts = {}, const QString& key = {}) {
+    return [handler, doubts, key](const Result<QString>& text) {
+        if (!text) {
+            handler(text.error());
+            return;
+        }
+        const QString doubt = doubts ? doubts->value(key).toString() : QString();
+        handler(EvaluatedValue{.text = text.value(), .doubt = doubt});
+    };
+}
+
 void lookAtValue(const Language& language, FrameContext in, const QString& expression,
-                 const ResultHandler<QString>& handler) {
+                 const ResultHandler<EvaluatedValue>& handler) {
     const auto doubts = askAbout(language, in, "statement_order.doubts", {expression});
     const auto marked = [=](const Result<QString>& value) {
-        handler(value ? Result<QString>(withDoubt(value.value(), doubts->value(expression).toString()))
-                      : value);
+        if (!value) {
+            handler(value.error());
+            return;
+        }
+        const QString doubt = applicableDoubt(value.value(), doubts->value(expression).toString());
+        handler(EvaluatedValue{.text = value.value(), .doubt = doubt});
     };
     language.qualify(in, expression, [=, &language](const Result<QString>& text) {
         if (text) {
             language.evaluate(in, text.value(), marked);
         } else {
-            handler(text);
+            handler(text.error());
         }
     });
 }
@@ -245,7 +262,7 @@ Task<QVector<mi::Variable>> VariableInspector::variables(RankId rank, FrameId fr
                     mi::Variable& row = rows.value()[i];
                     row.bounds = bounds->take(row.name).toString();
                     row.value = corrected->take(row.name).toString(row.value);
-                    row.value = withDoubt(row.value, doubts->value(row.name).toString());
+                    row.doubt = applicableDoubt(row.value, doubts->value(row.name).toString());
                 }
                 handler(rows);
             });
@@ -259,40 +276,41 @@ Task<QVector<mi::Variable>> VariableInspector::modules(RankId rank, FrameId fram
             const ResultHandler<QVector<mi::Variable>>& handler) { language.modules(in, handler); });
 }
 
-Task<QString> VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression) {
-    return inFrame<QString>(rank, frame,
-                            [=, this](RankProcess*, const Language& language, FrameContext in,
-                                      const ResultHandler<QString>& handler) {
-                                if (language.assigns(expression)) {
-                                    refuse(this, handler, refusedAssignment(expression));
-                                } else {
-                                    lookAtValue(language, in, expression, handler);
-                                }
-                            });
+Task<EvaluatedValue> VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression) {
+    return inFrame<EvaluatedValue>(rank, frame,
+                                   [=, this](RankProcess*, const Language& language, FrameContext in,
+                                             const ResultHandler<EvaluatedValue>& handler) {
+                                       if (language.assigns(expression)) {
+                                           refuse(this, handler, refusedAssignment(expression));
+                                       } else {
+                                           lookAtValue(language, in, expression, handler);
+                                       }
+                                   });
 }
 
-Task<QString> VariableInspector::assign(RankId rank, FrameId frame, const QString& expression) {
-    return inFrame<QString>(
+Task<EvaluatedValue> VariableInspector::assign(RankId rank, FrameId frame, const QString& expression) {
+    return inFrame<EvaluatedValue>(
         rank, frame,
         [=, this](RankProcess* process, const Language& language, FrameContext in,
-                  const ResultHandler<QString>& handler) {
+                  const ResultHandler<EvaluatedValue>& handler) {
             if (!language.assigns(expression)) { // such as n /= 0, which the caller has read as C
                 lookAtValue(language, in, expression, handler);
                 return;
             }
             language.qualifyChange(in, expression, [=, this, &language](const Result<QString>& text) {
                 if (text) {
-                    language.assign(in, text.value(),
-                                    loggingAssignment(process, language, in.scope, text.value(), handler));
+                    language.assign(
+                        in, text.value(),
+                        loggingAssignment(process, language, in.scope, text.value(), takingText(handler)));
                 } else {
-                    handler(text);
+                    handler(text.error());
                 }
             });
         });
 }
 
-Task<QString> VariableInspector::peek(RankId rank, QString function, QString expression) {
-    Task<QString> askGdb = InspectorApi::peek(rank, function, expression);
+Task<EvaluatedValue> VariableInspector::peek(RankId rank, QString function, QString expression) {
+    Task<EvaluatedValue> askGdb = InspectorApi::peek(rank, function, expression);
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !Peeker::spares(*process, m_ranks) || selectedFrame(rank) ||
         cLanguage().assigns(expression)) {
@@ -302,13 +320,13 @@ Task<QString> VariableInspector::peek(RankId rank, QString function, QString exp
     process->peeker(m_ranks).value(function, expression, peeked.handler());
     const peek::Answer answer = co_await peeked;
     if (!answer.value.empty()) {
-        co_return QString::fromStdString(answer.value);
+        co_return EvaluatedValue{.text = QString::fromStdString(answer.value)};
     }
     if (answer.scope.empty()) {
         co_return co_await askGdb;
     }
     const QString question = QString::fromStdString(answer.scope) + u' ' + expression;
-    Task<QString> shared = m_unknownNames->evaluate(question, std::move(askGdb));
+    Task<EvaluatedValue> shared = m_unknownNames->evaluate(question, std::move(askGdb));
     co_return co_await shared;
 }
 
@@ -388,11 +406,11 @@ void VariableInspector::callHelper(RankId rank, FrameId frame, const char* name,
     });
 }
 
-Task<QString> VariableInspector::console(RankId rank, const QString& command) {
-    return inFrame<QString>(
+Task<EvaluatedValue> VariableInspector::console(RankId rank, const QString& command) {
+    return inFrame<EvaluatedValue>(
         rank, {},
         [=, this](RankProcess* process, const Language& language, FrameContext in,
-                  const ResultHandler<QString>& handler) {
+                  const ResultHandler<EvaluatedValue>& handler) {
             if (const QString hidden = hiddenAssignment(language, command); !hidden.isEmpty()) {
                 refuse(this, handler, refusedAssignment(hidden));
                 return;
@@ -414,11 +432,19 @@ Task<QString> VariableInspector::console(RankId rank, const QString& command) {
                                });
             };
             if (&language == &pythonLanguage()) {
-                consoleInPython(in, command, std::bind_front(run, command), handler);
+                consoleInPython(in, command, std::bind_front(run, command), takingText(handler));
                 return;
             }
+            std::shared_ptr<QJsonObject> doubts;
+            if (mi::takesExpression(command)) {
+                doubts = askAbout(language, in, "commands.doubt_about", {command});
+            }
             mi::qualifyCommand(in.gdb, scope, command, [=](const Result<QString>& text) {
-                text ? run(text.value(), handler) : handler(text);
+                if (text) {
+                    run(text.value(), takingText(handler, doubts, QStringLiteral("doubt")));
+                } else {
+                    handler(text.error());
+                }
             });
         });
 }

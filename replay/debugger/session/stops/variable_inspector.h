@@ -30,9 +30,9 @@ class VariableInspector final : public QObject, public InspectorApi {
 
     Task<QVector<mi::Frame>> stack(RankId rank) override;
     Task<QVector<mi::Variable>> variables(RankId rank, FrameId frame) override;
-    Task<QString> evaluate(RankId rank, FrameId frame, const QString& expression) override;
-    Task<QString> assign(RankId rank, FrameId frame, const QString& expression) override;
-    Task<QString> peek(RankId rank, QString function, QString expression) override;
+    Task<EvaluatedValue> evaluate(RankId rank, FrameId frame, const QString& expression) override;
+    Task<EvaluatedValue> assign(RankId rank, FrameId frame, const QString& expression) override;
+    Task<EvaluatedValue> peek(RankId rank, QString function, QString expression) override;
     Task<mi::ValueTree> openValue(RankId rank, FrameId frame, const QString& expression) override;
     Task<QVector<mi::ValueTree>> valueParts(RankId rank, const QString& handle, int from, int to) override;
     Task<QVector<mi::ValueTree>> plainParts(RankId rank, const QString& handle, int from, int to) override;
@@ -41,7 +41,7 @@ class VariableInspector final : public QObject, public InspectorApi {
     [[nodiscard]] QString returnedValue(RankId rank) const override;
     Task<QString> gdbCommand(RankId rank, const QString& command) override;
 
-    Task<QString> console(RankId rank, const QString& command) override;
+    Task<EvaluatedValue> console(RankId rank, const QString& command) override;
     Task<QVector<mi::Variable>> modules(RankId rank, FrameId frame) override;
     [[nodiscard]] bool readable(RankId rank) const override;
     Task<QByteArray> readMemory(RankId rank, quint64 address, qsizetype size) override;

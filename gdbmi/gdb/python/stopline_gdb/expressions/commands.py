@@ -1,6 +1,6 @@
 """gdb's own commands that take an expression, such as printf and whatis."""
 import re
-from typing import List
+from typing import Dict, List
 
 import gdb  # type: ignore
 
@@ -19,11 +19,17 @@ def qualified(command: str) -> str:
     applied = _THREAD_APPLY.match(command)
     if applied and _COMMAND.match(command, applied.end()):
         return f"{applied[0]}stopline-qualified {command[applied.end():]}"
-    return f"stopline-qualified {command}" if _notes(command) else _rewritten(command)
+    return _rewritten(command)
+
+
+def doubt_about(command: str) -> Dict[str, str]:
+    """The reason why the command may show a wrong value, under the key "doubt". Usually there is none."""
+    notes = _notes(command)
+    return {"doubt": notes[0]} if notes else {}
 
 
 def run(command: str) -> str:
-    """The output of stopline-qualified."""
+    """The output of stopline-qualified for one thread of `thread apply`, which has only text for its doubt."""
     output, notes = str(gdb.execute(_rewritten(command), to_string=True)), _notes(command)
     return f"{output} <{notes[0]}>\n" if notes else output
 

@@ -1,7 +1,7 @@
 """Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
 import json
 import re
-from typing import Any, Dict, List, Optional, Set, Tuple
+from typing import Any, Dict, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
@@ -126,19 +126,27 @@ def _field(match: Any) -> str:
         return f"<{error}>"
 
 
-def _message(pattern: str) -> str:
-    """A line follows for each doubt; see replay/debugger/session/language/value_doubt.h."""
+class _Message(NamedTuple):
+    """The text of a logpoint, and the doubts about its values by their expressions."""
+    text: str
+    doubts: Dict[str, str]
+
+
+def _message(pattern: str) -> _Message:
     field = re.compile(r"\{\{|\}\}|\{([^{}]+)\}")
     expressions = [text for text in field.findall(pattern) if text]
     if len(expressions) > 1:
         resolve_together(Viewpoint.of_frame(), ", ".join(expressions))
     notes = doubts(*expressions) if expressions else {}
     with remembering():
-        return field.sub(_field, pattern) + "".join(f"\n    {text}: {doubt}" for text, doubt in notes.items())
+        return _Message(field.sub(_field, pattern), notes)
 
 
-def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[str]:
+def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[_Message]:
     """None if the rule does not hold, and otherwise its message."""
+    if "decide" in rule:
+        text = rule["decide"]()
+        return None if text is None else _Message(text, {})
     for wanted, indices in _filters(rule, peers, tags):
         if all(argument(index) & 0xFFFFFFFF != wanted for index in indices):
             return None
@@ -155,7 +163,7 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optiona
         finally:
             gdb.newest_frame().select()
     with in_shown_frame():
-        return "" if rule["ignore"] > 0 else _message(rule["message"])
+        return _Message("", {}) if rule["ignore"] > 0 else _message(rule["message"])
 
 
 def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
@@ -163,8 +171,8 @@ def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
     rule = _rules[number]
     if _is_repetition(number):
         return False
-    text = rule["decide"]() if "decide" in rule else _decide(rule, peers, tags, *lines)
-    if text is None:
+    message = _decide(rule, peers, tags, *lines)
+    if message is None:
         return False
     if rule["ignore"] > 0:
         rule["ignore"] -= 1
@@ -173,7 +181,7 @@ def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
     if not rule["message"]:
         return True
     rule["logged"] = rule.get("logged", 0) + 1
-    gdb.write(f"stopline-log {json.dumps([number, text])}\n", gdb.STDLOG)
+    gdb.write(f"stopline-log {json.dumps([number, message.text, list(message.doubts.items())])}\n", gdb.STDLOG)
     return False
 
 

@@ -193,14 +193,16 @@ TEST_F(SessionPart, OpenerDropsASupersededRead) {
 /// Ranks that ask the same question. The test plays their gdbs.
 struct SameQuestion {
     UnknownNames names;
-    std::vector<ResultHandler<QString>> gdbs;
+    std::vector<ResultHandler<EvaluatedValue>> gdbs;
     QStringList answers;
 
     void ask(TaskGroup& group) {
-        Task<QString> askGdb = fromCallback<QString>([this](const auto& done) { gdbs.push_back(done); });
-        group.start(names.evaluate(u"main x"_s, std::move(askGdb)), [this](const Result<QString>& answer) {
-            answers << (answer ? answer.value() : answer.error().text);
-        });
+        Task<EvaluatedValue> askGdb =
+            fromCallback<EvaluatedValue>([this](const auto& done) { gdbs.push_back(done); });
+        group.start(names.evaluate(u"main x"_s, std::move(askGdb)),
+                    [this](const Result<EvaluatedValue>& answer) {
+                        answers << (answer ? answer.value().text : answer.error().text);
+                    });
     }
 };
 
@@ -223,7 +225,7 @@ TEST_F(SessionPart, RanksAskThemselvesWhenTheFirstQuestionIsCancelled) {
     question.ask(second);
     first.cancel();
     ASSERT_TRUE(eventually([&] { return question.gdbs.size() == 2; }));
-    question.gdbs.at(1)(u"5"_s);
+    question.gdbs.at(1)(EvaluatedValue{.text = u"5"_s});
     EXPECT_EQ(question.answers, QStringList{u"5"_s});
 }
 
@@ -232,7 +234,7 @@ TEST_F(SessionPart, InspectorRefusesFromTheEventLoop) {
     QString error;
     TaskGroup requests;
     requests.start(inspector.evaluate(RankId(0), {}, u"x"_s),
-                   [&](const Result<QString>& result) { error = result.error().text; });
+                   [&](const Result<EvaluatedValue>& result) { error = result.error().text; });
     EXPECT_TRUE(error.isEmpty());
     ASSERT_TRUE(eventually([&] { return !error.isEmpty(); }));
     EXPECT_EQ(error, u"the rank is not stopped"_s);
