@@ -96,6 +96,9 @@ class RankProcess : public QObject {
     [[nodiscard]] RankDebugBuild& debugBuild();
     /// The rank must have a live process in `ranks`.
     [[nodiscard]] Peeker& peeker(const RankTable& ranks);
+    /// Only for a live process, whose link also carries the peeks of its past ones. Each rank counts from one,
+    /// because the relays merge requests that have equal numbers.
+    [[nodiscard]] quint64 nextPeekNumber() { return ++m_peekCount; }
     [[nodiscard]] int thread() const { return m_thread; }
     [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
     /// The facts of the present stop that need no request to gdb. The lines are known once the stack has been read.
@@ -248,6 +251,7 @@ class RankProcess : public QObject {
     SeekClient* m_seeker = nullptr;
     RankDebugBuild* m_debugBuild = nullptr;
     Peeker* m_peeker = nullptr;
+    quint64 m_peekCount = 0;
     std::unique_ptr<DeferredGdb> m_deferred;
     AgentTracer* m_tracer = nullptr;
     FinalStop* m_finalStop = nullptr;

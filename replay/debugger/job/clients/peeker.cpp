@@ -34,15 +34,15 @@ bool Peeker::spares(const RankProcess& process, const RankTable& ranks) {
            !runsPython(*process.gdb());
 }
 
-Peeker::Peeker(RankProcess& process, agent::AgentLink& live)
+Peeker::Peeker(RankProcess& process, RankProcess& live)
     : QObject(&process), m_process(process), m_live(&live) {
-    connect(&live, &agent::AgentLink::dataReceived, this,
+    connect(live.link(), &agent::AgentLink::dataReceived, this,
             [this](agent::DataHeader header, const QByteArray& bytes) {
                 if (header.kind == agent::DataHeader::Kind::Peek && m_open.contains(header.value)) {
                     m_open.extract(header.value).mapped()(*decode(bytes));
                 }
             });
-    connect(&live, &agent::AgentLink::closed, this, &Peeker::forgetStop);
+    connect(live.link(), &agent::AgentLink::closed, this, &Peeker::forgetStop);
     connect(&process, &RankProcess::phaseChanged, this, [this] {
         if (!m_process.stopped()) {
             forgetStop();
@@ -73,18 +73,16 @@ quint64 Peeker::awaitedAddress() const {
 
 void Peeker::ask(peek::Request request, const AnswerHandler& handler) {
     // The agent must not touch a process to which gdb may be attaching.
-    if (!m_live || !m_live->connected() || !m_process.stopped() ||
+    if (!m_live || !m_live->link()->connected() || !m_process.stopped() ||
         (request.registers.empty() && !m_process.lacksGdb())) {
         QTimer::singleShot(0, this, [handler] { handler({}); });
         return;
     }
-    // The live process and its past ones share a link. Equal numbers on all links let the relays merge.
-    const quint64 number = m_live->property("peeks").toULongLong() + 1;
-    m_live->setProperty("peeks", number);
+    const quint64 number = m_live->nextPeekNumber();
     m_open[number] = handler;
     request.pid = m_process.tracedByAgent() ? 0 : int(m_process.view().pid);
     request.firstAddress = awaitedAddress();
-    m_live->sendData({agent::DataHeader::Kind::Peek, number}, wire::encode(std::move(request)));
+    m_live->link()->sendData({agent::DataHeader::Kind::Peek, number}, wire::encode(std::move(request)));
 }
 
 void Peeker::frames(const std::function<void(const QVector<mi::Frame>&)>& handler) {

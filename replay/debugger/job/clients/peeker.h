@@ -18,8 +18,8 @@ class Peeker : public QObject {
   public:
     /// True if a peek can spare this process of a large job the start of its gdb.
     [[nodiscard]] static bool spares(const RankProcess& process, const RankTable& ranks);
-    /// `live` is the link of the rank's live process, whose agent answers for the past ones too.
-    Peeker(RankProcess& process, agent::AgentLink& live);
+    /// `live` is the rank's live process, whose agent answers for the past ones too.
+    Peeker(RankProcess& process, RankProcess& live);
 
     /// The stack of the selected thread, from gdb if a peek fails. Peeked frames have the level -1: gdb also
     /// counts tail calls and some inlined ones, so an index would select the wrong frame there.
@@ -46,7 +46,7 @@ class Peeker : public QObject {
     [[nodiscard]] quint64 awaitedAddress() const;
 
     RankProcess& m_process;
-    QPointer<agent::AgentLink> m_live;
+    QPointer<RankProcess> m_live;
     std::map<quint64, AnswerHandler> m_open;
     std::map<quint64, QVector<mi::Frame>> m_frames; ///< of this stop, by awaitedAddress()
 };

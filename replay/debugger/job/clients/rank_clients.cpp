@@ -22,7 +22,7 @@ RankDebugBuild& RankProcess::debugBuild() {
 
 Peeker& RankProcess::peeker(const RankTable& ranks) {
     if (m_peeker == nullptr) {
-        m_peeker = new Peeker(*this, *ranks.live(m_rank)->link());
+        m_peeker = new Peeker(*this, *ranks.live(m_rank));
     }
     return *m_peeker;
 }
