@@ -50,8 +50,8 @@ ScriptRunner::ScriptRunner(replay::UsesAll session, const Registry& registry, Sc
     m_dispatcher.frontEnd().rememberSources(session);
 }
 
-Script ScriptRunner::parse(const QString& text) const {
-    return parseScript(m_dispatcher.registry(), text, m_options.window != nullptr);
+Script ScriptRunner::parse(const QString& text, VerbHelp help) const {
+    return parseScript(m_dispatcher.registry(), text, m_options.window != nullptr, help);
 }
 
 bool ScriptRunner::openRecording(const QString& file) {

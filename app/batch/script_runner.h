@@ -34,7 +34,7 @@ class ScriptRunner : public QObject {
     ScriptRunner(replay::UsesAll session, const Registry& registry, ScriptOptions options);
 
     [[nodiscard]] Dispatcher& dispatcher() { return m_dispatcher; }
-    [[nodiscard]] Script parse(const QString& text) const;
+    [[nodiscard]] Script parse(const QString& text, VerbHelp help = VerbHelp::BatchOption) const;
 
     /// These two prepare the session for the script. They report a failure and return false.
     bool openRecording(const QString& file);

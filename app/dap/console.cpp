@@ -19,11 +19,6 @@ QJsonObject textResult(const QString& text) {
     return {{u"result"_s, text}, {u"variablesReference"_s, 0}};
 }
 
-Result<ScriptLine> parseVerb(const Dispatcher& dispatcher, const QString& text) {
-    Result<ScriptLine> line = dispatcher.parse(text);
-    return line ? line : failure(QString(line.error().text).replace(u"stopline --batch --help"_s, u"help"_s));
-}
-
 Variables::Purpose purposeOfContext(const QString& context) {
     using enum Variables::Purpose;
     if (context == u"hover") {
@@ -127,7 +122,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
     // A verb must also work if the frame is gone, because its rank has just moved.
     const Result<RankFrame> selected = m_frames.find(request[u"frameId"]);
     const RankFrame frame = (selected ? selected : m_frames.find({})).value();
-    const Result<ScriptLine> line = parseVerb(c.dispatcher, text.mid(forced ? 1 : 0));
+    const Result<ScriptLine> line = c.dispatcher.parse(text.mid(forced ? 1 : 0), VerbHelp::HelpVerb);
     // In a script, a leading minus allows a failure. Here it negates.
     bool isVerb = forced || (line && !line.value().mayFail && !startsWithGdbShorthand(text));
     if (isVerb && !forced) {
@@ -204,7 +199,7 @@ Task<> Console::evaluate(Context& c, Request& request) {
 
 /// For a client's own menus and buttons: the text is always a verb, and the response has its data.
 Task<> Console::command(Context& c, Request& request) {
-    const ScriptLine line = co_await parseVerb(c.dispatcher, request[u"line"].toString());
+    const ScriptLine line = co_await c.dispatcher.parse(request[u"line"].toString(), VerbHelp::HelpVerb);
     const Reply reply = co_await perform(c, request, line);
     c.reply.set(u"text", QJsonArray::fromStringList(reply.text));
     c.reply.set(u"data", reply.data());

@@ -12,8 +12,8 @@ Dispatcher::Dispatcher(replay::UsesAll session, Registry registry, DispatchOptio
     }
 }
 
-Result<ScriptLine> Dispatcher::parse(const QString& text) const {
-    return parseScriptLine(m_registry, text, m_options.window != nullptr);
+Result<ScriptLine> Dispatcher::parse(const QString& text, VerbHelp help) const {
+    return parseScriptLine(m_registry, text, m_options.window != nullptr, help);
 }
 
 ScriptLine Dispatcher::line(const QString& verb, const QString& rest) const {

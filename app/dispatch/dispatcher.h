@@ -39,7 +39,7 @@ class Dispatcher {
     [[nodiscard]] FrontEndState& frontEnd() const { return *m_options.frontEnd; }
     [[nodiscard]] RunTracker& tracker() { return m_tracker; }
 
-    [[nodiscard]] Result<ScriptLine> parse(const QString& text) const;
+    [[nodiscard]] Result<ScriptLine> parse(const QString& text, VerbHelp help = VerbHelp::BatchOption) const;
     /// A line for a verb that the caller knows to exist.
     [[nodiscard]] ScriptLine line(const QString& verb, const QString& rest = {}) const;
     /// Why the line cannot run now; empty if it can.

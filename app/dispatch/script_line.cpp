@@ -59,7 +59,8 @@ QStringList splitWords(const QString& text) {
     return words;
 }
 
-Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text, bool inWindow) {
+Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text, bool inWindow,
+                                   VerbHelp help) {
     ScriptLine line;
     line.text = text.trimmed();
     if (line.text.startsWith(u'-')) {
@@ -74,8 +75,9 @@ Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text
             return failure(u"gdb's `%1` is not a verb. %2."_s.arg(line.name, advice));
         }
         const QString meant = closestWord(line.name, registry.names() + registry.aliases().keys());
+        const QString helpCommand = help == VerbHelp::HelpVerb ? u"help"_s : u"stopline --batch --help"_s;
         return Error{ErrorCode::UnknownVerb,
-                     u"`%1` is not a verb; `stopline --batch --help` lists them"_s.arg(line.name) +
+                     u"`%1` is not a verb; `%2` lists them"_s.arg(line.name, helpCommand) +
                          (meant.isEmpty() ? QString() : u". Did you mean `%1`?"_s.arg(meant))};
     }
     if (line.command->needsWindow && !inWindow) {

@@ -20,9 +20,15 @@ struct ScriptLine {
     std::shared_ptr<const QVector<ScriptLine>> block;
 };
 
+/// The command to which the error about an unknown verb refers for the list of verbs.
+enum class VerbHelp : std::uint8_t {
+    BatchOption, ///< `stopline --batch --help`, for the author of a script
+    HelpVerb,    ///< `help`, for a user who can enter another verb
+};
+
 /// Finds the command and checks the number of words. The words themselves are checked when it starts.
-[[nodiscard]] Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text,
-                                                 bool inWindow);
+[[nodiscard]] Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text, bool inWindow,
+                                                 VerbHelp help = VerbHelp::BatchOption);
 /// A line for a command and arguments that need no normalizing. Nothing is checked.
 [[nodiscard]] ScriptLine makeScriptLine(const Registry::Entry& command, const QString& rest = {});
 /// Splits at blanks; double quotes group. An unclosed quote ends with the line.

@@ -6,7 +6,7 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 
-Script parseScript(const Registry& registry, const QString& text, bool inWindow) {
+Script parseScript(const Registry& registry, const QString& text, bool inWindow, VerbHelp help) {
     static const QRegularExpression lineEnd(u"\r\n|\r|\n"_s);
     static const QRegularExpression blockEnd(uR"(^end(\s+#.*)?$)"_s,
                                              QRegularExpression::CaseInsensitiveOption);
@@ -23,7 +23,7 @@ Script parseScript(const Registry& registry, const QString& text, bool inWindow)
             block.reset();
             continue;
         }
-        Result<ScriptLine> line = parseScriptLine(registry, trimmed, inWindow);
+        Result<ScriptLine> line = parseScriptLine(registry, trimmed, inWindow, help);
         if (!line) {
             script.errors.append({number, line.error().text, line.error().code});
             continue;

@@ -18,6 +18,7 @@ struct Script {
 };
 
 /// Unless `inWindow`, verbs that need the window are errors.
-[[nodiscard]] Script parseScript(const Registry& registry, const QString& text, bool inWindow);
+[[nodiscard]] Script parseScript(const Registry& registry, const QString& text, bool inWindow,
+                                 VerbHelp help = VerbHelp::BatchOption);
 
 } // namespace stopline::app

@@ -148,8 +148,8 @@ class Prompt : public QObject {
     }
 
     void explainErrors(const Script& script, const QString& text) {
-        for (ScriptError error : script.errors) {
-            print(stderr, error.text.replace(u"stopline --batch --help"_s, u"help"_s));
+        for (const ScriptError& error : script.errors) {
+            print(stderr, error.text);
         }
         if (const QString advice = adviceForRefusedLine(text); !advice.isEmpty()) {
             print(stderr, advice);
@@ -198,7 +198,7 @@ class Prompt : public QObject {
             text.replace(0, 1, u"shell "_s);
         }
         text.prepend(std::exchange(m_block, {}));
-        Script script = m_runner.parse(text);
+        Script script = m_runner.parse(text, VerbHelp::HelpVerb);
         if (script.inBlock) {
             m_block = text + u'\n';
             return std::nullopt;

@@ -20,8 +20,7 @@ using namespace replay;
 namespace {
 
 void reportInvalid(ServedRequest& request, const Script& script) {
-    for (ScriptError error : script.errors) {
-        error.text.replace(u"stopline --batch --help"_s, u"help"_s);
+    for (const ScriptError& error : script.errors) {
         if (request.asked.json) {
             request.add({RunEvent::Kind::Json, invalidJsonLine(error.line, error.text)});
         }

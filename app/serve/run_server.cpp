@@ -150,7 +150,8 @@ Script RunServer::parse(const RunRequest& request) const {
     if (!text) {
         return {{}, {{1, text.error().text}}};
     }
-    return parseScript(m_dispatcher.registry(), text.value(), m_dispatcher.options().window != nullptr);
+    return parseScript(m_dispatcher.registry(), text.value(), m_dispatcher.options().window != nullptr,
+                       VerbHelp::HelpVerb);
 }
 
 ServedRequest& RunServer::perform(const QVector<ScriptLine>& lines) {
