@@ -36,7 +36,7 @@ QDeadlineTimer deadlineAfter(std::chrono::milliseconds time) {
 
 bool stoppedByHarmlessSignal(const RankView& view) {
     return view.phase == RankPhase::Stopped && view.why == StopWhy::Signal &&
-           !isOwnFault(signalOfName(view.detail.section(u',', 0, 0)));
+           !isOwnFault(signalOfName(view.signalName));
 }
 
 bool takesJobDown(const RankView& view) {

@@ -80,7 +80,7 @@ bool nobodyCanExit(const Context& c) {
            std::ranges::all_of(all, [&c](RankId rank) {
                const RankView view = c.session.ranks().rank(rank);
                // Launchers send these signals shortly before they kill a job.
-               const bool doomed = view.detail.startsWith(u"SIGTERM") || view.detail.startsWith(u"SIGCONT");
+               const bool doomed = view.signalName == u"SIGTERM" || view.signalName == u"SIGCONT";
                return hasEnded(view.phase) ||
                       (view.phase == RankPhase::Stopped && !doomed && !c.tracker().resuming(rank));
            });

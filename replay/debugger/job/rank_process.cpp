@@ -401,7 +401,7 @@ void RankProcess::continueAfterTakeover() {
     });
 }
 
-void RankProcess::setPhase(RankPhase phase, StopWhy why, const QString& detail) {
+void RankProcess::setPhase(RankPhase phase, StopWhy why, const QString& detail, const QString& signalName) {
     if (m_view.phase != phase && !legal(m_view.phase, phase)) {
         qCWarning(logRank) << "rank" << m_rank.value() << "goes from phase" << int(m_view.phase) << "to" << int(phase);
         if (m_view.phase == RankPhase::Exited) {
@@ -414,6 +414,7 @@ void RankProcess::setPhase(RankPhase phase, StopWhy why, const QString& detail) 
     m_view.phase = phase;
     m_view.silent = m_view.silent && !ended() && phase != RankPhase::Failed;
     m_view.why = why;
+    m_view.signalName = signalName;
     m_view.detail = detail.isEmpty() && !ended() && isOverwritten(m_link->status()) ? overwrittenText() : detail;
     qCDebug(logRank) << "rank" << m_rank.value() << (m_view.past ? "past phase" : "phase") << nameOfPhase(phase) << "why" << int(why) << m_view.detail;
     emit phaseChanged();

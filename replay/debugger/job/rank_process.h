@@ -235,7 +235,7 @@ class RankProcess : public QObject {
     void reportSilence(bool agentAnswers);
     void afterStop();
     void takePlace();
-    void setPhase(RankPhase phase, StopWhy why = StopWhy::None, const QString& detail = {});
+    void setPhase(RankPhase phase, StopWhy why = StopWhy::None, const QString& detail = {}, const QString& signalName = {});
     void resume(mi::Resume how, int frame = -1);
     void settleEnd();
     void readLast(std::function<void()> then);

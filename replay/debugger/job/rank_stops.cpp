@@ -250,7 +250,7 @@ void RankProcess::afterStop() {
     m_pause->endForUser();
     m_breakpoints->setDestination(0);
     m_gdbLosses = 0;
-    setPhase(RankPhase::Stopped, why, detail);
+    setPhase(RankPhase::Stopped, why, detail, why == StopWhy::Signal ? event.signalName : QString());
     emit stoppedNow();
 }
 

@@ -76,7 +76,8 @@ struct RankView {
     QString difference{};      ///< why a past process may differ from the live run; completes "rank N ..."
     EventIndex differsSince{0};
     std::shared_ptr<const verify::Verdict> verdict{}; ///< on what a past process has replayed; see verdicts.h
-    int build = 0; ///< the number of the debug build that a past process runs; 0: the job's program
+    int build = 0;        ///< the number of the debug build that a past process runs; 0: the job's program
+    QString signalName{}; ///< The signal that has stopped the rank, such as "SIGSEGV". Empty at other stops.
 };
 
 /// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)

@@ -27,7 +27,7 @@ const RankEnd* recordedEnd(const Timeline& timeline, RankId rank) {
 
 int fatalSignalOf(const RankView& view, const RankEnd* end) {
     if (view.phase == RankPhase::Stopped && view.why == StopWhy::Signal) {
-        return signalOfName(view.detail.section(u',', 0, 0));
+        return signalOfName(view.signalName);
     }
     if (view.exitSignal != 0) {
         return view.exitSignal;

@@ -101,7 +101,7 @@ Task<ValueLocator::Start> ValueLocator::inReplay(RankId rank, const QJsonArray& 
 
 Task<ValueLocator::Start> ValueLocator::atCrash(RankId rank) {
     const RankView view = m_ranks.current(rank)->view();
-    const QString signal = view.detail.section(u',', 0, 0);
+    const QString& signal = view.signalName;
     if (view.why != StopWhy::Signal || (signal != u"SIGSEGV" && signal != u"SIGBUS")) {
         co_return failure(
             rankSentence(rank, "does not stand at a SIGSEGV or SIGBUS; name the value to follow"));
