@@ -201,7 +201,7 @@ std::vector<std::vector<FindingSource>> lastStacks(const LoadedRecording& loaded
         const CallStack frames = sampled.empty() ? last.stack : evidence.resolve(rank, sampled).frames;
         CallStack& stack = all.emplace_back(frames.rbegin(), frames.rend());
         if (sampled.empty()) {
-            stack.push_back({{}, 0, last.action.section(u' ', last.after ? 0 : 1, 1)});
+            stack.push_back({{}, 0, last.after ? last.lastCallText() : last.label});
         }
     }
     all.resize(finished ? 0 : all.size());

@@ -81,7 +81,7 @@ void WaitGraphView::paintEvent(QPaintEvent*) {
         colour.setAlpha(40);
         painter.setBrush(colour);
         painter.drawRoundedRect(node, 4, 4);
-        QStringList lines{ranksPhrase(side.ranks), side.action.section(u' ', 0, 0), side.source.shortText()};
+        QStringList lines{ranksPhrase(side.ranks), side.label, side.source.shortText()};
         for (QString& line : lines) {
             line = fontMetrics().elidedText(line, Qt::ElideMiddle, int(node.width()) - 6);
         }

@@ -247,6 +247,13 @@ std::vector<Finding> FindingList::sorted() const {
     return findings;
 }
 
+QString FindingSide::lastCallText() const {
+    if (label.isEmpty()) {
+        return u"before MPI_Init"_s;
+    }
+    return (after ? u"after "_s : u"in "_s) + label;
+}
+
 QString levelText(FindingLevel level) {
     switch (level) {
     case FindingLevel::Error:

@@ -92,6 +92,13 @@ struct FindingSide {
     QString action;            ///< "MPI_Send to 1 tag 3 4 B"
     std::string sighting;      ///< of a memory error: it lets the first rank's seeker find the access again
     bool inDebugBuild = false; ///< the sighting is a debug_build::Report
+    /// The action in one word: the MPI function of `call`, or in a wait-for graph how the rank has ended. It
+    /// is empty if the side was not made from a call.
+    QString label = {};
+    bool namesHandle = false; ///< The action names the variable that holds the request.
+
+    /// For a side from Evidence::lastSide(): "in MPI_Recv", "after MPI_Send" or "before MPI_Init".
+    [[nodiscard]] QString lastCallText() const;
 };
 
 struct Finding {
@@ -107,6 +114,7 @@ struct Finding {
         strictLevel;           ///< of misuse inside a system library, which is a note by default
     int signal = 0;            ///< of a crash
     bool isDeliberate = false; ///< the crash is an abort, a failed assertion or an uncaught exception
+    bool namesHandle = false;  ///< The text names the variable that holds the invalid handle.
 
     [[nodiscard]] const FindingRule& rule() const { return findingRules()[std::size_t(kind)]; }
     /// "ranks 0-1, 6000 times"

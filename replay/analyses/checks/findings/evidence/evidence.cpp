@@ -102,7 +102,8 @@ FindingSide Evidence::side(CallRef call) const {
     FindingSide found = side(call.rank, timeline.call(call).begin, arguments(call).site, stackNumber(call));
     found.after = false;
     found.action = detailsText(arguments(call));
-    found.site += nameOf(call);
+    found.label = nameOf(call);
+    found.site += found.label;
     return found;
 }
 

@@ -133,7 +133,9 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
     for (const RankId rank : graph.awaited()) {
         if (search.gone(rank)) {
             FindingSide side = evidence.lastSide(rank);
-            side.action = evidence.finalizes(rank) ? u"finished"_s : u"exited without MPI_Finalize"_s;
+            const bool finalizes = evidence.finalizes(rank);
+            side.action = finalizes ? u"finished"_s : u"exited without MPI_Finalize"_s;
+            side.label = finalizes ? u"finished"_s : u"exited"_s;
             graph.add(side, {});
         }
     }

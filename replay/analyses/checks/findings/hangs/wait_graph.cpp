@@ -52,7 +52,8 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
                 group->detail.clear();
             }
             if (group->side.action != member.side.action) {
-                group->side.action = member.side.action.section(u' ', 0, 0);
+                group->side.action = member.side.label;
+                group->side.label = member.side.label;
             }
         }
     }
@@ -81,8 +82,8 @@ Finding& WaitGraph::report(FindingKind kind, const QString& sentence,
         const auto [singular, plural] = group.polls ? std::pair(u"polls"_s, u"poll"_s) : verbs;
         QStringList details{group.side.source.shortText(), group.detail};
         details.removeAll(QString());
-        const QString call = group.side.action.section(u' ', 0, 0) +
-                             (details.isEmpty() ? QString() : u" (%1)"_s.arg(details.join(u", ")));
+        const QString call =
+            group.side.label + (details.isEmpty() ? QString() : u" (%1)"_s.arg(details.join(u", ")));
         const QString themselves = one ? u"itself"_s : u"each other"_s;
         const QString& object = whom == who ? themselves : whom;
         const QString& verb = one ? singular : plural;

@@ -159,7 +159,7 @@ void reportTimeout(const Evidence& evidence, FindingList& findings) {
     std::vector<FindingSide> groups;
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         FindingSide side = evidence.lastSide(RankId(i));
-        side.action = side.action.section(u' ', 0, 1);
+        side.action = side.lastCallText();
         const auto group = std::ranges::find_if(groups, [&](const FindingSide& one) {
             return one.site == side.site && isSameStack(one.stack, side.stack) && one.after == side.after;
         });
@@ -170,7 +170,7 @@ void reportTimeout(const Evidence& evidence, FindingList& findings) {
         }
     }
     std::ranges::stable_sort(groups, {}, [](const FindingSide& one) {
-        return std::tuple(!one.after, one.action.endsWith(u"Finalize"), one.ranks.size());
+        return std::tuple(!one.after, one.label.endsWith(u"Finalize"), one.ranks.size());
     });
     findings.add(FindingKind::Timeout,
                  u"The time limit ended the job with %1 %2."_s.arg(ranksPhrase(groups.front().ranks),

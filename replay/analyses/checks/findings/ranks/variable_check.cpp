@@ -128,9 +128,7 @@ class ArgumentComparison {
     /// counted.
     void report(FindingKind kind, const trace::CheckRecord& record, const QString& text) {
         const FindingSide side = m_rank.side(record.call);
-        m_findings
-            .add(kind, (side.after ? u"The call"_s : side.action.section(u' ', 0, 0)) + u' ' + text, {side})
-            .count = 1;
+        m_findings.add(kind, (side.after ? u"The call"_s : side.label) + u' ' + text, {side}).count = 1;
     }
 
     void compareVariables(const trace::CheckRecord& record, const std::vector<ProgramVariable>& variables) {
@@ -220,7 +218,8 @@ class ArgumentComparison {
         Finding* finding = m_findings.find(FindingKind::RequestLeak, m_rank.side(record.call));
         const QString name = handleName(record, variable);
         if (finding != nullptr && finding->sides.size() == 2 && !name.isEmpty() &&
-            !finding->sides.back().action.contains(u'`')) {
+            !finding->sides.back().namesHandle) {
+            finding->sides.back().namesHandle = true;
             finding->sides.back().action += u" in "_s + name;
         }
     }
@@ -228,7 +227,8 @@ class ArgumentComparison {
     void nameHandle(const trace::CheckRecord& record, const ProgramVariable& variable) {
         Finding* finding = m_findings.find(FindingKind::InvalidArgument, m_rank.side(record.call));
         const QString name = handleName(record, variable);
-        if (finding != nullptr && !finding->text.contains(u'`') && !name.isEmpty()) {
+        if (finding != nullptr && !finding->namesHandle && !name.isEmpty()) {
+            finding->namesHandle = true;
             finding->text += u" It is %1."_s.arg(name);
         }
     }
