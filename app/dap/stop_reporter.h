@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/dap/adapter.h"
+#include "replay/analyses/checks/findings/finding.h"
 
 #include <QDeadlineTimer>
 #include <QTimer>

@@ -1,6 +1,7 @@
 #include "app/verbs/trace/communicators.h"
 
 #include "app/verbs/json_values.h"
+#include "replay/analyses/checks/findings/finding.h"
 #include "replay/debugger/session/language/language.h"
 #include "replay/model/describe/argument_words.h"
 #include "replay/model/describe/words.h"
