@@ -10,8 +10,8 @@
 #include "replay/debugger/job/verdicts.h"
 #include "replay/debugger/link/rewind_state.h"
 #include "replay/protocol/digest_protocol.h"
+#include "replay/protocol/positional.h"
 #include "replay/protocol/untyped_names.h"
-#include "replay/protocol/wire.h"
 
 #include <QEventLoop>
 #include <QVersionNumber>
@@ -47,7 +47,7 @@ class StoredRankVerifier {
         if (stored.empty() && log.limit != trace::DataLimit::None) {
             return impossible(agent::RewindState().explain(log.limit).toStdString());
         }
-        const std::optional<Digest> recorded = wire::decode<Digest>(stored);
+        const std::optional<Digest> recorded = positional::decode<Digest>(stored);
         if (!recorded || recorded->version != Digest::kVersion) {
             return impossible(stored.empty()
                                   ? "has no stored hashes: it did not reach MPI_Finalize, or an earlier "
@@ -169,7 +169,7 @@ class StoredRankVerifier {
     std::optional<Digest> replay(const verify::DigestOrder& order) {
         const auto stored = replay::StoredRank::unpack(m_path, m_file, m_options, m_problem);
         QTemporaryFile exchange;
-        const std::string asked = wire::encode(order);
+        const std::string asked = positional::encode(order);
         if (!stored || !exchange.open() || exchange.write(asked.data(), qint64(asked.size())) < 0 ||
             !exchange.flush()) {
             m_problem = u"cannot be replayed: "_s + (stored ? exchange.errorString() : m_problem);
@@ -193,7 +193,8 @@ class StoredRankVerifier {
         m_sign = run.difference();
         QFile answer(replay::descriptorPath(exchange));
         const std::string bytes = answer.open(QIODevice::ReadOnly) ? answer.readAll().toStdString() : asked;
-        const std::optional<Digest> digest = bytes != asked ? wire::decode<Digest>(bytes) : std::nullopt;
+        const std::optional<Digest> digest =
+            bytes != asked ? positional::decode<Digest>(bytes) : std::nullopt;
         m_hasDiverged = !digest && run.hasDiverged();
         m_problem = digest ? QString::fromStdString(digest->gap)
                            : u"does not reach MPI_Finalize in the replay. "_s + said.join(u' ');

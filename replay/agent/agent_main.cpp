@@ -128,22 +128,21 @@ bool waitForConfig(Connection& window, pid_t launcher, Frame& frame, SessionSetu
 }
 
 /// Joins the job's file store and names it in the environment that the rank inherits.
-std::unique_ptr<stopline::files::StoreLease> joinFileStore(const Fields& config, Connection& window) {
+std::unique_ptr<stopline::files::StoreLease> joinFileStore(const messages::Config& config, Connection& window) {
     namespace files = stopline::files;
     ::unsetenv(files::kFilesVariable);
-    std::optional<files::Settings> settings = files::Settings::decode(textField(config, "files"));
+    std::optional<files::Settings> settings = files::Settings::decode(config.files);
     if (!settings) {
         return nullptr;
     }
-    settings->host.assign(unsignedField(config, "remote", 0) != 0 ? hostName() : std::string());
+    settings->host.assign(config.isRemote ? hostName() : std::string());
     auto lease = files::StoreLease::join(*settings);
     if (lease) {
         ::setenv(files::kFilesVariable, settings->encode().c_str(), 1);
     } else {
-        window.send(Channel::Fault,
-                    Fields{{"code", "files-unprotected"},
-                           {"text", "Files are not protected on host " + hostName() + ": it cannot see " + settings->root.c_str() + "."},
-                           {"remedy", "Set STOPLINE_FILE_STORE to a directory that all hosts share."}});
+        window.send(FaultText{.code = "files-unprotected",
+                              .text = "Files are not protected on host " + hostName() + ": it cannot see " + settings->root.c_str() + ".",
+                              .remedy = "Set STOPLINE_FILE_STORE to a directory that all hosts share."});
     }
     return lease;
 }
@@ -234,7 +233,7 @@ int main(int argc, char** argv) {
     FrameAddress self{0, static_cast<std::uint32_t>(place.rank), 1};
     Frame frame;
     SessionSetup setup;
-    Fields hello;
+    messages::Hello hello;
     bool configured = false;
     const DebuggerAddress debugger{address, token, place.size};
     std::chrono::seconds outage{0};
@@ -255,38 +254,39 @@ int main(int argc, char** argv) {
         }
         Connection& window = *connection;
         window.setAddress(self);
-        hello = Fields{{"version", std::to_string(kProtocolVersion)},
-                           {"token", token},
-                           {"offset", route.clockOffset},
-                           {"rank", std::to_string(place.rank)},
-                           {"size", std::to_string(place.size)},
-                           {"local", std::to_string(place.local)},
-                           {"host", hostName()},
-                           {"pid", std::to_string(::getpid())},
-                           {"program", argv[1]},
-                           {"command", commandField(argv + 1)},
-                           {"threads", openMpThreads()},
-                           {"spawned", spawned.substr(0, spawned.find_last_of(' '))},
-                           {"directory", workingDirectory()},
-                           {"boot", stopline::process::bootId()},
-                           {"clock", std::to_string(monotonicNs())}};
+        hello = {.token = token,
+                 .version = kProtocolVersion,
+                 .host = hostName(),
+                 .rank = place.rank,
+                 .size = place.size,
+                 .pid = ::getpid(),
+                 .program = argv[1],
+                 .command = commandField(argv + 1),
+                 .threads = openMpThreads(),
+                 .spawned = spawned.substr(0, spawned.find_last_of(' ')),
+                 .directory = workingDirectory(),
+                 .boot = process::bootId(),
+                 .clockNs = monotonicNs(),
+                 .clockOffsetNs = route.clockOffsetNs};
         if (route.relayed || window.authenticated()) {
             window.keepFrames();
         }
         if (route.relayed) {
-            window.outliveRelay([&debugger, &outage, hello](const Fields& positions) {
+            window.outliveRelay([&debugger, &outage, hello](std::uint64_t received, std::uint64_t resentFrom) mutable {
+                hello.received = received;
+                hello.resentFrom = resentFrom;
                 std::string ignored;
                 auto direct = dialDebugger(debugger, monotonicNs(), ignored);
                 if (direct && outage.count() > 0) {
                     limitOutage(direct->fd(), outage);
                 }
                 if (direct) {
-                    direct->send(Channel::Hello, encodeFields(hello) + encodeFields(positions));
+                    direct->send(Channel::Hello, wire::encode(hello));
                 }
                 return direct;
             });
         }
-        window.send(Channel::Hello, hello);
+        window.send(Channel::Hello, wire::encode(hello));
         setup = {};
         configured = waitForConfig(window, launcher, frame, setup, problem);
         if (window.open() || monotonicNs() - dialled < kDroppedAsSlowNs) {
@@ -302,14 +302,18 @@ int main(int argc, char** argv) {
     if (!configured) {
         return giveUp("rank " + std::to_string(place.rank) + ": " + problem, launcher);
     }
-    const Fields config = decodeFields(frame.body);
-    outage = std::chrono::seconds(numberField(config, "outage", 0));
+    const std::optional<messages::Config> decoded = wire::decode<messages::Config>(frame.body);
+    if (!decoded) {
+        return giveUp("rank " + std::to_string(place.rank) + ": the window's configuration cannot be read", launcher);
+    }
+    const messages::Config& config = *decoded;
+    outage = std::chrono::seconds(config.outageSeconds);
     if (outage.count() > 0) {
         limitOutage(window.fd(), outage);
         setup.remote = true;
     }
     self.job = frame.header.job;
-    self.incarnation = static_cast<std::uint32_t>(unsignedField(config, "incarnation", 1));
+    self.incarnation = config.incarnation;
     window.setAddress(self);
     connectDiagnostics(window, config);
     logFrame("gets", Channel::Config, frame.body);
@@ -320,7 +324,7 @@ int main(int argc, char** argv) {
     setup.signalMask = before;
     setup.arguments.assign(argv + 1, argv + argc);
     setup.spawned = spawned;
-    if (unsignedField(config, "record", 0) != 0) {
+    if (config.records) {
         setup.reconnection = std::make_unique<Reconnection>(window, debugger, hello, outage.count() > 0 ? outage : linkTimeout());
     }
     auto fileStore = joinFileStore(config, window);

@@ -72,14 +72,13 @@ Session::~Session() {
 }
 
 void Session::fault(const FaultText& fault) {
-    m_window.send(Channel::Fault,
-                  Fields{{"code", fault.code}, {"text", fault.text}, {"remedy", fault.remedy}});
+    m_window.send(fault);
 }
 
-std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
+std::optional<FaultText> Session::start(const messages::Config& config, int& exitCode) {
     // As a shell does: 127 when there is no such program, 126 when it cannot be executed.
     exitCode = 127;
-    if (static_cast<DataUse>(unsignedField(config, "data", 0)) == DataUse::Restored) {
+    if (config.data.use == DataUse::Restored) {
         return startRestored(config);
     }
     ProgramInfo program;
@@ -89,28 +88,28 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     }
     program.arguments.assign(m_setup.arguments.begin() + 1, m_setup.arguments.end());
     PreloadPlan preload;
-    if (auto problem = planPreload(program, textField(config, "library"), preload)) {
+    if (auto problem = planPreload(program, config.libraryDirectory, preload)) {
         return problem;
     }
     STOPLINE_LOG("starts ", program.path, " with ", preload.module);
     std::string library = preloadName(preload.module);
-    if (!library.empty() && (unsignedField(config, "noted", 0) & trace::kNoteChecks) != 0) {
-        library += ':' + preloadName(textField(config, "library") + '/' + trace::kCheckLibrary);
+    if (!library.empty() && (config.alsoNoted & trace::kNoteChecks) != 0) {
+        library += ':' + preloadName(config.libraryDirectory + '/' + trace::kCheckLibrary);
     }
     if (const auto notice = mpiNotice(preload.mpi, m_setup.arguments.front())) {
         fault(*notice);
     }
-    if (auto problem = m_mapping.create(textField(config, "mapdir"), m_setup.rank, unsignedField(config, "keep", 0))) {
+    if (auto problem = m_mapping.create(config.mapDirectory, m_setup.rank, config.keepBytes)) {
         return problem;
     }
-    m_mapping.header().gate.store(static_cast<std::uint32_t>(unsignedField(config, "gate", 0)));
-    m_mapping.header().threshold.store(unsignedField(config, "threshold", kNoThreshold.value()));
-    m_mapping.header().alsoNoted.store(static_cast<std::uint32_t>(unsignedField(config, "noted", 0)));
-    if (const std::uint64_t seed = unsignedField(config, "jitter", 0); seed != 0) {
+    m_mapping.header().gate.store(static_cast<std::uint32_t>(config.gate));
+    m_mapping.header().threshold.store(config.threshold);
+    m_mapping.header().alsoNoted.store(config.alsoNoted);
+    if (const std::uint64_t seed = config.jitter; seed != 0) {
         // Another one for each rank, and never 0.
         m_mapping.header().jitter.store((seed + static_cast<std::uint64_t>(m_setup.rank) + 1) * 0x9e3779b97f4a7c15ULL | 1U);
     }
-    m_mapping.header().findRaces.store(static_cast<std::uint32_t>(unsignedField(config, "races", 0)));
+    m_mapping.header().findRaces.store(static_cast<std::uint32_t>(config.findsRaces));
     if (auto problem = m_mapping.addLogs(m_setup.order, m_setup.values, m_setup.rank)) {
         return problem;
     }
@@ -118,25 +117,25 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     std::string().swap(m_setup.values);
     m_rewind = RewindService::create(m_window, m_mapping, config, m_setup.signalMask);
     if (m_rewind) {
-        m_rewind->notePreloaded({preload.module, textField(config, "library") + '/' + trace::kCheckLibrary});
+        m_rewind->notePreloaded({preload.module, config.libraryDirectory + '/' + trace::kCheckLibrary});
     }
 
     RankStart start{m_setup.arguments, m_mapping.environmentPath(), library,
-                    unsignedField(config, "randomize", 0) != 0, false, m_setup.signalMask, m_setup.spawned};
+                    config.randomizesAddresses, false, m_setup.signalMask, m_setup.spawned};
     start.path = program.path;
-    start.variables = {m_segments.environmentEntry(), sanitizerOptions(unsignedField(config, "record", 0) == 0)};
+    start.variables = {m_segments.environmentEntry(), sanitizerOptions(!config.records)};
     const std::vector<std::string> needed{preload.module.substr(0, preload.module.rfind('/')),
-                                          textField(config, "library"), m_setup.fileStore};
+                                          config.libraryDirectory, m_setup.fileStore};
     std::ranges::move(containerVariables(m_setup.arguments, needed), std::back_inserter(start.variables));
-    if (unsignedField(config, "record", 0) != 0) {
+    if (config.records) {
         return startRecorded(std::move(start), exitCode);
     }
-    m_gdbProgram = textField(config, "gdb");
+    m_gdbProgram = config.gdb;
     if (m_gdbProgram.empty()) {
         m_gdbProgram = "gdb";
     }
     // A missing gdb is reported now, before the job has run for hours.
-    m_gdbDeferred = unsignedField(config, "defer", 0) != 0 && !findExecutable(m_gdbProgram).empty();
+    m_gdbDeferred = config.defersGdb && !findExecutable(m_gdbProgram).empty();
     if (auto problem = m_gdbDeferred ? std::nullopt : startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
         return problem;
     }
@@ -164,13 +163,13 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     return std::nullopt;
 }
 
-std::optional<FaultText> Session::startRestored(const Fields& config) {
-    if (auto problem = m_mapping.create(textField(config, "mapdir"), m_setup.rank, trace::kLeastBlockBytes)) {
+std::optional<FaultText> Session::startRestored(const messages::Config& config) {
+    if (auto problem = m_mapping.create(config.mapDirectory, m_setup.rank, trace::kLeastBlockBytes)) {
         return problem;
     }
     m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::Constructor));
-    m_mapping.header().threshold.store(unsignedField(config, "threshold", kNoThreshold.value()));
-    m_gdbProgram = textField(config, "gdb");
+    m_mapping.header().threshold.store(config.threshold);
+    m_gdbProgram = config.gdb;
     if (auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
         return problem;
     }
@@ -188,7 +187,7 @@ std::optional<FaultText> Session::startRestored(const Fields& config) {
     return std::nullopt;
 }
 
-int Session::run(const Fields& config) {
+int Session::run(const messages::Config& config) {
     m_config = config;
     int exitCode = 0;
     if (const auto problem = start(config, exitCode)) {

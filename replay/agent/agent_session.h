@@ -58,12 +58,12 @@ class Session {
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
-    [[nodiscard]] int run(const Fields& config);
+    [[nodiscard]] int run(const messages::Config& config);
     [[nodiscard]] bool hasStartedRank() const { return m_child > 0; }
 
   private:
-    [[nodiscard]] std::optional<FaultText> start(const Fields& config, int& exitCode);
-    [[nodiscard]] std::optional<FaultText> startRestored(const Fields& config);
+    [[nodiscard]] std::optional<FaultText> start(const messages::Config& config, int& exitCode);
+    [[nodiscard]] std::optional<FaultText> startRestored(const messages::Config& config);
     void loop();
     [[nodiscard]] int leave();
     [[nodiscard]] bool launcherGone() const;
@@ -98,6 +98,7 @@ class Session {
     /// The rank has ended, but a launcher would still wait for other processes of the program.
     [[nodiscard]] bool backgroundRuns() const;
     void reportBackground();
+    void stopRank();
     void killRank();
     void killAll();
     void retire();
@@ -123,7 +124,7 @@ class Session {
 
     Connection& m_window;
     SessionSetup m_setup;
-    Fields m_config;
+    messages::Config m_config;
     MpiSegments m_segments;
     DescriptorService m_descriptors;
     Mapping m_mapping;

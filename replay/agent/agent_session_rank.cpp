@@ -266,7 +266,7 @@ void Session::onTracerReport(TracerReport report) {
         m_lastStateTime = 0;
         sendState();
     }
-    m_window.send(Channel::Data, encodeData({DataHeader::Kind::Tracer, 0}, wire::encode(std::move(report))));
+    m_window.send(Channel::Data, encodeData({DataHeader::Kind::Tracer, 0}, wire::encode(report)));
 }
 
 void Session::abandonTracing() {
@@ -331,7 +331,7 @@ void Session::admitNextProcess() {
     if (m_rewind) {
         m_rewind->output().connect(m_outputs);
     }
-    const std::uint64_t gate = m_record ? std::uint64_t(trace::Gate::Constructor) : unsignedField(m_config, "gate", 0);
+    const trace::Gate gate = m_record ? trace::Gate::Constructor : m_config.gate;
     header.gate.store(m_rankEnded ? 0 : static_cast<std::uint32_t>(gate));
     m_gateOpened = false;
     header.gateOpen.store(0);
@@ -506,46 +506,35 @@ void Session::sendState() {
         return; // after an outage, only the latest state counts
     }
     const trace::MappingHeader& header = m_mapping.guard().header();
-    const auto number = [](auto value) { return std::to_string(value); };
-    const auto flag = [](bool value) { return std::string(value ? "1" : "0"); };
-    const auto state = header.state.load(std::memory_order_acquire);
-    Fields fields;
-    fields["pid"] = number(rankPid());
-    fields["state"] = number(state);
-    fields["hold"] = flag(header.inHold.load() != 0);
-    fields["reason"] = number(header.stopReason.load());
-    fields["code"] = number(header.stopCode.load());
-    fields["gate"] =
-        flag(state == static_cast<std::uint32_t>(trace::RankState::AtGate) && header.gateOpen.load() == 0);
-    fields["stopfunction"] = number(header.stopFunction.load());
-    fields["librarybase"] = number(header.libraryBase.load());
-    fields["mpi"] = flag(header.mpiLinked.load() != 0);
-    fields["world"] = number(header.worldRank.load());
-    fields["size"] = number(header.worldSize.load());
-    fields["alive"] = flag(!m_endTold);
+    messages::State state = messages::stateOf(header);
+    state.pid = rankPid();
+    state.code = header.stopCode.load();
+    state.atGate = state.state == trace::RankState::AtGate && header.gateOpen.load() == 0;
+    state.alive = !m_endTold;
     if (m_endTold) {
-        fields["exit"] = number(m_rankStatus);
-        fields["withjob"] = flag(m_endedWithJob);
-        fields["retired"] = flag(m_retired);
+        state.waitStatus = m_rankStatus;
+        state.endedWithJob = m_endedWithJob;
+        state.retired = m_retired;
     }
-    fields["gdb"] = number(std::max(m_gdb.pid, 0));
-    fields["gdbloss"] = m_gdbLoss;
-    fields["gdboutdated"] = flag(m_gdbOutdated);
-    fields["provisional"] = flag(provisional());
-    fields["former"] = number(m_formerCount);
-    fields["background"] = flag(m_backgroundTold);
-    fields["recordingoff"] = number(header.recordingOff.load());
-    fields["build"] = number(header.libraryBuild);
-    std::string text = encodeFields(fields);
-    const std::string progress =
-        encodeFields(m_rewind ? m_rewind->progress() : Fields()) +
-        encodeFields({{"event", number(header.eventCount.load(std::memory_order_acquire))},
-                      {"inside", flag(header.insideCall.load(std::memory_order_acquire) != 0)},
-                      {"poll", flag(header.pollOpen.load(std::memory_order_acquire) != 0)}});
+    state.gdbPid = std::max(m_gdb.pid, 0);
+    state.gdbLoss = m_gdbLoss;
+    state.gdbOutdated = m_gdbOutdated;
+    state.provisional = provisional();
+    state.formerProcesses = m_formerCount;
+    state.background = m_backgroundTold;
+    state.recordingOff = static_cast<int>(header.recordingOff.load());
+    std::string text = wire::encode(state);
+    if (m_rewind) {
+        state.progress = m_rewind->progress();
+    }
+    state.progress.event = header.eventCount.load(std::memory_order_acquire);
+    state.progress.insideCall = header.insideCall.load(std::memory_order_acquire) != 0;
+    state.progress.pollOpen = header.pollOpen.load(std::memory_order_acquire) != 0;
+    const std::string progress = wire::encode(state.progress);
     if (text == m_lastState && (progress == m_lastProgress || now - m_lastStateTime < kProgressNs)) {
         return;
     }
-    m_window.send(Channel::State, text + progress);
+    m_window.send(Channel::State, wire::encode(state));
     m_lastState = std::move(text);
     m_lastProgress = progress;
     m_lastStateTime = now;

@@ -144,7 +144,7 @@ void Session::tellRankSize() {
     constexpr std::int64_t kLookNs = 1'000'000'000;
     const std::int64_t now = monotonicNs();
     if (now < m_nextSizeLook || m_rankEnded || !m_window.open() ||
-        static_cast<DataUse>(unsignedField(m_config, "data", 0)) != DataUse::Recent) {
+        m_config.data.use != DataUse::Recent) {
         return;
     }
     m_nextSizeLook = now + kLookNs;

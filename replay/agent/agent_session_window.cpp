@@ -1,17 +1,12 @@
 // What the window asks for.
 #include "replay/agent/agent_session.h"
 
-#include "replay/protocol/trace_piece.h"
 #include "replay/protocol/wire.h"
 
 #include "replay/agent/connection/agent_diagnostics.h"
 
-#include <climits>
-#include <csignal>
-#include <linux/futex.h>
 #include <poll.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -20,10 +15,6 @@ namespace {
 /// So long the window may take to fetch what is left of a recording whose launcher has gone or ends the job.
 constexpr int kServeMs = 2000;
 constexpr int kServeStepMs = 20;
-
-void wakeFutex(std::atomic<std::uint32_t>& word) {
-    ::syscall(SYS_futex, &word, FUTEX_WAKE, INT_MAX, nullptr, nullptr, 0);
-}
 
 } // namespace
 
@@ -60,12 +51,12 @@ void Session::readWindow() {
             m_mapping.appendOrder(frame.body);
             break;
         case Channel::Pull: {
-            const Fields pull = decodeFields(frame.body);
+            const auto pull = wire::decode<messages::Pull>(frame.body).value_or(messages::Pull());
             if (m_mapping.guard().header().dictionaryLength.load(std::memory_order_relaxed) != m_modulesLength) {
                 sendModules(); // calls from code that may have been loaded since
             }
-            const bool ofThisProcess = numberField(pull, "former", 0) == m_formerCount;
-            for (std::uint64_t have = ofThisProcess ? unsignedField(pull, "values", 0) : 0; !withheld;) {
+            const bool ofThisProcess = pull.formerProcesses == m_formerCount;
+            for (std::uint64_t have = ofThisProcess ? pull.values : 0; !withheld;) {
                 const std::string part = m_mapping.noted(have);
                 if (part.empty()) {
                     break;
@@ -105,56 +96,6 @@ void Session::obeyWithoutGdb(std::string_view data) {
     }
 }
 
-/// These commands also work without a data log.
-void Session::obeySaver(const Command& command) {
-    if (command.is<commands::SendModules>()) {
-        const pid_t process = !m_rankEnded ? rankPid() : m_rewind ? m_rewind->anyCheckpoint() : 0;
-        const std::string modules = process > 0 ? m_modules.read(process) : std::string();
-        tellModules(modules.empty() ? m_modulesTold : modules);
-    } else if (const auto blocks = command.as<commands::SendBlocks>()) {
-        trace::CopiedBlocks copied = m_mapping.blocksFrom(blocks->from);
-        const TracePiece piece{copied.from, std::move(copied.blocks), std::move(copied.start)};
-        m_window.send(Channel::Data, encodeData({DataHeader::Kind::Blocks, 0}, wire::encode(piece)));
-    }
-}
-
-void Session::obey(const Command& command) {
-    trace::MappingHeader& header = m_mapping.header();
-    if (command.is<commands::OpenGate>()) {
-        m_tracer.watchStopFunction(m_mapping.guard().header().stopFunction.load());
-        header.gateOpen.store(1, std::memory_order_release);
-        wakeFutex(header.gateOpen);
-    } else if (const auto threshold = command.as<commands::SetThreshold>()) {
-        header.threshold.store(threshold->event, std::memory_order_release);
-    } else if (command.is<commands::LeaveOrder>()) {
-        header.orderLeft.store(1, std::memory_order_release);
-    } else if (command.is<commands::PublishOrder>()) {
-        m_mapping.publishOrder();
-    } else if (command.is<commands::Release>()) {
-        header.release.store(1, std::memory_order_release);
-        wakeFutex(header.release);
-    } else if (command.is<commands::Stop>()) {
-        const pid_t caller = m_mapping.guard().header().callerTid.load(std::memory_order_relaxed);
-        if (m_tracer.process() != 0) {
-            m_tracer.pause(caller);
-        } else if (!m_rankEnded && (caller <= 0 || ::syscall(SYS_tgkill, rankPid(), caller, SIGSTOP) != 0)) {
-            ::kill(rankPid(), SIGSTOP);
-        }
-    } else if (command.is<commands::Kill>()) {
-        killAll();
-    } else if (const auto check = command.as<commands::CheckStuckGdb>()) {
-        m_stuckGdb.check(m_gdb.pid, rankPid(), check->isFirst);
-    } else if (const auto restart = command.as<commands::RestartGdb>()) {
-        restartGdb(restart->resumesRank);
-    } else if (command.is<commands::Finish>()) {
-        m_finish = true;
-    } else if (command.is<commands::Retire>()) {
-        m_retireAsked = true;
-    } else if (command.is<commands::Poll>()) {
-        m_lastState.clear();
-    }
-}
-
 /// Where the rank's code is, as far as that is known, and where its mapping is, for the case that the agent is killed.
 void Session::tellModules(const std::string& modules) {
     struct stat info {};
@@ -162,10 +103,8 @@ void Session::tellModules(const std::string& modules) {
     if (::stat(map.c_str(), &info) != 0) {
         info = {};
     }
-    m_window.send(Channel::Modules, Fields{{"modules", modules},
-                                           {"map", map},
-                                           {"device", std::to_string(info.st_dev)},
-                                           {"inode", std::to_string(info.st_ino)}});
+    const messages::Modules message{.modules = modules, .mapPath = map, .device = info.st_dev, .inode = info.st_ino};
+    m_window.send(Channel::Modules, wire::encode(message));
 }
 
 /// The rank has been ended with its launcher; what it has recorded is still wanted.

@@ -49,13 +49,6 @@ class FrameReader {
     std::string m_error;
 };
 
-/// A number of a field: `fallback` when the field is missing or no number that fits.
-[[nodiscard]] std::int64_t numberField(const Fields& fields, std::string_view name, std::int64_t fallback);
-[[nodiscard]] std::uint64_t unsignedField(const Fields& fields, std::string_view name,
-                                          std::uint64_t fallback);
-/// A text field, empty when missing.
-[[nodiscard]] std::string textField(const Fields& fields, std::string_view name);
-
 /// True when both are equal; the time taken depends on the lengths alone.
 [[nodiscard]] bool equalConstantTime(std::string_view left, std::string_view right);
 

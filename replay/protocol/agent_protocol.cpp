@@ -3,73 +3,12 @@
 #include "replay/protocol/agent_frames.h"
 
 #include <bit>
-#include <charconv>
 #include <cstring>
 
 namespace stopline::agent {
 
 static_assert(std::endian::native == std::endian::little, "frames are little-endian and copied as they are");
 static_assert(sizeof(TraceHeader) == 88);
-
-namespace {
-
-template <typename Number>
-Number parseField(const Fields& fields, std::string_view name, Number fallback) {
-    const auto found = fields.find(name);
-    if (found == fields.end()) {
-        return fallback;
-    }
-    const std::string& text = found->second;
-    Number value{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc{} && end == text.data() + text.size() ? value : fallback;
-}
-
-} // namespace
-
-std::string encodeFields(const Fields& fields) {
-    std::string out;
-    for (const auto& [name, value] : fields) {
-        out += name;
-        out += ' ';
-        for (const char c : value) {
-            if (c == '\n') {
-                out += "\\n";
-            } else if (c == '\\') {
-                out += "\\\\";
-            } else {
-                out += c;
-            }
-        }
-        out += '\n';
-    }
-    return out;
-}
-
-Fields decodeFields(std::string_view bytes) {
-    Fields fields;
-    while (!bytes.empty()) {
-        const std::size_t end = bytes.find('\n');
-        const std::string_view line = bytes.substr(0, end);
-        bytes.remove_prefix(end == std::string_view::npos ? bytes.size() : end + 1);
-        const std::size_t space = line.find(' ');
-        if (space == 0 || space == std::string_view::npos) {
-            continue;
-        }
-        std::string value;
-        value.reserve(line.size() - space);
-        for (std::size_t i = space + 1; i < line.size(); ++i) {
-            if (line[i] == '\\' && i + 1 < line.size()) {
-                ++i;
-                value += line[i] == 'n' ? '\n' : line[i];
-            } else {
-                value += line[i];
-            }
-        }
-        fields.insert_or_assign(std::string(line.substr(0, space)), std::move(value));
-    }
-    return fields;
-}
 
 std::string encodeFrameHeader(Channel channel, const FrameAddress& address, std::uint32_t length) {
     FrameHeader header{};
@@ -130,19 +69,6 @@ bool FrameReader::next(Frame& frame) {
     frame.body.assign(m_buffer, m_used + sizeof header, header.length);
     m_used += sizeof header + header.length;
     return true;
-}
-
-std::int64_t numberField(const Fields& fields, std::string_view name, std::int64_t fallback) {
-    return parseField(fields, name, fallback);
-}
-
-std::uint64_t unsignedField(const Fields& fields, std::string_view name, std::uint64_t fallback) {
-    return parseField(fields, name, fallback);
-}
-
-std::string textField(const Fields& fields, std::string_view name) {
-    const auto found = fields.find(name);
-    return found == fields.end() ? std::string() : found->second;
 }
 
 bool equalConstantTime(std::string_view left, std::string_view right) {

@@ -5,14 +5,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 
 namespace stopline::agent {
 
 inline constexpr std::uint16_t kFrameMagic = 0x4c53; // "SL"
-inline constexpr std::uint8_t kProtocolVersion = 5;
+inline constexpr std::uint8_t kProtocolVersion = 6;
 inline constexpr std::uint32_t kMaxFrameBytes = 64u << 20;
 
 /// Environment of the agent; removed from the rank's.
@@ -25,30 +24,26 @@ inline constexpr char kAddressSeparator = '+';
 inline constexpr const char* kUnreachableText = " cannot reach Stopline at ";
 
 enum class Channel : std::uint8_t {
-    Hello = 1,   ///< agent: fields version, token, rank, size, local, host, pid, program, directory, spawned
-                 ///< (first two words of trace::kSpawnedVariable; empty: of the first job), boot
-                 ///< (id of the kernel's start), clock (CLOCK_MONOTONIC, ns)
-    Config = 2,  ///< window: fields, see below
+    Hello = 1,   ///< agent: messages::Hello
+    Config = 2,  ///< window: messages::Config
     Mi = 3,      ///< both ways: bytes of GDB/MI as they are
     Output = 4,  ///< agent: one byte stream (1 or 2), then bytes the rank wrote
-    State = 5,   ///< agent: fields, whenever something changes, see below
+    State = 5,   ///< agent: messages::State
     Command = 6, ///< window: a Command of commands.h
-    Pull = 7,    ///< window: fields id, dictionary, comms, stops, blocks, values: lengths it already has
+    Pull = 7,    ///< window: messages::Pull
     Trace = 8,   ///< agent: TraceHeader, then the bytes; answers Pull in order
-    Fault = 9,   ///< agent: fields code, text, remedy: something the user must know
-    Modules = 10, ///< agent: fields modules (see agent_modules.h; empty unless told to record), map (path of the mapping
-                  ///< while the agent lives), device and inode (of its file), whenever they have changed
+    Fault = 9,   ///< agent: FaultText
+    Modules = 10, ///< agent: messages::Modules
     Values = 12,  ///< both ways: part of a log of times and random bytes (tracelib/values.h), each behind the one before it.
                   ///< Window, before Config: what the rank is given. Agent, before Trace: what it has noted beyond `values` of Pull
     Order = 11,   ///< window, before Config or the command wholeorder: part of the order log that the rank is to follow (tracelib/order.h)
-    Rewind = 13,  ///< both ways: fields, see rewind_protocol.h
+    Rewind = 13,  ///< window: a Command. Agent: messages::LogState
     Past = 14,    ///< both ways: a frame of a past process
     Data = 15,    ///< both ways: DataHeader, then bytes
-    Log = 16,     ///< agent, if the Config has log 1: diagnostics::encodeLogLine()
+    Log = 16,     ///< agent, if the Config asks for it: diagnostics::encodeLogLine()
 };
 
-/// Over TLS and before Hello, the window answers an empty frame of this channel with the field clock. Hello then has the
-/// field offset.
+/// Over TLS and before Hello, the window answers an empty frame of this channel with a messages::Clock.
 inline constexpr Channel kClockChannel = Channel::State;
 
 struct FrameHeader {
@@ -73,28 +68,5 @@ struct TraceHeader {
     std::uint64_t blocksFrom, blocksBytes;
     std::uint64_t startBytes; ///< of trace::packStart(); not 0: the blocks that the window has go on only behind a gap
 };
-
-/// Config fields: gate (Gate as number), threshold, incarnation, library (directory of
-/// libstopline-mpi-<MPI>.so, from which the agent chooses by what the program links), gdb (program), mapdir
-/// (empty: memory), randomize (0: address layout fixed), tolerance (ns, empty: default), jitter (seed of
-/// delays before calls, 0: none), races (1: to be found while the rank runs), noted (trace::AlsoNoted bits), keep (bytes of compressed events that a rank keeps, 0: default), record (1: no gdb,
-/// output and
-/// signals go past the agent, and a rank that has ended is kept until `finish`), files (files::Settings; empty: no
-/// file protection), remote (1: the agent is not on the debugger's host).
-///
-/// State fields: pid (of the rank, 0 none yet), state (RankState), event, inside, poll, hold, reason
-/// (StopReason), code, gate (1 while waiting at it), stopfunction, librarybase, mpi (1 linked), world, size,
-/// alive (0 dead), exit (wait status, once dead; -1 where the system does not tell), gdb (pid, 0 dead),
-/// recordingoff, build, withjob (once dead: 1 where it lived until the launcher had its agent end), retired (1 when the
-/// command retire is done: the output and the files are complete, and the agent stays for the checkpoints).
-///
-/// Commands: opengate; threshold (value); release; leaveorder (the rank follows its log no further); stop (SIGSTOP to the rank's caller thread); kill (rank and
-/// gdb); finish (the window has seen the end: exit with the rank's code); poll (send State now); stdin is
-/// mpirun's business. wholeorder: the Order frames since Config are the log that replaces a partial one.
-
-/// Lines of "name value\n"; values may hold anything but newline (escaped as \n, backslash as \\).
-using Fields = std::map<std::string, std::string, std::less<>>;
-[[nodiscard]] std::string encodeFields(const Fields& fields);
-[[nodiscard]] Fields decodeFields(std::string_view bytes);
 
 } // namespace stopline::agent

@@ -12,10 +12,10 @@ class Box {
     Box() = default;
 
     template <typename T>
-    [[nodiscard]] static Box of(T value) {
+    [[nodiscard]] static Box of(const T& value) {
         Box box;
         box.m_type = nameOf<T>();
-        put(box.m_bytes, value);
+        box.m_bytes = encode(value);
         return box;
     }
     /// Nothing if it is empty or has another type.

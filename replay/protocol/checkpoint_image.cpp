@@ -1,7 +1,7 @@
 #include "replay/protocol/checkpoint_image.h"
 
 #include "gdbmi/base/processor/restoration.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <algorithm>
 #include <csignal>
@@ -98,18 +98,24 @@ std::uint64_t CheckpointImage::dataBytes() const {
     return bytes;
 }
 
+/// The frozen reader of versions 1 to 5. Each version has appended fields, which are zero in the earlier
+/// ones.
+static std::optional<CheckpointImage> readReleasedImage(std::string_view bytes, std::uint64_t version) {
+    const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 3U : 0U);
+    const std::string absent = std::string(laterFields * sizeof version, '\0') +
+                               (version < 5 ? positional::encode(FinalState()) : "");
+    return positional::decode<CheckpointImage>(std::string(bytes) + absent);
+}
+
 std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& problem) {
     std::uint64_t version = 0;
     if (std::string_view start = bytes;
-        wire::take(start, version) && (version == 0 || version > kImageVersion)) {
+        positional::take(start, version) && (version == 0 || version > kImageVersion)) {
         problem = "has version " + std::to_string(version) + ", and this Stopline reads versions 1 to " +
                   std::to_string(kImageVersion);
         return std::nullopt;
     }
-    const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 3U : 0U);
-    const std::string absent =
-        std::string(laterFields * sizeof version, '\0') + (version < 5 ? wire::encode(FinalState()) : "");
-    std::optional<CheckpointImage> image = wire::decode<CheckpointImage>(std::string(bytes) + absent);
+    std::optional<CheckpointImage> image = readReleasedImage(bytes, version);
     const auto isNegative = [](const ImageDescriptor& one) { return one.number < 0; };
     if (!image || !hasSoundMemory(*image) || !hasSoundLog(*image) || !hasSoundCarriedFiles(*image) ||
         !hasSoundFinalState(*image) || std::ranges::any_of(image->process.descriptors, isNegative) ||

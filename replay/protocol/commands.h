@@ -7,22 +7,30 @@
 
 namespace stopline::agent {
 
-/// Carries one command of any type. Each type has a `kName`, and fields() unless it is empty.
+namespace detail {
+
+/// Only its type is used, which is that of the parameter of a lambda.
+template <typename Handler, typename Parameter>
+std::remove_cvref_t<Parameter> parameterOf(void (Handler::*)(Parameter) const);
+
+} // namespace detail
+
+/// A plain value that carries one command of any type. Each type has a unique `kName`, and fields() unless it
+/// is empty.
 class Command {
   public:
-    static constexpr const char* kArguments = "arguments"; ///< a field of the frame
-
+    /// It has no type, and no table has a handler for it.
+    Command() = default;
     template <typename Type, typename = decltype(Type::kName)>
-    Command(const Type& command) : m_name(Type::kName) {
-        if constexpr (!std::is_empty_v<Type>) {
-            m_arguments = wire::encode(command);
-        }
-    }
+    Command(const Type& command) : m_name(Type::kName), m_arguments(wire::encode(command)) {}
 
     /// From the body of a frame. Another body gives a command of no type.
-    [[nodiscard]] static Command decode(std::string_view body);
-    [[nodiscard]] std::string encode() const;
+    [[nodiscard]] static Command decode(std::string_view body) {
+        return wire::decode<Command>(body).value_or(Command());
+    }
+    [[nodiscard]] std::string encode() const { return wire::encode(*this); }
 
+    [[nodiscard]] const std::string& name() const { return m_name; }
     template <typename Type>
     [[nodiscard]] bool is() const {
         return m_name == Type::kName;
@@ -32,12 +40,28 @@ class Command {
     [[nodiscard]] std::optional<Type> as() const {
         return is<Type>() ? wire::decode<Type>(m_arguments) : std::nullopt;
     }
+    /// The arguments are a service's table, with one lambda for each type of command. It calls the lambda
+    /// whose parameter has the carried type, and returns false if there is none.
+    template <typename... Handlers>
+    bool dispatch(const Handlers&... handlers) const {
+        return (offerTo(handlers) || ...);
+    }
 
   private:
-    Command() = default;
+    template <typename Handler>
+    bool offerTo(const Handler& handler) const {
+        const auto command = as<decltype(detail::parameterOf(&Handler::operator()))>();
+        if (command) {
+            handler(*command);
+        }
+        return command.has_value();
+    }
 
     std::string m_name;
     std::string m_arguments;
+
+  public:
+    auto fields() { return std::tie(m_name, m_arguments); }
 };
 
 namespace commands {
@@ -156,7 +180,7 @@ struct CancelRegenerations {
     static constexpr std::string_view kName = "cancel";
 };
 
-/// For a past process whose Config has defer 1.
+/// For a past process whose PastConfig defers gdb.
 struct StartGdb {
     static constexpr std::string_view kName = "gdb";
 };

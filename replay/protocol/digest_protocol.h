@@ -1,5 +1,6 @@
 // Hashes of a rank's memory at MPI_Finalize. A recording with data stores them, and `stopline verify`
-// compares them with those of the rank when it runs alone. The encoding of wire.h is part of the file format.
+// compares them with those of the rank when it runs alone. The encoding of positional.h is part of the file
+// format.
 #pragma once
 
 #include "replay/protocol/verify_protocol.h"

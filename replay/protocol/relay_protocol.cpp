@@ -1,11 +1,20 @@
 #include "replay/protocol/relay_protocol.h"
 
 #include "replay/protocol/rewind_protocol.h"
+#include "replay/protocol/wire.h"
 
 #include <tuple>
 #include <utility>
 
 namespace stopline::agent {
+
+RelayControl RelayControl::decode(std::string_view body) {
+    return wire::decode<RelayControl>(body).value_or(RelayControl());
+}
+
+std::string RelayControl::encode() const {
+    return wire::encode(*this);
+}
 
 void FrameMerger::add(std::uint32_t agent, Channel channel, std::string_view body) {
     constexpr std::size_t kLongestCompared = 64 << 10;
@@ -72,18 +81,21 @@ bool ResendLog::confirm(std::uint64_t position) {
 
 std::string ResendLog::take(const Frame& frame) {
     constexpr std::uint64_t kConfirmEveryBytes = 16 << 10;
-    const bool controls = frame.channel() == kRelayChannel;
-    if (controls) {
+    bool isDue = false;
+    if (frame.channel() == kRelayChannel) {
+        const RelayControl control = RelayControl::decode(frame.body);
         // A wrong position only leaves frames in the log.
-        std::ignore = confirm(unsignedField(decodeFields(frame.body), "received", m_confirmed));
+        std::ignore = confirm(control.received.value_or(m_confirmed));
+        isDue = control.asks;
     } else {
         m_received += sizeof(FrameHeader) + frame.body.size();
+        isDue = m_received - m_reported >= kConfirmEveryBytes;
     }
-    if (controls ? frame.body != kRelayAsk : m_received - m_reported < kConfirmEveryBytes) {
+    if (!isDue) {
         return {};
     }
     m_reported = m_received;
-    return encodeFields({{"received", std::to_string(m_received)}});
+    return RelayControl{.received = m_received}.encode();
 }
 
 } // namespace stopline::agent

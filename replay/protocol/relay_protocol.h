@@ -1,27 +1,45 @@
 // The connection of a host's relay, which carries the frames of all its agents. See
 // resources/docs/internals/processes.md.
 //
-// The relay's Hello has the field relay. After it, frames come in pairs in both directions: a list of agents,
+// After the relay's Hello, frames come in pairs in both directions: a list of agents,
 // as 32-bit numbers, and then the frame that each of them sends or gets. The relay chooses the numbers.
 #pragma once
 
 #include "replay/protocol/agent_frames.h"
 
 #include <deque>
+#include <optional>
+#include <tuple>
 #include <unordered_map>
 #include <vector>
 
 namespace stopline::agent {
 
-/// After an agent's Hello, this channel controls its relayed connection. A frame has one of the fields offset
-/// (the relay's greeting, as in Hello), received (see ResendLog), ask (for that field) and end.
-/// An agent whose relay has gone without `end` connects directly. Its Hello then has the fields received and
-/// resent (the position of the frames that follow).
-/// Direct TLS connections use the channel too. A recording agent that has lost its connection sends a Hello
-/// with the field resume (its received), and waits for the answer received or end.
+/// After an agent's Hello, this channel controls its relayed or TLS connection. An agent whose relay has gone
+/// without relayEnd() connects directly. A recording agent that has lost its connection sends a new Hello,
+/// and waits for the debugger's position or for relayEnd().
 inline constexpr Channel kRelayChannel = Channel::Hello;
-inline constexpr std::string_view kRelayAsk = "ask 1\n";
-inline constexpr std::string_view kRelayEnd = "end 1\n";
+
+/// The body of a frame on kRelayChannel. Its first field is a number, and that of messages::Hello is a text,
+/// so neither decodes as the other.
+struct RelayControl {
+    bool asks = false; ///< The other end is to answer with `received`.
+    bool ends = false;
+    std::optional<std::uint64_t> received = {};     ///< See ResendLog.
+    std::optional<std::int64_t> clockOffsetNs = {}; ///< A relay greets its agents with it, for their Hello.
+    auto fields() { return std::tie(asks, ends, received, clockOffsetNs); }
+
+    /// Another body gives one that says nothing.
+    [[nodiscard]] static RelayControl decode(std::string_view body);
+    [[nodiscard]] std::string encode() const;
+};
+
+[[nodiscard]] inline std::string relayAsk() {
+    return RelayControl{.asks = true}.encode();
+}
+[[nodiscard]] inline std::string relayEnd() {
+    return RelayControl{.ends = true}.encode();
+}
 
 /// Collects frames for the connection, and keeps equal ones once. Each agent's frames stay in order.
 class FrameMerger {
@@ -79,7 +97,7 @@ class ResendLog {
 };
 
 [[nodiscard]] inline bool isRelayEnd(const Frame& frame) {
-    return frame.channel() == kRelayChannel && frame.body == kRelayEnd;
+    return frame.channel() == kRelayChannel && RelayControl::decode(frame.body).ends;
 }
 
 } // namespace stopline::agent

@@ -1,21 +1,9 @@
 // The part of the agent protocol that concerns data logs, checkpoints and past processes.
 //
-// Config fields: data (DataUse), interval (ns), every (events), memory and disk (bytes per host, 0: default),
-// logdir, and for DataUse::Alone: calls, stream0 and stream1 (paths), ignoresends. For DataUse::Recent: last
-// (ns). For DataUse::Restored: images (the path of a RestorePlan), neighbours (restored ranks of the host).
+// Channel::Rewind brings the commands of commands.h, flight_protocol.h and history_protocol.h.
 //
-// Channel::Rewind brings the commands of commands.h, flight_protocol.h and history_protocol.h. On it, the
-// agent sends: limit and refusal (trace::DataLimit), error (errno), logdir, logbytes, memory and disk (its
-// budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
-// (trace::PastEnd) and why.
-//
-// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field history.
-//
-// Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
-// the fields event, stop and defer (1: no gdb until commands::StartGdb comes on its Channel::Rewind). Its
-// State has these further fields: way (PastWay), ended, why, missing, origin and untouched (see
-// trace::VerifyControl), and for a process that may differ from the live run since (an event) and differs
-// (the cause).
+// Channel::Past carries whole frames for one past process, whose number is their incarnation. The first of
+// them is a messages::PastConfig.
 #pragma once
 
 #include <cstdint>
@@ -65,7 +53,7 @@ struct DataHeader {
         ImageData, ///< bytes of the data at position `value`
         ImageEnd,  ///< the CheckpointImage
         NoImage,   ///< why it has failed; empty if there is no such checkpoint
-        // For a rank whose Config has defer 1.
+        // For a rank whose Config defers gdb.
         Tracer, ///< both ways: see tracer_protocol.h
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h

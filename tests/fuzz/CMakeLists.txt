@@ -32,6 +32,7 @@ fuzz_target(requests stopline_mcp)
 fuzz_target(source stopline_scanner)
 fuzz_target(step stopline_host)
 fuzz_target(trace stopline_timeline)
+fuzz_target(wire stopline_protocol)
 
 # The build with libFuzzer uses another compiler, so it can break on its own.
 add_test(NAME fuzz.with_libfuzzer COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run 2)

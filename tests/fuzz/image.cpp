@@ -1,5 +1,5 @@
 #include "replay/protocol/checkpoint_image.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -24,7 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     auto current = *image;
     current.version = agent::kImageVersion; // only that one can be written
     if (!std::ranges::all_of(image->runs, isMapped) || image->dataBytes() >> 62 != 0 ||
-        !agent::decodeImage(wire::encode(current), problem)) {
+        !agent::decodeImage(positional::encode(current), problem)) {
         std::abort();
     }
     return 0;

@@ -1,6 +1,7 @@
 #include "replay/protocol/relay_protocol.h"
 
 #include <cstdlib>
+#include <map>
 
 namespace {
 

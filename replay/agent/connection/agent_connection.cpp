@@ -115,8 +115,7 @@ void Connection::outliveRelay(Redial redial) {
 }
 
 void Connection::bypassRelay() {
-    const auto direct = std::exchange(m_redial, nullptr)(
-        {{"received", std::to_string(m_log->received())}, {"resent", std::to_string(m_log->confirmed())}});
+    const auto direct = std::exchange(m_redial, nullptr)(m_log->received(), m_log->confirmed());
     if (direct) {
         adoptSocket(*direct);
     }
@@ -142,7 +141,7 @@ void Connection::expectResumption() {
 bool Connection::resume(Connection& fresh) {
     Frame answer;
     if (!m_log || !fresh.next(answer) ||
-        !m_log->confirm(unsignedField(decodeFields(answer.body), "received", UINT64_MAX))) {
+        !m_log->confirm(RelayControl::decode(answer.body).received.value_or(UINT64_MAX))) {
         abandon();
         return false;
     }
@@ -195,7 +194,7 @@ void Connection::flush() {
 void Connection::flushFor(int milliseconds) {
     const std::int64_t end = monotonicNs() + std::int64_t{milliseconds} * 1'000'000;
     const auto unconfirmed = [this] { return m_log && !m_log->unconfirmed().empty(); };
-    unconfirmed() ? send(kRelayChannel, kRelayAsk) : flush();
+    unconfirmed() ? send(kRelayChannel, relayAsk()) : flush();
     while (m_open && (!m_queue.empty() || unconfirmed())) {
         const std::int64_t left = (end - monotonicNs()) / 1'000'000;
         pollfd wait{m_fd, static_cast<short>((m_log ? POLLIN : 0) | (m_queue.empty() ? 0 : POLLOUT)), 0};

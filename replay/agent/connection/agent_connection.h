@@ -3,6 +3,8 @@
 
 #include "replay/protocol/relay_protocol.h"
 #include "replay/protocol/tls_channel.h"
+#include "replay/protocol/fault_text.h"
+#include "replay/protocol/messages.h"
 
 #include <deque>
 #include <functional>
@@ -23,8 +25,8 @@ class Connection {
     Connection& operator=(const Connection&) = delete;
 
     void setAddress(const FrameAddress& address) { m_address = address; }
-    /// Returns a direct connection whose Hello has these further fields, or null.
-    using Redial = std::function<std::unique_ptr<Connection>(const Fields&)>;
+    /// Returns a direct connection whose Hello has these positions, or null.
+    using Redial = std::function<std::unique_ptr<Connection>(std::uint64_t received, std::uint64_t resentFrom)>;
     /// The peer is a relay. If it dies, receive() goes on with another connection, and no frame is lost.
     void outliveRelay(Redial redial);
     /// Keeps each frame until the window has confirmed it. Call it before Hello.
@@ -43,7 +45,7 @@ class Connection {
 
     /// Queues a frame and sends what the socket takes at once.
     void send(Channel channel, std::string_view body);
-    void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
+    void send(const FaultText& fault) { send(Channel::Fault, wire::encode(fault)); }
     void sendEncoded(std::string frames);
     void flush(); ///< sends what the socket takes without waiting
     /// Waits until everything is sent, the connection ends or the time is over. If frames are kept, it waits for the

@@ -8,45 +8,79 @@ namespace stopline::agent {
 
 namespace {
 
-/// Null for a channel that is not logged.
-const char* loggedNameOf(Channel channel) {
-    switch (channel) {
-    case Channel::Config:
-        return "config";
-    case Channel::Command:
-        return "command";
-    case Channel::Rewind:
-        return "rewind";
-    case Channel::State:
-        return "state";
-    case Channel::Fault:
-        return "fault";
-    default:
-        return nullptr;
-    }
+using diagnostics::joinText;
+
+/// It leaves out the settings of a long history, which have a secret key.
+std::string textOf(const messages::Config& config) {
+    return joinText("config gate=", config.gate, " threshold=", config.threshold,
+                    " incarnation=", config.incarnation, " library=", config.libraryDirectory,
+                    " gdb=", config.gdb, " outage=", config.outageSeconds, " mapdir=", config.mapDirectory,
+                    " keep=", config.keepBytes, " randomize=", config.randomizesAddresses,
+                    " noted=", config.alsoNoted, " files=", config.files, " remote=", config.isRemote,
+                    " jitter=", config.jitter, " defer=", config.defersGdb, " races=", config.findsRaces,
+                    " record=", config.records, " data=", config.data.use,
+                    " interval=", config.data.intervalNs, " every=", config.data.everyEvents,
+                    " memory=", config.data.memoryBytes, " disk=", config.data.diskBytes,
+                    " logdir=", config.data.directory, " last=", config.data.lastNs,
+                    " nan=", config.data.holdsAtNan, " images=", config.data.images);
 }
 
-/// Only those of the small commands, which are numbers. A request to save a rank has a secret key.
-std::string textOfArguments(std::string_view encoded) {
-    constexpr std::size_t kMostBytes = 4 * sizeof(std::uint64_t);
-    std::string text;
-    if (encoded.size() <= kMostBytes) {
-        for (std::uint64_t number = 0; wire::take(encoded, number);) {
-            text += ' ' + std::to_string(number);
-        }
+std::string textOf(const messages::State& state) {
+    return joinText("state pid=", state.pid, " state=", state.state, " event=", state.progress.event,
+                    " inside=", state.progress.insideCall, " poll=", state.progress.pollOpen,
+                    " calls=", state.progress.loggedCalls, " incall=", state.progress.inLoggedCall,
+                    " hold=", state.inHold, " reason=", state.reason, " code=", state.code,
+                    " gate=", state.atGate, " mpi=", state.mpiLinked, " world=", state.worldRank,
+                    " size=", state.worldSize, " alive=", state.alive, " exit=", state.waitStatus,
+                    " withjob=", state.endedWithJob, " retired=", state.retired, " gdb=", state.gdbPid,
+                    " gdbloss=", state.gdbLoss, " gdboutdated=", state.gdbOutdated,
+                    " provisional=", state.provisional, " former=", state.formerProcesses,
+                    " background=", state.background, " recordingoff=", state.recordingOff);
+}
+
+std::string textOf(const messages::LogState& log) {
+    return joinText("rewind limit=", log.limit, " refusal=", log.refusal, " error=", log.diskError,
+                    " logdir=", log.directory, " logbytes=", log.logBytes, " memory=", log.memoryBudget,
+                    " disk=", log.diskBudget, " replays=", log.replayBytes, " hazard=", log.forkHazard,
+                    " shadowfailure=", log.shadowFailure, " ended=", log.alone.ended, " why=", log.alone.why,
+                    " since=", log.alone.differsSince, " differs=", log.alone.difference);
+}
+
+std::string textOf(const FaultText& fault) {
+    return joinText("fault code=", fault.code, " text=", fault.text, " remedy=", fault.remedy);
+}
+
+/// Arguments are logged only where they are listed here. A request to save a rank has a secret key.
+std::string textOf(const Command& command) {
+    using namespace commands;
+    std::string arguments;
+    command.dispatch(
+        [&](SetThreshold threshold) { arguments = joinText(" ", threshold.event); },
+        [&](MarkStop stop) { arguments = joinText(" ", stop.number, " ", stop.worker); },
+        [&](HoldAtCall hold) { arguments = joinText(" ", hold.call); },
+        [&](PlanShadow shadow) { arguments = joinText(" ", shadow.event, " ", shadow.onlyForLongGaps); },
+        [&](Regenerate sends) { arguments = joinText(" ", sends.from, " ", sends.to); });
+    return "command do=" + command.name() + arguments;
+}
+
+/// Returns false if the body has another type.
+template <typename Message>
+bool logAs(const char* direction, std::string_view body) {
+    const std::optional<Message> message = wire::decode<Message>(body);
+    if (message) {
+        STOPLINE_LOG(direction, " ", textOf(*message));
     }
-    return text;
+    return message.has_value();
 }
 
 } // namespace
 
-void connectDiagnostics(Connection& window, const Fields& config) {
+void connectDiagnostics(Connection& window, const messages::Config& config) {
     diagnostics::setAssertionHandler([&window](const std::string& text) {
-        window.send(Channel::Fault,
-                    Fields{{"code", "assertion"}, {"text", text}, {"remedy", "Please report this bug."}});
+        window.send(FaultText{.code = "assertion", .text = text, .remedy = "Please report this bug."});
         window.flushFor(2000);
     });
-    if (unsignedField(config, "log", 0) != 0) {
+    if (config.sendsLog) {
         diagnostics::setLogSink([&window](std::string_view source, std::string_view text) {
             window.send(Channel::Log, diagnostics::encodeLogLine(source, text));
         });
@@ -54,18 +88,27 @@ void connectDiagnostics(Connection& window, const Fields& config) {
 }
 
 void logFrame(const char* direction, Channel channel, std::string_view body) {
-    const char* name = loggedNameOf(channel);
-    if (diagnostics::logIsOn && name != nullptr) {
-        std::string text;
-        std::string arguments;
-        for (const auto& [field, value] : decodeFields(body)) {
-            if (field == Command::kArguments) {
-                arguments = textOfArguments(value);
-            } else if (field != "history") { // it has a secret key
-                text += diagnostics::joinText(" ", field, "=", value);
-            }
+    if (!diagnostics::logIsOn) {
+        return;
+    }
+    switch (channel) {
+    case Channel::Config:
+        logAs<messages::Config>(direction, body);
+        break;
+    case Channel::State:
+        logAs<messages::State>(direction, body);
+        break;
+    case Channel::Fault:
+        logAs<FaultText>(direction, body);
+        break;
+    case Channel::Command:
+    case Channel::Rewind:
+        if (!logAs<Command>(direction, body)) {
+            logAs<messages::LogState>(direction, body);
         }
-        STOPLINE_LOG(direction, " ", name, text, arguments);
+        break;
+    default:
+        break;
     }
 }
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstring>
 #include <fcntl.h>
+#include <map>
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -96,14 +97,18 @@ class HostRelay {
         }
     }
 
+    [[nodiscard]] bool showsSecret(std::string_view body) const {
+        const std::optional<messages::Hello> hello = wire::decode<messages::Hello>(body);
+        return hello && equalConstantTime(hello->token, m_setup.secret);
+    }
+
     /// False if the agent has gone, or is a stranger.
     bool serveAgent(std::uint32_t number, Agent& agent) {
         agent.connection->flush();
         const bool open = agent.connection->receive();
         for (Frame frame; agent.connection->next(frame);) {
             if (!std::exchange(agent.admitted, true) &&
-                (frame.channel() != Channel::Hello ||
-                 !equalConstantTime(textField(decodeFields(frame.body), "token"), m_setup.secret))) {
+                (frame.channel() != Channel::Hello || !showsSecret(frame.body))) {
                 return false;
             }
             const bool answersPeek = isPeekFrame(frame);
@@ -116,7 +121,7 @@ class HostRelay {
             m_merger.add(number, frame.channel(), frame.body);
         }
         if (!open && agent.admitted) {
-            m_merger.add(number, kRelayChannel, kRelayEnd);
+            m_merger.add(number, kRelayChannel, relayEnd());
             m_due = 0;
         }
         if (agent.dismissed && agent.connection->queued() == 0) {
@@ -131,10 +136,10 @@ class HostRelay {
         for (Frame frame; m_debugger.next(frame);) {
             m_answered = true;
             if (frame.channel() == Channel::Config && !std::exchange(m_configured, true)) {
-                m_records = numberField(decodeFields(frame.body), "record", 0) != 0;
-                if (const std::int64_t outage = numberField(decodeFields(frame.body), "outage", 0);
-                    outage > 0) {
-                    limitOutage(m_debugger.fd(), std::chrono::seconds(outage));
+                const auto config = wire::decode<messages::Config>(frame.body).value_or(messages::Config());
+                m_records = config.records;
+                if (config.outageSeconds > 0) {
+                    limitOutage(m_debugger.fd(), std::chrono::seconds(config.outageSeconds));
                 }
             }
             for (const std::uint32_t number : m_splitter.agentsOf(frame)) {
@@ -172,7 +177,7 @@ class HostRelay {
     void dismissAgents() {
         for (auto& [number, agent] : m_agents) {
             if (m_answered && !m_records) {
-                agent.connection->send(kRelayChannel, kRelayEnd);
+                agent.connection->send(kRelayChannel, relayEnd());
             }
         }
         std::erase_if(m_agents, [](const auto& agent) { return agent.second.connection->queued() == 0; });

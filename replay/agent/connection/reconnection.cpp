@@ -20,7 +20,7 @@ struct Reconnection::Attempt {
     Redialled result;
 };
 
-Reconnection::Reconnection(Connection& recorder, DebuggerAddress address, Fields hello,
+Reconnection::Reconnection(Connection& recorder, DebuggerAddress address, messages::Hello hello,
                            std::chrono::seconds patience)
     : m_recorder(recorder), m_address(std::move(address)), m_hello(std::move(hello)), m_patience(patience) {
     m_recorder.expectResumption();
@@ -55,8 +55,9 @@ Reconnection::State Reconnection::update() {
 }
 
 void Reconnection::startAttempt() {
-    Fields hello = m_hello;
-    hello["resume"] = std::to_string(m_recorder.receivedBytes());
+    messages::Hello hello = m_hello;
+    hello.resumes = true;
+    hello.received = m_recorder.receivedBytes();
     m_attempt = std::make_shared<Attempt>();
     try {
         std::thread([attempt = m_attempt, address = m_address, hello = std::move(hello)] {

@@ -19,7 +19,8 @@ class Reconnection {
     };
 
     /// `hello` has been sent on `recorder`. `patience` is the longest time in the state Interrupted.
-    Reconnection(Connection& recorder, DebuggerAddress address, Fields hello, std::chrono::seconds patience);
+    Reconnection(Connection& recorder, DebuggerAddress address, messages::Hello hello,
+                 std::chrono::seconds patience);
 
     /// Never blocks.
     State update();
@@ -34,7 +35,7 @@ class Reconnection {
 
     Connection& m_recorder;
     DebuggerAddress m_address;
-    Fields m_hello;
+    messages::Hello m_hello;
     std::chrono::seconds m_patience;
     State m_state = State::Connected;
     std::shared_ptr<Attempt> m_attempt; ///< shared with its thread

@@ -138,13 +138,13 @@ std::int64_t dialPatienceMs(int ranks) {
 }
 
 /// Call it before Hello. Empty without an answer.
-std::string measureClockOffset(Connection& debugger) {
+std::optional<std::int64_t> measureClockOffset(Connection& debugger) {
     // The error is at most half of the round trip, so the shortest of several counts.
     constexpr int kRounds = 16;
     constexpr std::int64_t kBudgetNs = 1'000'000'000;
     const std::int64_t start = monotonicNs();
     std::int64_t shortest = std::numeric_limits<std::int64_t>::max();
-    std::string offset;
+    std::optional<std::int64_t> offset;
     for (int round = 0; round < kRounds && monotonicNs() - start < kBudgetNs; ++round) {
         const std::int64_t sent = monotonicNs();
         debugger.send(kClockChannel, std::string_view());
@@ -157,7 +157,8 @@ std::string measureClockOffset(Connection& debugger) {
         }
         if (const std::int64_t trip = monotonicNs() - sent; trip < shortest) {
             shortest = trip;
-            offset = std::to_string(numberField(decodeFields(answer.body), "clock", 0) - (sent + trip / 2));
+            offset = wire::decode<messages::Clock>(answer.body).value_or(messages::Clock()).nowNs -
+                     (sent + trip / 2);
         }
     }
     return offset;
@@ -212,7 +213,7 @@ DebuggerRoute awaitRelay(std::unique_ptr<Connection> relay, std::int64_t deadlin
             return {};
         }
     }
-    return {std::move(relay), textField(decodeFields(greeting.body), "offset"), true};
+    return {std::move(relay), RelayControl::decode(greeting.body).clockOffsetNs, true};
 }
 
 } // namespace
@@ -235,7 +236,7 @@ std::unique_ptr<Connection> dialDebugger(const DebuggerAddress& debugger, std::i
     }
 }
 
-Redialled redialRecorder(const DebuggerAddress& recorder, const Fields& hello) {
+Redialled redialRecorder(const DebuggerAddress& recorder, const messages::Hello& hello) {
     std::string error;
     bool hopeful = false;
     std::unique_ptr<Connection> connection = dialOnce(recorder.addresses, recorder.secret, error, hopeful);
@@ -244,7 +245,7 @@ Redialled redialRecorder(const DebuggerAddress& recorder, const Fields& hello) {
         return {.connection = nullptr,
                 .refused = isLocal ? error.ends_with(std::strerror(ECONNREFUSED)) : !hopeful};
     }
-    connection->send(Channel::Hello, hello);
+    connection->send(Channel::Hello, wire::encode(hello));
     while (!connection->hasFrames()) {
         pollfd wait{connection->fd(), short(POLLIN | (connection->queued() > 0 ? POLLOUT : 0)), 0};
         if (!connection->open() || ::poll(&wait, 1, kHandshakeNs / 1'000'000) <= 0) {
@@ -273,11 +274,10 @@ DebuggerRoute reachDebugger(const DebuggerAddress& debugger, const std::string& 
             if (!shared) {
                 return {};
             }
-            const std::string greeting = encodeFields({{"offset", measureClockOffset(*shared)}});
-            shared->send(Channel::Hello, Fields{{"version", std::to_string(kProtocolVersion)},
-                                                {"token", debugger.secret},
-                                                {"relay", "1"},
-                                                {"host", host}});
+            const std::string greeting = RelayControl{.clockOffsetNs = measureClockOffset(*shared)}.encode();
+            const messages::Hello hello{
+                .token = debugger.secret, .version = kProtocolVersion, .host = host, .isRelay = true};
+            shared->send(Channel::Hello, wire::encode(hello));
             startRelay({std::move(listener), std::move(shared), debugger.secret, greeting});
         }
     }
@@ -289,7 +289,7 @@ DebuggerRoute reachDebugger(const DebuggerAddress& debugger, const std::string& 
     }
     DebuggerRoute route{dialDebugger(debugger, start, error)};
     if (route.connection && route.connection->authenticated()) {
-        route.clockOffset = measureClockOffset(*route.connection);
+        route.clockOffsetNs = measureClockOffset(*route.connection);
     }
     return route;
 }

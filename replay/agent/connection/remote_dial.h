@@ -20,7 +20,7 @@ struct DebuggerAddress {
 struct DebuggerRoute {
     std::unique_ptr<Connection> connection; ///< null after a failure
     /// Nanoseconds to add to this host's CLOCK_MONOTONIC to get the debugger's; empty if unknown.
-    std::string clockOffset = {};
+    std::optional<std::int64_t> clockOffsetNs = {};
     bool relayed = false;
 };
 
@@ -35,7 +35,7 @@ struct Redialled {
 };
 
 /// Tries each address once, sends `hello`, and waits for the answer. It may run in any thread.
-[[nodiscard]] Redialled redialRecorder(const DebuggerAddress& recorder, const Fields& hello);
+[[nodiscard]] Redialled redialRecorder(const DebuggerAddress& recorder, const messages::Hello& hello);
 
 /// In a job of several hosts, the agents of `host` share a relay, which the first of them starts. An agent
 /// that finds no usable relay, or has an empty `host`, connects directly.

@@ -7,7 +7,7 @@
 #include "replay/agent/images/image_writer.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/image_needs.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <fcntl.h>
 #include <map>
@@ -91,7 +91,7 @@ std::vector<std::string> writeExtractedImages(const ExtractedRank& rank) {
         });
         image = writer.image();
         restorePaths(paths, image);
-        descriptions.push_back(wire::encode(std::move(image)));
+        descriptions.push_back(positional::encode(std::move(image)));
     }
     return descriptions;
 }

@@ -5,7 +5,7 @@
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/agent_program.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <csignal>
 
@@ -173,7 +173,7 @@ void LogWriter::storeBlock() {
     if (m_packer && !m_packer->isEmpty()) {
         m_logBytes += m_settings.folder.append({.set = m_cut, .host = m_settings.host, .kind = FileKind::Log},
                                                RecordKind::LogBlock, m_settings.rank,
-                                               wire::encode(m_packer->takeBlock()), false);
+                                               positional::encode(m_packer->takeBlock()), false);
     }
     m_control.storedBytes = m_logBytes + m_accounts.storedBytes();
 }

@@ -23,7 +23,7 @@ RankAgent::RankAgent(const std::string& program, history::ReplayPlan plan)
     if (!input.valid() || !m_answer.valid()) {
         throw history::HistoryError::ofSystem("no agent can be started");
     }
-    history::appendWhole(input.get(), wire::encode(std::move(plan)), "the plan of a rank");
+    history::appendWhole(input.get(), wire::encode(plan), "the plan of a rank");
     ::lseek(input.get(), 0, SEEK_SET);
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);

@@ -290,7 +290,7 @@ int replayRankOfHistory() {
     } catch (const std::exception& error) {
         result.error = error.what();
     }
-    const std::string bytes = wire::encode(std::move(result));
+    const std::string bytes = wire::encode(result);
     return ::write(answer.get(), bytes.data(), bytes.size()) == std::ssize(bytes) ? 0 : 1;
 }
 

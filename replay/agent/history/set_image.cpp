@@ -6,7 +6,7 @@
 #include "replay/agent/images/checkpoint_description.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/agent_hold.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <fcntl.h>
 #include <sys/wait.h>
@@ -106,14 +106,14 @@ void SetImage::write(const Source& source) {
         return;
     }
     history::StoredSetImage stored{.pieces = writeData(settings, writer)};
-    stored.description = wire::encode(writer.image());
+    stored.description = positional::encode(writer.image());
     const history::SetFile states{
         .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
-    settings.folder.append(states, history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)),
-                           false);
+    settings.folder.append(states, history::RecordKind::Image, settings.rank,
+                           positional::encode(std::move(stored)), false);
     if (const std::optional<bool> hasRaised = floatFlagsOf(m_process.pid())) {
         settings.folder.append(states, history::RecordKind::FloatFlags, settings.rank,
-                               wire::encode(*hasRaised), false);
+                               positional::encode(*hasRaised), false);
     }
     // This comes last, because the rank compares the memory with its log right after it.
     const MemorySaver live({.process = rank});

@@ -1,7 +1,7 @@
 #include "replay/agent/history/shared_pieces.h"
 
 #include "replay/protocol/image_sum.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -40,7 +40,7 @@ SharedPieces::SharedPieces(const history::RankSettings& settings, std::uint64_t 
                         whileWaiting)) {
     const auto take = [this](history::RecordKind kind, std::int32_t, std::string_view payload) {
         const auto stored = kind == history::RecordKind::SharedPieces
-                                ? wire::decode<history::StoredSharedPieces>(payload)
+                                ? positional::decode<history::StoredSharedPieces>(payload)
                                 : std::nullopt;
         if (stored && stored->source == m_written.source) {
             for (const history::StoredSharedPieces::Piece& piece : stored->pieces) {
@@ -71,7 +71,7 @@ ImageRange SharedPieces::store(std::string_view bytes, const Append& append) {
 void SharedPieces::publish() {
     if (m_lock.valid()) {
         m_settings.folder.append(m_states, history::RecordKind::SharedPieces, m_settings.rank,
-                                 wire::encode(m_written), false);
+                                 positional::encode(m_written), false);
     }
     m_lock = {};
 }

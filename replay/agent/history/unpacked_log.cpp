@@ -5,7 +5,7 @@
 #include "replay/protocol/history/history_lookup.h"
 #include "replay/protocol/history/log_packer.h"
 #include "replay/protocol/history/mapped_file.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <set>
 
@@ -51,7 +51,8 @@ struct CutCounts {
             if (kind != history::RecordKind::Counts) {
                 return true;
             }
-            const auto counts = wire::decode<history::SentCounts>(payload).value_or(history::SentCounts());
+            const auto counts =
+                positional::decode<history::SentCounts>(payload).value_or(history::SentCounts());
             for (const history::ChannelCount& sent : counts) {
                 if (std::int32_t(sent.receiver) == plan.rank) {
                     toRank[sent.channel] = sent.count;
@@ -117,7 +118,8 @@ void UnpackedLog::unpack() {
         const std::uint64_t before = m_written.totalBytes();
         m_plan.folder.read(
             file, m_plan.rank, [&](history::RecordKind, std::int32_t, std::string_view payload) {
-                const auto block = wire::decode<history::LogBlock>(payload).value_or(history::LogBlock());
+                const auto block =
+                    positional::decode<history::LogBlock>(payload).value_or(history::LogBlock());
                 const bool followsLostEnd = m_written.totalBytes() == before && !missing.empty();
                 wantsMore = take(block, followsLostEnd ? missing : path);
                 return wantsMore;

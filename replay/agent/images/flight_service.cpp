@@ -46,25 +46,26 @@ FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::Data
 }
 
 void FlightService::obey(const Command& command) {
-    if (const auto kept = command.as<flight::KeepRequest>()) {
-        keep(*kept);
-    } else if (const auto save = command.as<flight::SaveRequest>()) {
-        try {
-            m_writer.reset();
-            m_writer = prepareImage(*save);
-            m_recorder.send(Channel::Data,
-                            encodeData({DataHeader::Kind::ImageSize, m_writer->image().dataBytes()}, {}));
-        } catch (const ImageError& error) {
-            m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::NoImage, 0}, error.what()));
-        }
-    } else if (const auto write = command.as<flight::WriteRequest>(); write && m_writer) {
-        m_writer->start(*write, m_recorder);
-        followWriter();
-    } else if (const auto unstop = command.as<flight::UnstopRequest>()) {
-        letRankGoOn(unstop->isForTimer);
-    } else if (const auto end = command.as<flight::ResumeRequest>()) {
-        resume(*end);
-    }
+    command.dispatch(
+        [&](const flight::KeepRequest& request) { keep(request); },
+        [&](const flight::SaveRequest& request) {
+            try {
+                m_writer.reset();
+                m_writer = prepareImage(request);
+                m_recorder.send(Channel::Data,
+                                encodeData({DataHeader::Kind::ImageSize, m_writer->image().dataBytes()}, {}));
+            } catch (const ImageError& error) {
+                m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::NoImage, 0}, error.what()));
+            }
+        },
+        [&](const flight::WriteRequest& request) {
+            if (m_writer) {
+                m_writer->start(request, m_recorder);
+                followWriter();
+            }
+        },
+        [&](const flight::UnstopRequest& request) { letRankGoOn(request.isForTimer); },
+        [&](const flight::ResumeRequest& request) { resume(request); });
 }
 
 void FlightService::letRankGoOn(bool isForTimer) {
@@ -232,7 +233,7 @@ void FlightService::keep(const flight::KeepRequest& request) {
     if (m_kept.empty() && m_control.assignments.count.load() != 0) {
         answer.whyNoCheckpoint = "it has taken no checkpoint since your assignment";
     }
-    m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::Kept, 0}, wire::encode(std::move(answer))));
+    m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::Kept, 0}, wire::encode(answer)));
 }
 
 void FlightService::stopRank(const flight::KeepRequest& request, flight::Kept& answer) {

@@ -474,10 +474,10 @@ class PlanRestorer {
 
 } // namespace
 
-RestoredRank restoreRank(const Fields& config, trace::DataControl& control, int controlDescriptor,
+RestoredRank restoreRank(const messages::Config& config, trace::DataControl& control, int controlDescriptor,
                          DataLogFiles& files, Mapping& mapping) {
     std::ostringstream text;
-    text << std::ifstream(textField(config, "images"), std::ios::binary).rdbuf();
+    text << std::ifstream(config.data.images, std::ios::binary).rdbuf();
     const RestorePlan plan = wire::decode<RestorePlan>(text.str()).value_or(RestorePlan());
     const FileDescriptor recording(::open(plan.recording.c_str(), O_RDONLY | O_CLOEXEC));
     if (!recording.valid() || plan.images.empty() || plan.images.size() > std::size(control.slots)) {
@@ -485,7 +485,7 @@ RestoredRank restoreRank(const Fields& config, trace::DataControl& control, int 
         none.fault = {"image", "cannot be restored, because the agent cannot read the recording", {}};
         return none;
     }
-    const ImagePlaces places{textField(config, "library"), plan.program};
+    const ImagePlaces places{config.libraryDirectory, plan.program};
     RankRestorer restorer(control, controlDescriptor, files, places, plan.folder);
     PlanRestorer images(restorer, mapping);
     images.begin(plan, recording.get(), places);

@@ -4,6 +4,7 @@
 #include "replay/agent/logs/data_log_files.h"
 #include "replay/protocol/flight_protocol.h"
 #include "replay/protocol/host/agent_mapping.h"
+#include "replay/protocol/messages.h"
 
 namespace stopline::agent {
 
@@ -17,7 +18,7 @@ struct RestoredRank {
 };
 
 /// The images become the rank's checkpoints, and their logs go into `files`.
-[[nodiscard]] RestoredRank restoreRank(const Fields& config, trace::DataControl& control,
+[[nodiscard]] RestoredRank restoreRank(const messages::Config& config, trace::DataControl& control,
                                        int controlDescriptor, DataLogFiles& files, Mapping& mapping);
 /// Makes the plan's one image the checkpoint of the first slot. The text of a fault follows "because".
 [[nodiscard]] std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan,

@@ -3,7 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/agent/images/image_error.h"
 #include "replay/protocol/image_sum.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <csignal>
 #include <fcntl.h>
@@ -192,7 +192,7 @@ std::string ImageWriter::result() {
         }
     }
     const std::string description =
-        encodeData({DataHeader::Kind::ImageEnd, m_image.checkpoint.event}, wire::encode(m_image));
+        encodeData({DataHeader::Kind::ImageEnd, m_image.checkpoint.event}, positional::encode(m_image));
     return description.size() <= kMaxFrameBytes ? description : failed("its memory is too fragmented");
 }
 

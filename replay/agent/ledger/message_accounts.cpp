@@ -1,7 +1,7 @@
 #include "replay/agent/ledger/message_accounts.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <algorithm>
 
@@ -76,9 +76,9 @@ void MessageAccounts::storeCounts() {
         totals.push_back({.receiver = receiver, .records = records});
     }
     if (!totals.empty()) {
-        store(FileKind::Counts, RecordKind::HandoverTotals, wire::encode(std::move(totals)));
+        store(FileKind::Counts, RecordKind::HandoverTotals, positional::encode(std::move(totals)));
     }
-    store(FileKind::Counts, RecordKind::Counts, wire::encode(m_ledger.sentCounts()));
+    store(FileKind::Counts, RecordKind::Counts, positional::encode(m_ledger.sentCounts()));
 }
 
 void MessageAccounts::store(FileKind file, RecordKind kind, const std::string& payload) {
@@ -92,12 +92,12 @@ void MessageAccounts::readCounts(OpenCut& open) const {
     const auto take = [&](RecordKind kind, std::int32_t rank, std::string_view payload) {
         if (kind == RecordKind::HandoverTotals) {
             for (const HandoverTotal& total :
-                 wire::decode<HandoverTotalList>(payload).value_or(HandoverTotalList())) {
+                 positional::decode<HandoverTotalList>(payload).value_or(HandoverTotalList())) {
                 open.handovers += total.receiver == own ? total.records : 0;
             }
             return true;
         }
-        for (const ChannelCount& sent : wire::decode<SentCounts>(payload).value_or(SentCounts())) {
+        for (const ChannelCount& sent : positional::decode<SentCounts>(payload).value_or(SentCounts())) {
             if (sent.receiver == own) {
                 open.sent[sent.channel] = sent.count;
             }
@@ -141,7 +141,7 @@ bool MessageAccounts::settle() {
     for (const auto& [channel, count] : open.sent) {
         m_owed[channel] = count;
     }
-    store(FileKind::States, RecordKind::Ledger, wire::encode(state));
+    store(FileKind::States, RecordKind::Ledger, positional::encode(state));
     m_open.reset();
     return true;
 }

@@ -11,11 +11,11 @@
 namespace stopline::agent {
 
 BudgetKeeper::BudgetKeeper(LoggedRank& rank, LogBudget& log, RankReplays& replays, RecorderService* recorder,
-                           const Fields& config)
+                           const messages::Config& config)
     : m_rank(rank), m_log(log), m_replays(replays), m_recorder(recorder),
-      m_budget(unsignedField(config, "memory", 0), rank.localRanks) {
+      m_budget(config.data.memoryBytes, rank.localRanks) {
     if (m_rank.use == DataUse::Recent) {
-        m_limits.recentNs = numberField(config, "last", 0);
+        m_limits.recentNs = config.data.lastNs;
     }
 }
 

@@ -17,7 +17,7 @@ class BudgetKeeper {
   public:
     /// `recorder` may be null.
     BudgetKeeper(LoggedRank& rank, LogBudget& log, RankReplays& replays, RecorderService* recorder,
-                 const Fields& config);
+                 const messages::Config& config);
 
     /// Sets the first budgets before the rank starts. A rank with a long history has none.
     void start();

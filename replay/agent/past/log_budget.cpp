@@ -8,10 +8,10 @@ namespace stopline::agent {
 
 namespace {
 
-std::string logDirectory(const Fields& config) {
+std::string logDirectory(const messages::Config& config) {
     const char* temporary = std::getenv("TMPDIR");
-    if (std::string chosen = textField(config, "logdir"); !chosen.empty()) {
-        return chosen;
+    if (!config.data.directory.empty()) {
+        return config.data.directory;
     }
     if (temporary != nullptr && ::access(temporary, W_OK) == 0) {
         return temporary;
@@ -21,8 +21,8 @@ std::string logDirectory(const Fields& config) {
 
 } // namespace
 
-LogBudget::LogBudget(LoggedRank& rank, const Fields& config)
-    : m_rank(rank), m_space(logDirectory(config), unsignedField(config, "disk", 0), rank.localRanks) {
+LogBudget::LogBudget(LoggedRank& rank, const messages::Config& config)
+    : m_rank(rank), m_space(logDirectory(config), config.data.diskBytes, rank.localRanks) {
     if (m_rank.use != DataUse::Alone) {
         m_rank.files.create(m_space.directory());
     }

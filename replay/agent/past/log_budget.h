@@ -11,7 +11,7 @@ namespace stopline::agent {
 /// owns it, and BudgetKeeper drives it. firstByte() never decreases.
 class LogBudget {
   public:
-    LogBudget(LoggedRank& rank, const Fields& config);
+    LogBudget(LoggedRank& rank, const messages::Config& config);
 
     /// One of these two is called before the rank starts. The log's buffers take a small part of
     /// `memoryBytes`.

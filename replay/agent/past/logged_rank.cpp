@@ -20,26 +20,24 @@ const std::uint64_t kJobKey = []() noexcept {
 } // namespace
 
 LoggedRank::LoggedRank(Connection& connection, Mapping& rankMapping, std::unique_ptr<Control> validBlock,
-                       const Fields& config)
-    : window(connection), mapping(rankMapping), block(std::move(validBlock)),
-      use(static_cast<DataUse>(unsignedField(config, "data", 0))),
-      localRanks(replaysStoredLog() ? std::max<std::uint64_t>(unsignedField(config, "neighbours", 1), 1)
+                       const messages::Config& config)
+    : window(connection), mapping(rankMapping), block(std::move(validBlock)), use(config.data.use),
+      localRanks(replaysStoredLog() ? std::max<std::uint64_t>(config.data.neighbours, 1)
                                     : static_cast<std::uint64_t>(launcherPlace().localSize)) {
     STOPLINE_ASSERT(block->valid() && use != DataUse::Off, "a logged rank has a data log");
     control.version = trace::kDataLogVersion;
     control.agent = ::getpid();
-    control.interval = unsignedField(config, "record", 0) != 0 && use != DataUse::Recent
-                           ? 0
-                           : numberField(config, "interval", 0);
+    control.interval = config.records && use != DataUse::Recent ? 0 : config.data.intervalNs;
     control.jobKey = kJobKey;
     control.room.commitIsLimited = process::CommitRoom::read().isLimited ? 1 : 0;
-    control.everyEvents = unsignedField(config, "every", 0);
+    control.everyEvents = config.data.everyEvents;
     if (use == DataUse::Alone) {
         control.alone = 1;
-        control.replay.end.calls = unsignedField(config, "calls", 0);
-        control.replay.ignoresSends = unsignedField(config, "ignoresends", 0) != 0 ? 1 : 0;
+        control.replay.end.calls = config.data.calls;
+        control.replay.ignoresSends = config.data.ignoresSends ? 1 : 0;
+        STOPLINE_ASSERT(config.data.streams.size() == trace::kDataStreams, "a stored log has all streams");
         for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-            files.openStored(stream, textField(config, "stream" + std::to_string(stream)));
+            files.openStored(stream, config.data.streams[stream]);
         }
     } else if (use == DataUse::Restored) {
         control.alone = control.fromImages = 1;

@@ -18,7 +18,7 @@ struct LoggedRank {
 
     /// The agent's Session owns the connection and the mapping. The block must be valid.
     LoggedRank(Connection& connection, Mapping& rankMapping, std::unique_ptr<Control> validBlock,
-               const Fields& config);
+               const messages::Config& config);
 
     /// There is no live rank, and the log was recorded by an earlier job.
     [[nodiscard]] bool replaysStoredLog() const { return use == DataUse::Alone || use == DataUse::Restored; }

@@ -15,12 +15,13 @@ void PastService::handle(std::string_view bytes, pid_t live) {
         return;
     }
     const std::uint32_t number = frame.header.incarnation;
-    const Command command = Command::decode(frame.channel() == Channel::Mi ? std::string_view() : frame.body);
+    const bool hasCommand = frame.channel() == Channel::Command || frame.channel() == Channel::Rewind;
+    const Command command = hasCommand ? Command::decode(frame.body) : Command();
     const PastSession* session = m_replays.past.session();
     if (frame.channel() == Channel::Config) {
-        start(number, decodeFields(frame.body), live);
+        start(number, wire::decode<messages::PastConfig>(frame.body).value_or(messages::PastConfig()), live);
     } else if (session != nullptr && session->number() == number) {
-        if (command.as<commands::MarkStop>()) {
+        if (command.is<commands::MarkStop>()) {
             m_replays.shadow.stop();
         }
         m_replays.past.handle(frame, command, live);
@@ -47,13 +48,13 @@ std::string PastService::shortageAt(std::uint64_t event) {
     return m_budgets.makeRoom(bytes, std::exchange(m_movers, 1));
 }
 
-void PastService::start(std::uint32_t number, const Fields& config, pid_t live) {
-    const auto build = static_cast<int>(numberField(config, "build", 0));
+void PastService::start(std::uint32_t number, const messages::PastConfig& config, pid_t live) {
+    const int build = config.build;
     seek::Query wanted;
     wanted.mark.build = build;
     std::string obstacle = m_replays.debugBuild.select(wanted, m_budgets.limits());
     if (obstacle.empty()) {
-        obstacle = shortageAt(unsignedField(config, "event", 0));
+        obstacle = shortageAt(config.event);
     }
     std::unique_ptr<ReplayProcess> process;
     if (obstacle.empty()) {
@@ -62,13 +63,13 @@ void PastService::start(std::uint32_t number, const Fields& config, pid_t live) 
     }
     m_replays.past.makeWayFor(build, live);
     m_replays.releaseDestination();
-    if (!process || (unsignedField(config, "defer", 0) == 0 && !m_replays.past.warmUpGdb(live))) {
-        const Fields failure{{"alive", "1"},
-                             {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
-                             {"why", !obstacle.empty()
-                                         ? obstacle
-                                         : "cannot start a past process and its gdb (check ulimit -u)"}};
-        m_rank.window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, encodeFields(failure)));
+    if (!process || (!config.defersGdb && !m_replays.past.warmUpGdb(live))) {
+        if (obstacle.empty()) {
+            obstacle = "cannot start a past process and its gdb (check ulimit -u)";
+        }
+        const messages::State failure{.alive = true,
+                                      .replay = {.ended = trace::PastEnd::Failed, .why = obstacle}};
+        m_rank.window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, wire::encode(failure)));
         return;
     }
     if (m_rank.use == DataUse::Rewind && build == 0 && m_shadows.wantsApproaches()) {

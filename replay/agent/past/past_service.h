@@ -23,7 +23,7 @@ class PastService {
     void warmUpGdb(pid_t live);
 
   private:
-    void start(std::uint32_t number, const Fields& config, pid_t live);
+    void start(std::uint32_t number, const messages::PastConfig& config, pid_t live);
     [[nodiscard]] std::string shortageAt(std::uint64_t event);
 
     LoggedRank& m_rank;

@@ -58,7 +58,7 @@ void PastSession::handle(const Frame& frame) {
         obey(Command::decode(frame.body));
     } else if (frame.channel() == Channel::Pull) {
         TraceHeader answer{};
-        answer.id = unsignedField(decodeFields(frame.body), "id", 0);
+        answer.id = wire::decode<messages::Pull>(frame.body).value_or(messages::Pull()).id;
         answer.headerBytes = sizeof(trace::MappingHeader);
         send(Channel::Trace,
              std::string(reinterpret_cast<const char*>(&answer), sizeof answer)
@@ -67,19 +67,22 @@ void PastSession::handle(const Frame& frame) {
 }
 
 void PastSession::obey(const Command& command) {
-    if (const auto threshold = command.as<commands::SetThreshold>()) {
-        m_process->header().threshold = threshold->event;
-    } else if (command.is<commands::Release>()) {
-        process::storeAndWake(m_process->header().release, 1);
-    } else if (command.is<commands::Stop>() && m_process->pid() > 0) {
-        process::signalThread(m_process->pid(), m_process->pid(), SIGSTOP);
-    } else if (const auto check = command.as<commands::CheckStuckGdb>()) {
-        m_stuckGdb.check(m_gdb.pid(), m_process->pid(), check->isFirst);
-    } else if (const auto restart = command.as<commands::RestartGdb>(); restart && restart->resumesRank) {
-        m_process->fail(kLostGdb); // it was still on its way to its place
-    } else if (command.is<commands::Poll>()) {
-        m_lastState.clear();
-    }
+    using namespace commands;
+    command.dispatch(
+        [&](SetThreshold threshold) { m_process->header().threshold = threshold.event; },
+        [&](Release) { process::storeAndWake(m_process->header().release, 1); },
+        [&](Stop) {
+            if (m_process->pid() > 0) {
+                process::signalThread(m_process->pid(), m_process->pid(), SIGSTOP);
+            }
+        },
+        [&](CheckStuckGdb check) { m_stuckGdb.check(m_gdb.pid(), m_process->pid(), check.isFirst); },
+        [&](RestartGdb restart) {
+            if (restart.resumesRank) {
+                m_process->fail(kLostGdb); // it was still on its way to its place
+            }
+        },
+        [&](Poll) { m_lastState.clear(); });
 }
 
 void PastSession::onGdbEnded(int status) {
@@ -134,44 +137,38 @@ void PastSession::update(const OutputCopy& liveOutput) {
     if (ended == trace::PastEnd::Present && m_workers && m_workers->remain(m_process->pid())) {
         ended = trace::PastEnd::None;
     }
-    const auto text = [](const auto& word) { return std::to_string(word.load()); };
-    const bool isUntouched = replay.verify.untouched.load() != 0 && replay.interactive.load() == 0;
-    // It counts as alive until the debugger discards it: its end is not the end of the rank.
-    std::string state = encodeFields({{"pid", text(header.pid)},
-                                      {"state", text(header.state)},
-                                      {"hold", text(header.inHold)},
-                                      {"reason", text(header.stopReason)},
-                                      {"stopfunction", text(header.stopFunction)},
-                                      {"librarybase", text(header.libraryBase)},
-                                      {"mpi", text(header.mpiLinked)},
-                                      {"world", text(header.worldRank)},
-                                      {"size", text(header.worldSize)},
-                                      {"alive", "1"},
-                                      {"gdb", std::to_string(std::max(m_gdb.pid(), 0))},
-                                      {"gdbloss", m_gdbLoss},
-                                      {"report", m_report},
-                                      {"way", std::to_string(static_cast<int>(m_way))},
-                                      {"missing", std::to_string(replay.awaited & ~trace::kIsRegenerated)},
-                                      {"origin", text(replay.verify.origin)},
-                                      {"untouched", isUntouched ? "1" : "0"},
-                                      {"ended", std::to_string(static_cast<int>(ended))},
-                                      {"why", ended == trace::PastEnd::None ? "" : reasonOf(replay)}});
-    if (const auto difference = m_process->difference()) {
-        state += encodeFields({{"since", std::to_string(difference->event)}, {"differs", difference->cause}});
-        if (state != m_lastState) {
-            m_window.send(Channel::Data,
-                          encodeData({DataHeader::Kind::Trust, 0}, wire::encode(m_process->trustReport())));
-        }
+    messages::State message = messages::stateOf(header);
+    message.pid = header.pid.load();
+    message.alive = true; // until the debugger discards it: its end is not the end of the rank
+    message.gdbPid = std::max(m_gdb.pid(), 0);
+    message.gdbLoss = m_gdbLoss;
+    message.replay = {.way = m_way,
+                      .missing = replay.awaited & ~trace::kIsRegenerated,
+                      .ended = ended,
+                      .why = ended == trace::PastEnd::None ? "" : reasonOf(replay),
+                      .origin = replay.verify.origin.load(),
+                      .isUntouched = replay.verify.untouched.load() != 0 && replay.interactive.load() == 0,
+                      .report = m_report};
+    const auto difference = m_process->difference();
+    if (difference) {
+        message.replay.differsSince = difference->event;
+        message.replay.difference = difference->cause;
+    }
+    std::string state = wire::encode(message);
+    if (difference && state != m_lastState) {
+        m_window.send(Channel::Data,
+                      encodeData({DataHeader::Kind::Trust, 0}, wire::encode(m_process->trustReport())));
     }
     if (state != m_lastState || output.find("*stopped") != std::string::npos) {
         sendOperators(m_window, m_process->trustControl());
     }
-    std::string progress = encodeFields({{"event", text(header.eventCount)},
-                                         {"poll", text(header.pollOpen)},
-                                         {"calls", text(replay.calls)},
-                                         {"incall", text(replay.inCall)}});
+    message.progress = {.event = header.eventCount.load(),
+                        .pollOpen = header.pollOpen.load() != 0,
+                        .loggedCalls = replay.calls.load(),
+                        .inLoggedCall = replay.inCall.load() != 0};
+    std::string progress = wire::encode(message.progress);
     if (state != m_lastState || (progress != m_lastProgress && (checks || !output.empty()))) {
-        send(Channel::State, state + progress);
+        send(Channel::State, wire::encode(message));
         m_lastState = std::move(state);
         m_lastProgress = std::move(progress);
     }

@@ -53,8 +53,7 @@ void QueryService::ask(std::uint64_t number, std::string_view query, pid_t live)
     if (asked.mark.build != 0) {
         m_replays.debugBuild.get()->ask({number, m_rank.files.flush(), 0, past, samples}, asked);
     } else {
-        m_replays.seeker.ask({number, m_rank.files.flush(), live, past, samples},
-                             wire::encode(std::move(asked)));
+        m_replays.seeker.ask({number, m_rank.files.flush(), live, past, samples}, wire::encode(asked));
     }
 }
 

@@ -8,13 +8,13 @@
 
 namespace stopline::agent {
 
-RecorderService::RecorderService(LoggedRank& rank, const Fields& config) : m_rank(rank) {
+RecorderService::RecorderService(LoggedRank& rank, const messages::Config& config) : m_rank(rank) {
     STOPLINE_ASSERT(m_rank.use == DataUse::Rewind || m_rank.use == DataUse::Recent,
                     "only a live rank with its own checkpoints is saved");
     std::uint32_t holds = 0;
     if (m_rank.use == DataUse::Recent) {
         announceFlightRecorder();
-        holds = trace::kHoldAtFailure | (unsignedField(config, "nan", 0) != 0 ? trace::kHoldAtNan : 0);
+        holds = trace::kHoldAtFailure | (config.data.holdsAtNan ? trace::kHoldAtNan : 0);
     }
     m_flight.emplace(m_rank.window, m_rank.mapping, m_rank.control, m_rank.files, m_rank.checkpoints, holds);
 }

@@ -14,7 +14,7 @@ namespace stopline::agent {
 class RecorderService {
   public:
     /// The files of the rank's log must exist.
-    RecorderService(LoggedRank& rank, const Fields& config);
+    RecorderService(LoggedRank& rank, const messages::Config& config);
 
     /// The long history takes the place of the rank's checkpoints. Call it before the rank starts.
     void keepLongHistory(history::RankSettings settings);

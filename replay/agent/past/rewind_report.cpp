@@ -29,27 +29,27 @@ void RewindReport::send() {
         m_lastCheckpoints = checkpoints;
         m_rank.sendData({DataHeader::Kind::Checkpoints, 0}, checkpoints);
     }
-    const auto text = [](const auto& word) { return std::to_string(static_cast<int>(word.load())); };
-    Fields fields{{"limit", text(m_rank.control.limit)},
-                  {"refusal", text(m_rank.control.refusal)},
-                  {"error", text(m_rank.control.diskError)},
-                  {"logdir", m_log.space().directory()},
-                  {"logbytes", std::to_string(m_rank.files.diskBytes())},
-                  {"memory", std::to_string(m_budgets.memory().share())},
-                  {"replays", std::to_string(m_budgets.memory().replayBytes())},
-                  {"hazard", hazardText(m_rank.control.forkHazard.load())},
-                  {"shadowfailure", m_follower.failure()},
-                  {"disk", std::to_string(m_log.space().share())},
-                  {"ended", text(m_rank.control.replay.ended)},
-                  {"why", reasonOf(m_rank.control.replay)}};
-    if (m_rank.control.replay.differs.load() != 0) {
-        const trace::Difference& difference = m_rank.control.replay.difference;
-        fields["since"] = std::to_string(difference.event);
-        fields["differs"].assign(difference.cause, ::strnlen(difference.cause, sizeof difference.cause));
+    const trace::DataControl& control = m_rank.control;
+    messages::LogState state{
+        .limit = control.limit.load(),
+        .refusal = control.refusal.load(),
+        .diskError = control.diskError.load(),
+        .directory = m_log.space().directory(),
+        .logBytes = m_rank.files.diskBytes(),
+        .memoryBudget = m_budgets.memory().share(),
+        .diskBudget = m_log.space().share(),
+        .replayBytes = m_budgets.memory().replayBytes(),
+        .forkHazard = hazardText(control.forkHazard.load()),
+        .shadowFailure = m_follower.failure(),
+        .alone = {.ended = control.replay.ended.load(), .why = reasonOf(control.replay)}};
+    if (control.replay.differs.load() != 0) {
+        const trace::Difference& difference = control.replay.difference;
+        state.alone.differsSince = difference.event;
+        state.alone.difference.assign(difference.cause, ::strnlen(difference.cause, sizeof difference.cause));
     }
-    if (fields != m_lastReport) {
-        m_rank.window.send(Channel::Rewind, fields);
-        m_lastReport = std::move(fields);
+    if (std::string report = wire::encode(state); report != m_lastReport) {
+        m_rank.window.send(Channel::Rewind, report);
+        m_lastReport = std::move(report);
     }
 }
 

@@ -20,7 +20,7 @@ class RewindReport {
     const LogBudget& m_log;
     const BudgetKeeper& m_budgets;
     const ShadowFollower& m_follower;
-    Fields m_lastReport;
+    std::string m_lastReport;
     std::string m_lastCheckpoints;
 };
 

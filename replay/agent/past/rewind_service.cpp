@@ -10,7 +10,7 @@ namespace stopline::agent {
 
 namespace {
 
-std::unique_ptr<RecorderService> recorderFor(LoggedRank& rank, const Fields& config) {
+std::unique_ptr<RecorderService> recorderFor(LoggedRank& rank, const messages::Config& config) {
     const bool canBeSaved = rank.use == DataUse::Rewind || rank.use == DataUse::Recent;
     return canBeSaved ? std::make_unique<RecorderService>(rank, config) : nullptr;
 }
@@ -18,16 +18,15 @@ std::unique_ptr<RecorderService> recorderFor(LoggedRank& rank, const Fields& con
 } // namespace
 
 std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping& mapping,
-                                                     const Fields& config, const sigset_t& signalMask) {
-    auto control = unsignedField(config, "data", 0) != 0
-                       ? std::make_unique<LoggedRank::Control>("stopline-data")
-                       : nullptr;
+                                                     const messages::Config& config,
+                                                     const sigset_t& signalMask) {
+    auto control =
+        config.data.use != DataUse::Off ? std::make_unique<LoggedRank::Control>("stopline-data") : nullptr;
     if (control && !control->valid() && errno == EFBIG) {
-        window.send(Channel::Fault,
-                    Fields{{"code", "data-log"},
-                           {"text", "There is no data log, because `ulimit -f` forbids its buffer of " +
-                                        std::to_string((sizeof(trace::DataControl) >> 20) + 1) + " MiB."},
-                           {"remedy", "The job goes on. Raise the limit for checkpoints and --data."}});
+        window.send(FaultText{.code = "data-log",
+                              .text = "There is no data log, because `ulimit -f` forbids its buffer of " +
+                                      std::to_string((sizeof(trace::DataControl) >> 20) + 1) + " MiB.",
+                              .remedy = "The job goes on. Raise the limit for checkpoints and --data."});
     }
     if (!control || !control->valid()) {
         return nullptr;
@@ -40,15 +39,15 @@ std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping
 }
 
 RewindService::RewindService(Connection& window, Mapping& mapping,
-                             std::unique_ptr<LoggedRank::Control> control, const Fields& config,
+                             std::unique_ptr<LoggedRank::Control> control, const messages::Config& config,
                              const sigset_t& signalMask)
-    : m_rank(window, mapping, std::move(control), config),
-      m_replays(m_rank, textField(config, "gdb"), signalMask), m_log(m_rank, config),
-      m_recorder(recorderFor(m_rank, config)), m_budgets(m_rank, m_log, m_replays, m_recorder.get(), config) {
+    : m_rank(window, mapping, std::move(control), config), m_replays(m_rank, config.gdb, signalMask),
+      m_log(m_rank, config), m_recorder(recorderFor(m_rank, config)),
+      m_budgets(m_rank, m_log, m_replays, m_recorder.get(), config) {
     if (m_rank.use == DataUse::Store) {
         m_upload.emplace(m_rank);
     }
-    auto longHistory = wire::decode<history::RankSettings>(textField(config, "history"));
+    auto longHistory = wire::decode<history::RankSettings>(config.data.history);
     if (longHistory && m_recorder) {
         m_log.prepareForLongHistory();
         m_recorder->keepLongHistory(std::move(*longHistory));
@@ -62,7 +61,7 @@ RewindService::~RewindService() {
     m_rank.checkpoints.awaitEnds();
 }
 
-std::optional<FaultText> RewindService::restore(const Fields& config, pid_t& rank) {
+std::optional<FaultText> RewindService::restore(const messages::Config& config, pid_t& rank) {
     const RestoredRank restored =
         restoreRank(config, m_rank.control, m_rank.block->descriptor(), m_rank.files, m_rank.mapping);
     rank = restored.pid;
@@ -85,8 +84,8 @@ pid_t RewindService::anyCheckpoint() const {
     return checkpoints.empty() ? 0 : checkpoints.back();
 }
 
-Fields RewindService::progress() const {
-    return {{"calls", std::to_string(m_rank.files.end().calls)}, {"incall", std::to_string(m_rank.inCall())}};
+messages::Progress RewindService::progress() const {
+    return {.loggedCalls = m_rank.files.end().calls, .inLoggedCall = m_rank.inCall() != 0};
 }
 
 void RewindService::update() {
@@ -139,30 +138,34 @@ void RewindService::handle(const Frame& frame, pid_t live) {
 }
 
 void RewindService::obey(const Command& command, pid_t live) {
-    if (const auto stop = command.as<commands::MarkStop>(); stop && live > 0) {
-        m_replays.verifier.cancel();
-        m_replays.shadow.stop();
-        m_rank.checkpoints.markStop(stop->number, live,
-                                    m_rank.inCall() != 0 ? m_rank.files.end().calls + 1 : 0);
-    } else if (command.is<commands::WarmUpGdb>()) {
-        m_past.warmUpGdb(live);
-    } else if (const auto movers = command.as<commands::AnnounceMovers>()) {
-        m_past.expectMovers(movers->count);
-    } else if (const auto shadow = command.as<commands::PlanShadow>(); shadow && m_shadows.wants(*shadow)) {
-        m_replays.shadow.plan(shadow->event);
-        m_shadows.advance();
-    } else if (command.is<commands::ListMessages>()) {
-        const std::vector<LoggedMessage> messages = m_rank.files.takeMessages();
-        update(); // the debugger must know the checkpoints from which these messages can be regenerated
-        m_budgets.pinCheckpoints();
-        m_domino.sendMessageList(messages);
-    } else if (command.is<commands::CancelRegenerations>()) {
-        m_domino.cancelRegenerations();
-    } else if (const auto hold = command.as<commands::HoldAtCall>()) {
-        m_rank.control.holdAtCall = hold->call;
-    } else if (const auto sends = command.as<commands::Regenerate>()) {
-        m_domino.regenerate(*sends);
-    } else if (m_recorder) {
+    using namespace commands;
+    const bool isObeyed = command.dispatch(
+        [&](MarkStop stop) {
+            if (live > 0) {
+                m_replays.verifier.cancel();
+                m_replays.shadow.stop();
+                m_rank.checkpoints.markStop(stop.number, live,
+                                            m_rank.inCall() != 0 ? m_rank.files.end().calls + 1 : 0);
+            }
+        },
+        [&](WarmUpGdb) { m_past.warmUpGdb(live); },
+        [&](AnnounceMovers movers) { m_past.expectMovers(movers.count); },
+        [&](PlanShadow shadow) {
+            if (m_shadows.wants(shadow)) {
+                m_replays.shadow.plan(shadow.event);
+                m_shadows.advance();
+            }
+        },
+        [&](ListMessages) {
+            const std::vector<LoggedMessage> logged = m_rank.files.takeMessages();
+            update(); // the debugger must know the checkpoints from which these messages can be regenerated
+            m_budgets.pinCheckpoints();
+            m_domino.sendMessageList(logged);
+        },
+        [&](CancelRegenerations) { m_domino.cancelRegenerations(); },
+        [&](HoldAtCall hold) { m_rank.control.holdAtCall = hold.call; },
+        [&](Regenerate sends) { m_domino.regenerate(sends); });
+    if (!isObeyed && m_recorder) {
         m_recorder->obey(command, [this] { update(); });
     }
 }

@@ -14,15 +14,15 @@ namespace stopline::agent {
 class RewindService {
   public:
     /// Null if the configuration asks for no data log, or memory is short. Call it before the rank starts.
-    static std::unique_ptr<RewindService> create(Connection& window, Mapping& mapping, const Fields& config,
-                                                 const sigset_t& signalMask);
+    static std::unique_ptr<RewindService> create(Connection& window, Mapping& mapping,
+                                                 const messages::Config& config, const sigset_t& signalMask);
     /// Ends all checkpoints and replays.
     ~RewindService();
     RewindService(const RewindService&) = delete;
     RewindService& operator=(const RewindService&) = delete;
 
     /// Starts the rank of DataUse::Restored.
-    [[nodiscard]] std::optional<FaultText> restore(const Fields& config, pid_t& rank);
+    [[nodiscard]] std::optional<FaultText> restore(const messages::Config& config, pid_t& rank);
     /// Names the libraries that the rank may get from Stopline, before it starts.
     void notePreloaded(const std::vector<std::string>& paths);
     /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
@@ -44,12 +44,12 @@ class RewindService {
     [[nodiscard]] trace::DataControl& control() { return m_rank.control; }
     /// The newest checkpoint, or 0. It runs the rank's program, and outlives the rank.
     [[nodiscard]] pid_t anyCheckpoint() const;
-    /// State fields of the live rank.
-    [[nodiscard]] Fields progress() const;
+    /// Fills in only the position in the data log.
+    [[nodiscard]] messages::Progress progress() const;
 
   private:
     RewindService(Connection& window, Mapping& mapping, std::unique_ptr<LoggedRank::Control> control,
-                  const Fields& config, const sigset_t& signalMask);
+                  const messages::Config& config, const sigset_t& signalMask);
 
     void obey(const Command& command, pid_t live);
     void handleData(std::string_view body, pid_t live);

@@ -32,11 +32,11 @@ bool ShownPast::startGdb(pid_t live) {
     return m_gdb.pid() > 0;
 }
 
-void ShownPast::open(std::uint32_t number, std::unique_ptr<ReplayProcess> process, const Fields& config) {
+void ShownPast::open(std::uint32_t number, std::unique_ptr<ReplayProcess> process,
+                     const messages::PastConfig& config) {
     STOPLINE_ASSERT(!m_session, "a rank shows one past process at a time");
     m_gdb.reset();
-    const PastWay way = checkpointsOfBuild().restore(*process, unsignedField(config, "event", 0),
-                                                     unsignedField(config, "stop", 0));
+    const PastWay way = checkpointsOfBuild().restore(*process, config.event, config.stop);
     m_session = std::make_unique<PastSession>(m_rank.window, number, m_gdb, std::move(process), way);
     if (m_build != 0) {
         m_session->followChecks();
@@ -45,24 +45,27 @@ void ShownPast::open(std::uint32_t number, std::unique_ptr<ReplayProcess> proces
 
 void ShownPast::handle(const Frame& frame, const Command& command, pid_t live) {
     STOPLINE_ASSERT(m_session, "frames for an earlier past process are dropped");
-    if (command.is<commands::Kill>()) {
-        m_session.reset();
-        m_build = 0;
-        m_gdb.reset();
-    } else if (command.is<commands::StartGdb>()) {
-        if (!startGdb(live)) {
-            m_session->process().fail("cannot start the gdb of its past process (check ulimit -u)");
-        }
-    } else if (command.is<commands::AwaitWorkers>()) {
-        m_session->awaitWorkers();
-    } else if (const auto stop = command.as<commands::MarkStop>()) {
-        trace::ReplayControl& replay = m_session->process().replay();
-        replay.shownThread = stop->worker;
-        checkpointsOfBuild().markStop(stop->number, m_session->process().pid(),
-                                      replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
-                                      replay.shownThread != 0);
-        process::storeAndWake(replay.interactive, 1);
-    } else {
+    const bool isObeyed = command.dispatch(
+        [&](commands::Kill) {
+            m_session.reset();
+            m_build = 0;
+            m_gdb.reset();
+        },
+        [&](commands::StartGdb) {
+            if (!startGdb(live)) {
+                m_session->process().fail("cannot start the gdb of its past process (check ulimit -u)");
+            }
+        },
+        [&](commands::AwaitWorkers) { m_session->awaitWorkers(); },
+        [&](commands::MarkStop stop) {
+            trace::ReplayControl& replay = m_session->process().replay();
+            replay.shownThread = stop.worker;
+            checkpointsOfBuild().markStop(stop.number, m_session->process().pid(),
+                                          replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
+                                          replay.shownThread != 0);
+            process::storeAndWake(replay.interactive, 1);
+        });
+    if (!isObeyed) {
         m_session->handle(frame);
     }
 }

@@ -28,7 +28,8 @@ class ShownPast {
     /// The same, but a past process that has waited without a gdb then gets its first prompt.
     bool startGdb(pid_t live);
     /// Starts the process from a checkpoint, after makeWayFor(). `number` addresses its frames.
-    void open(std::uint32_t number, std::unique_ptr<ReplayProcess> process, const Fields& config);
+    void open(std::uint32_t number, std::unique_ptr<ReplayProcess> process,
+              const messages::PastConfig& config);
     /// Takes a frame that is addressed to the present process.
     void handle(const Frame& frame, const Command& command, pid_t live);
     void update(const OutputCopy& liveOutput);

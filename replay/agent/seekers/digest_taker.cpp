@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/process/shared_block.h"
 #include "replay/protocol/digest_protocol.h"
+#include "replay/protocol/positional.h"
 #include "replay/protocol/wire.h"
 
 #include <fstream>
@@ -18,7 +19,7 @@ DigestTaker::DigestTaker(trace::DataControl& control, int controlDescriptor, Dat
         m_order.assign(std::istreambuf_iterator<char>(file), {});
     }
     const verify::DigestOrder order =
-        wire::decode<verify::DigestOrder>(m_order).value_or(verify::DigestOrder());
+        positional::decode<verify::DigestOrder>(m_order).value_or(verify::DigestOrder());
     control.replay.verify.order = {0, false, order.fill, order.fillsHeap};
     control.digest.wanted = use == DataUse::Store || !m_file.empty() ? 1 : 0;
 }
@@ -28,7 +29,8 @@ void DigestTaker::update(Connection& window, pid_t rank) {
         return;
     }
     if (!busy()) {
-        const seek::Query query = wire::decode<verify::DigestOrder>(m_order).value_or(verify::DigestOrder());
+        const seek::Query query =
+            positional::decode<verify::DigestOrder>(m_order).value_or(verify::DigestOrder());
         m_seeker.ask({1, {}, rank}, wire::encode(query));
     }
     for (const std::string& received : m_seeker.receive()) {
@@ -38,8 +40,8 @@ void DigestTaker::update(Connection& window, pid_t rank) {
         }
         m_seeker.abandon();
         const seek::Answer answer = wire::decode<seek::Answer>(body).value_or(seek::Answer());
-        const std::string digest =
-            wire::encode(answer.result.as<verify::Digest>().value_or(verify::Digest{.gap = answer.error}));
+        const std::string digest = positional::encode(
+            answer.result.as<verify::Digest>().value_or(verify::Digest{.gap = answer.error}));
         if (m_file.empty()) {
             window.send(Channel::Data, encodeData({DataHeader::Kind::Answer, 0}, digest));
         } else {

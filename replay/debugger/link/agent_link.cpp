@@ -6,6 +6,7 @@
 #include "replay/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"
 #include "replay/protocol/staging_transfer.h"
+#include "replay/protocol/fault_text.h"
 
 #include <QFile>
 #include <QSysInfo>
@@ -21,36 +22,35 @@ namespace {
 constexpr int kDyingMs = 1500;
 constexpr int kDyingStepMs = 10;
 
-RankStatus statusFrom(const Fields& fields) {
-    const auto flag = [&](std::string_view name) { return numberField(fields, name, 0) != 0; };
+RankStatus statusFrom(const messages::State& state) {
     RankStatus status;
-    status.pid = numberField(fields, "pid", 0);
-    status.state = static_cast<trace::RankState>(unsignedField(fields, "state", 0));
-    status.event = EventIndex{unsignedField(fields, "event", 0)};
-    status.insideCall = flag("inside");
-    status.pollOpen = flag("poll");
-    status.inHold = flag("hold");
-    status.atGate = flag("gate");
-    status.reason = static_cast<trace::StopReason>(unsignedField(fields, "reason", 0));
-    status.code = static_cast<int>(numberField(fields, "code", 0));
-    status.stopFunction = unsignedField(fields, "stopfunction", 0);
-    status.libraryBase = unsignedField(fields, "librarybase", 0);
-    status.mpiLinked = flag("mpi");
-    status.worldRank = static_cast<int>(numberField(fields, "world", -1));
-    status.worldSize = static_cast<int>(numberField(fields, "size", 0));
-    status.alive = flag("alive");
-    status.ended = !status.alive;
-    status.waitStatus = static_cast<int>(numberField(fields, "exit", 0));
-    status.endedWithJob = flag("withjob");
-    status.retired = flag("retired");
-    status.gdbPid = numberField(fields, "gdb", 0);
-    status.gdbLoss = fieldText(fields, "gdbloss");
-    status.gdbOutdated = flag("gdboutdated");
-    status.provisional = flag("provisional");
-    status.formerProcesses = static_cast<int>(numberField(fields, "former", 0));
-    status.background = flag("background");
-    status.recordingOff = static_cast<int>(numberField(fields, "recordingoff", 0));
-    status.replay = ReplayStatus::from(fields);
+    status.pid = state.pid;
+    status.state = state.state;
+    status.inHold = state.inHold;
+    status.atGate = state.atGate;
+    status.reason = state.reason;
+    status.code = state.code;
+    status.stopFunction = state.stopFunction;
+    status.libraryBase = state.libraryBase;
+    status.mpiLinked = state.mpiLinked;
+    status.worldRank = state.worldRank;
+    status.worldSize = state.worldSize;
+    status.alive = state.alive;
+    status.waitStatus = state.waitStatus;
+    status.endedWithJob = state.endedWithJob;
+    status.retired = state.retired;
+    status.gdbPid = state.gdbPid;
+    status.gdbOutdated = state.gdbOutdated;
+    status.provisional = state.provisional;
+    status.formerProcesses = state.formerProcesses;
+    status.background = state.background;
+    status.recordingOff = state.recordingOff;
+    status.event = EventIndex{state.progress.event};
+    status.insideCall = state.progress.insideCall;
+    status.pollOpen = state.progress.pollOpen;
+    status.ended = !state.alive;
+    status.gdbLoss = fromNative(state.gdbLoss);
+    status.replay = ReplayStatus::from(state.replay, state.progress);
     return status;
 }
 
@@ -98,8 +98,7 @@ AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb, in
     past.name = m_impl->name;
     past.mappingWanted = false;
     past.address.incarnation = ++m_impl->pastCount;
-    past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}, {"defer", deferGdb ? "1" : "0"}};
-    past.pastConfig["build"] = std::to_string(build);
+    past.pastConfig = messages::PastConfig{.event = event.value(), .stop = stop, .defersGdb = deferGdb, .build = build};
     m_impl->past = link;
     return link;
 }
@@ -118,8 +117,8 @@ void AgentLink::sendData(DataHeader header, std::string_view bytes) {
 
 void AgentLink::configure(const RankConfig& config) {
     m_impl->clockShift = config.record ? 0 : hello().clockOffsetNs; // a recording stores the offset instead
-    if (!m_impl->pastConfig.empty()) {
-        m_impl->send(Channel::Config, m_impl->pastConfig);
+    if (m_impl->pastConfig) {
+        m_impl->send(Channel::Config, wire::encode(*m_impl->pastConfig));
         return;
     }
     m_impl->packsStaging = config.deferGdb;
@@ -127,25 +126,25 @@ void AgentLink::configure(const RankConfig& config) {
     m_impl->address.incarnation = config.incarnation.value();
     m_impl->sendInParts(Channel::Order, bytesView(config.order));
     m_impl->sendInParts(Channel::Values, bytesView(config.values));
-    m_impl->send(Channel::Config,
-                 encodeFields(config.data.fields()) + encodeFields(
-                 Fields{{"gate", std::to_string(static_cast<unsigned>(config.gate))},
-                        {"threshold", std::to_string(config.threshold.value())},
-                        {"incarnation", std::to_string(config.incarnation.value())},
-                        {"library", toNative(config.libraryDirectory)},
-                        {"gdb", toNative(config.gdbProgram)},
-                        {"outage", std::to_string(hello().remote ? linkTimeout().count() : 0)},
-                        {"mapdir", toNative(config.mapDirectory)},
-                        {"keep", std::to_string(config.keepBytes)},
-                        {"randomize", config.randomizeAddresses ? "1" : "0"},
-                        {"noted", std::to_string(config.alsoNoted)},
-                        {"files", config.files.toStdString()},
-                        {"remote", hello().host == QSysInfo::machineHostName() ? "0" : "1"},
-                        {"log", diagnostics::logIsOn ? "1" : "0"},
-                        {"jitter", std::to_string(config.jitter)},
-                        {"defer", config.deferGdb ? "1" : "0"},
-                        {"races", config.findRaces ? "1" : "0"},
-                        {"record", config.record ? "1" : "0"}}));
+    const messages::Config message{.gate = config.gate,
+                                   .threshold = config.threshold.value(),
+                                   .incarnation = config.incarnation.value(),
+                                   .libraryDirectory = toNative(config.libraryDirectory),
+                                   .gdb = toNative(config.gdbProgram),
+                                   .outageSeconds = hello().remote ? linkTimeout().count() : 0,
+                                   .mapDirectory = toNative(config.mapDirectory),
+                                   .keepBytes = config.keepBytes,
+                                   .randomizesAddresses = config.randomizeAddresses,
+                                   .alsoNoted = config.alsoNoted,
+                                   .files = config.files.toStdString(),
+                                   .isRemote = hello().host != QSysInfo::machineHostName(),
+                                   .sendsLog = diagnostics::logIsOn,
+                                   .jitter = config.jitter,
+                                   .defersGdb = config.deferGdb,
+                                   .findsRaces = config.findRaces,
+                                   .records = config.record,
+                                   .data = config.data.message()};
+    m_impl->send(Channel::Config, wire::encode(message));
 }
 
 void AgentLink::setName(const QString& name) {
@@ -204,26 +203,19 @@ void AgentLink::pull(std::function<void(bool)> handler) {
 }
 
 // One request at a time: each asks for what lies beyond the image as the one before has left it.
-std::string AgentLink::Impl::trace() const {
-    const std::pair<std::string_view, std::uint64_t> numbers[] = {
-        {"id ", pullId},
-        {"dictionary ", image.dictionary.size()},
-        {"comms ", image.comms.size()},
-        {"stops ", image.stops.size()},
-        {"blocks ", image.blocksFrom + image.blocks.size()},
-        {"values ", std::uint64_t(values.size())},
-        {"former ", std::uint64_t(status.formerProcesses)}};
-    std::string fields; // without a map, since every refresh asks every rank
-    fields.reserve(128);
-    for (const auto& [field, number] : numbers) {
-        fields.append(field).append(std::to_string(number)).push_back('\n');
-    }
-    return fields;
+messages::Pull AgentLink::Impl::trace() const {
+    return {.id = pullId,
+            .dictionary = image.dictionary.size(),
+            .comms = image.comms.size(),
+            .stops = image.stops.size(),
+            .blocks = image.blocksFrom + image.blocks.size(),
+            .values = std::uint64_t(values.size()),
+            .formerProcesses = status.formerProcesses};
 }
 
 void AgentLink::Impl::askForTrace() {
     ++pullId;
-    send(Channel::Pull, trace());
+    send(Channel::Pull, wire::encode(trace()));
 }
 
 void AgentLink::Impl::attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received) {
@@ -304,17 +296,23 @@ void AgentLink::Impl::handle(const Frame& frame) {
         }
         break;
     case Channel::State:
-        handleState(decodeFields(frame.body));
+        if (const auto state = wire::decode<messages::State>(frame.body)) {
+            handleState(*state);
+        }
         break;
     case Channel::Values:
         values.append(frame.body.data(), static_cast<qsizetype>(frame.body.size()));
         break;
     case Channel::Modules:
-        handleModules(decodeFields(frame.body));
+        if (const auto told = wire::decode<messages::Modules>(frame.body)) {
+            handleModules(*told);
+        }
         break;
     case Channel::Rewind:
-        rewind.update(decodeFields(frame.body));
-        emit link->rewindStateChanged();
+        if (const auto state = wire::decode<messages::LogState>(frame.body)) {
+            rewind.update(*state);
+            emit link->rewindStateChanged();
+        }
         break;
     case Channel::Past:
         handlePast(frame.body);
@@ -325,11 +323,11 @@ void AgentLink::Impl::handle(const Frame& frame) {
     case Channel::Log:
         diagnostics::relayLogLine(diagnostics::joinText("agent ", name.toStdString(), "@", hello.host.toStdString()), frame.body);
         break;
-    case Channel::Fault: {
-        const Fields fields = decodeFields(frame.body);
-        emit link->fault(fieldText(fields, "code"), fieldText(fields, "text"), fieldText(fields, "remedy"));
+    case Channel::Fault:
+        if (const auto fault = wire::decode<FaultText>(frame.body)) {
+            emit link->fault(fromNative(fault->code), fromNative(fault->text), fromNative(fault->remedy));
+        }
         break;
-    }
     case Channel::Trace: {
         if (pulls.empty()) {
             break;
@@ -376,9 +374,9 @@ void AgentLink::Impl::handleData(std::string_view body) {
     }
 }
 
-void AgentLink::Impl::handleState(const Fields& fields) {
+void AgentLink::Impl::handleState(const messages::State& state) {
     const RankStatus before = status;
-    status = statusFrom(fields);
+    status = statusFrom(state);
     if (status.formerProcesses != before.formerProcesses) {
         values.clear();
     }
@@ -393,12 +391,12 @@ void AgentLink::Impl::handleState(const Fields& fields) {
     emit link->statusChanged(before, now);
 }
 
-void AgentLink::Impl::handleModules(const Fields& fields) {
-    modules = textField(fields, "modules");
+void AgentLink::Impl::handleModules(const messages::Modules& told) {
+    modules = told.modules;
     if (ownMapping == nullptr && mappingWanted && !hello.remote) {
         // A path of another host, or of another container, leads to another file or to none.
         auto own = std::make_unique<Mapping>();
-        if (own->attach(textField(fields, "map"), unsignedField(fields, "device", 0), unsignedField(fields, "inode", 0))) {
+        if (own->attach(told.mapPath, told.device, told.inode)) {
             ownMapping = std::move(own);
         }
     }
@@ -429,7 +427,7 @@ bool AgentLink::Impl::readMapping() {
     }
     bool complete = false;
     while (!complete) {
-        if (!takeTrace(ownMapping->copyForWindow(decodeFields(trace())), complete)) {
+        if (!takeTrace(ownMapping->copyForWindow(trace()), complete)) {
             return false;
         }
     }

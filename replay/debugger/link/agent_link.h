@@ -21,7 +21,7 @@
 
 namespace stopline::agent {
 
-/// What the agent last said of its rank (the State fields, typed).
+/// What the agent last said of its rank (from messages::State).
 struct RankStatus {
     qint64 pid = 0;
     trace::RankState state = trace::RankState::Absent;
@@ -80,7 +80,7 @@ struct RankConfig {
     quint32 alsoNoted = 0; ///< trace::AlsoNoted bits
     quint64 jitter = 0;  ///< seed of random delays before calls; 0: none
     bool findRaces = false; ///< while it runs: which receives raced stands among the values it notes
-    bool record = false; ///< no gdb, and the agent keeps out of the rank's way (see Config in agent_protocol.h)
+    bool record = false; ///< no gdb, and the agent keeps out of the rank's way (see messages::Config)
     DataConfig data;
     bool deferGdb = false; ///< the agent starts gdb only when it is asked to; see tracer_protocol.h
 };

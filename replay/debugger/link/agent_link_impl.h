@@ -17,10 +17,6 @@
 
 namespace stopline::agent {
 
-[[nodiscard]] inline QString fieldText(const Fields& fields, std::string_view name) {
-    return fromNative(textField(fields, name));
-}
-
 [[nodiscard]] inline std::string_view bytesView(const QByteArray& bytes) {
     return {bytes.constData(), static_cast<std::size_t>(bytes.size())};
 }
@@ -80,7 +76,7 @@ struct AgentLink::Impl {
     QPointer<AgentLink> past;    ///< the latest link from openPast()
     QPointer<AgentLink> carrier; ///< of a past link, which has no socket
     std::uint32_t pastCount = 0;
-    Fields pastConfig;
+    std::optional<messages::PastConfig> pastConfig;
 
     std::function<void(Channel, std::string_view)> standIn; ///< of a DirectLink: takes the frames in place of the socket
 
@@ -103,7 +99,6 @@ struct AgentLink::Impl {
             tls ? socket->write(tls->encrypt(frames)) : socket->write(frames);
         }
     }
-    void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
     void sendInParts(Channel channel, std::string_view bytes) {
         constexpr std::size_t kPart = kMaxFrameBytes / 4;
         for (std::size_t at = 0; at < bytes.size(); at += kPart) {
@@ -118,14 +113,14 @@ struct AgentLink::Impl {
     void disconnected(int error);
     void fail(const QString& why); ///< end() for an error in the link itself
     void handle(const Frame& frame);
-    void handleState(const Fields& fields);
+    void handleState(const messages::State& state);
     void handlePast(std::string_view bytes);
     void handleData(std::string_view body);
-    void handleModules(const Fields& fields);
+    void handleModules(const messages::Modules& told);
     bool takeTrace(std::string_view body, bool& complete);
     void readOrphan(int waitedMs, std::function<void(Orphan)> then);
     bool readMapping(); ///< of a dead rank
-    [[nodiscard]] std::string trace() const; ///< the fields of a Pull for what is not in the image yet
+    [[nodiscard]] messages::Pull trace() const; ///< asks for what is not in the image yet
     void askForTrace();
     void end(const QString& why);
 };

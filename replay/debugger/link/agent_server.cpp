@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <ctime>
 #include <fcntl.h>
+#include <map>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -34,8 +35,8 @@ qint64 monotonicNow() {
     return qint64{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
 }
 
-std::string agentKey(const Fields& hello) {
-    return textField(hello, "rank") + ' ' + textField(hello, "pid") + ' ' + textField(hello, "host");
+std::string agentKey(const messages::Hello& hello) {
+    return std::to_string(hello.rank) + ' ' + std::to_string(hello.pid) + ' ' + hello.host;
 }
 
 } // namespace
@@ -57,16 +58,16 @@ struct AgentServer::Impl {
     void accept(QTcpSocket* socket);
     void reject(QTcpSocket* socket, const QString& why);
     /// Empty, or why this Hello does not open the door.
-    [[nodiscard]] QString check(const Frame& frame, const Fields& fields) const;
-    [[nodiscard]] bool isRemote(const Fields& hello) const;
-    [[nodiscard]] AgentLink* newLink(const Fields& hello, bool overTls);
+    [[nodiscard]] QString check(const Frame& frame, const messages::Hello& fields) const;
+    [[nodiscard]] bool isRemote(const messages::Hello& hello) const;
+    [[nodiscard]] AgentLink* newLink(const messages::Hello& hello, bool overTls);
     /// These take over an authenticated connection. `reader` holds what has followed its Hello.
-    void admitAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
+    void admitAgent(int descriptor, const messages::Hello& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
     void admitHost(int descriptor, std::shared_ptr<TlsChannel> tls, FrameReader reader);
-    void resumeAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
+    void resumeAgent(int descriptor, const messages::Hello& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
     void admitRelayed(HostLink& host, std::uint32_t number, const Frame& frame);
     /// Null if the agent has no open link.
-    [[nodiscard]] AgentLink* linkOf(const Fields& hello) const;
+    [[nodiscard]] AgentLink* linkOf(const messages::Hello& hello) const;
 };
 
 AgentServer::AgentServer(QObject* parent) : QObject(parent), m_impl(std::make_unique<Impl>()) {
@@ -132,19 +133,19 @@ void AgentServer::Impl::reject(QTcpSocket* socket, const QString& why) {
     emit server->rejected(why);
 }
 
-QString AgentServer::Impl::check(const Frame& frame, const Fields& fields) const {
+QString AgentServer::Impl::check(const Frame& frame, const messages::Hello& fields) const {
     if (frame.channel() != Channel::Hello) {
         return QStringLiteral("it did not begin with Hello");
     }
-    if (!equalConstantTime(textField(fields, "token"), bytesView(token))) {
+    if (!equalConstantTime(fields.token, bytesView(token))) {
         return QStringLiteral("it does not know this launch's token");
     }
-    if (numberField(fields, "version", -1) != kProtocolVersion) {
+    if (fields.version != kProtocolVersion) {
         return QStringLiteral("it speaks version %1 of the agent protocol, this window version %2")
-            .arg(fieldText(fields, "version"))
+            .arg(fields.version)
             .arg(kProtocolVersion);
     }
-    if (!fields.contains("relay") && (numberField(fields, "rank", -1) < 0 || numberField(fields, "rank", -1) > INT32_MAX)) {
+    if (!fields.isRelay && (fields.rank < 0 || fields.rank > INT32_MAX)) {
         return QStringLiteral("it names no rank");
     }
     return {};
@@ -199,7 +200,7 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
         if (tls) {
             std::string answers;
             for (; whole && frame.channel() == kClockChannel; whole = reader->next(frame)) {
-                answers += encodeFrame(kClockChannel, {}, encodeFields({{"clock", std::to_string(monotonicNow())}}));
+                answers += encodeFrame(kClockChannel, {}, wire::encode(messages::Clock{.nowNs = monotonicNow()}));
                 timer->start();
             }
             writeTo(*socket, tls.get(), answers);
@@ -211,7 +212,7 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             }
             return;
         }
-        const Fields fields = decodeFields(frame.body);
+        const auto fields = wire::decode<messages::Hello>(frame.body).value_or(messages::Hello());
         if (const QString wrong = check(frame, fields); !wrong.isEmpty()) {
             reject(socket, QStringLiteral("Connection from %1 dropped: %2.").arg(peer, wrong));
             return;
@@ -227,9 +228,9 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             limitOutage(descriptor, linkTimeout());
         }
         reader->setLimit(kMaxFrameBytes);
-        if (fields.contains("relay")) {
+        if (fields.isRelay) {
             admitHost(descriptor, tls, std::move(*reader));
-        } else if (fields.contains("resume")) {
+        } else if (fields.resumes) {
             resumeAgent(descriptor, fields, tls, std::move(*reader));
         } else {
             admitAgent(descriptor, fields, tls, std::move(*reader));
@@ -242,30 +243,30 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
     }
 }
 
-bool AgentServer::Impl::isRemote(const Fields& hello) const {
-    return fieldText(hello, "host") != hostName || (hello.contains("boot") && fieldText(hello, "boot") != boot);
+bool AgentServer::Impl::isRemote(const messages::Hello& hello) const {
+    return fromNative(hello.host) != hostName || (hello.boot && fromNative(*hello.boot) != boot);
 }
 
-AgentLink* AgentServer::Impl::newLink(const Fields& fields, bool overTls) {
+AgentLink* AgentServer::Impl::newLink(const messages::Hello& fields, bool overTls) {
     auto* link = new AgentLink;
     link->setParent(server);
     AgentLink::Impl& impl = *link->m_impl;
-    impl.hello.rank = static_cast<std::int32_t>(numberField(fields, "rank", -1));
-    const QString spawned = fieldText(fields, "spawned");
+    impl.hello.rank = static_cast<std::int32_t>(fields.rank);
+    const QString spawned = fromNative(fields.spawned);
     impl.hello.job = spawned.section(u' ', 0, 0).toULongLong(nullptr, 16);
     impl.hello.spawner = spawned.section(u' ', 1, 1);
     impl.name = QString::number(impl.hello.rank);
-    impl.hello.size = static_cast<int>(numberField(fields, "size", 0));
-    impl.hello.host = fieldText(fields, "host");
-    impl.hello.program = fieldText(fields, "program");
-    impl.hello.command = textField(fields, "command");
-    impl.hello.threads = textField(fields, "threads");
-    impl.hello.directory = fieldText(fields, "directory");
-    impl.hello.agentPid = numberField(fields, "pid", 0);
-    impl.hello.clockOffsetNs = fieldText(fields, "boot") == boot ? 0 : monotonicNow() - numberField(fields, "clock", 0);
+    impl.hello.size = fields.size;
+    impl.hello.host = fromNative(fields.host);
+    impl.hello.program = fromNative(fields.program);
+    impl.hello.command = fields.command;
+    impl.hello.threads = fields.threads;
+    impl.hello.directory = fromNative(fields.directory);
+    impl.hello.agentPid = fields.pid;
+    impl.hello.clockOffsetNs = fromNative(fields.boot.value_or("")) == boot ? 0 : monotonicNow() - fields.clockNs;
     impl.hello.remote = overTls && isRemote(fields);
     if (impl.hello.remote) {
-        impl.hello.clockOffsetNs = numberField(fields, "offset", impl.hello.clockOffsetNs);
+        impl.hello.clockOffsetNs = fields.clockOffsetNs.value_or(impl.hello.clockOffsetNs);
     }
     impl.address.rank = static_cast<std::uint32_t>(impl.hello.rank);
     if (overTls) {
@@ -274,20 +275,20 @@ AgentLink* AgentServer::Impl::newLink(const Fields& fields, bool overTls) {
     return link;
 }
 
-AgentLink* AgentServer::Impl::linkOf(const Fields& hello) const {
+AgentLink* AgentServer::Impl::linkOf(const messages::Hello& hello) const {
     const auto found = linksByAgent.find(agentKey(hello));
     return found != linksByAgent.end() && found->second && found->second->connected() ? found->second.data() : nullptr;
 }
 
-void AgentServer::Impl::admitAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
+void AgentServer::Impl::admitAgent(int descriptor, const messages::Hello& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
     // An agent whose relay has died goes on with its link. It has none if its first Hello was lost.
-    AgentLink* known = hello.contains("resent") ? linkOf(hello) : nullptr;
+    AgentLink* known = hello.resentFrom ? linkOf(hello) : nullptr;
     known = known != nullptr && known->m_impl->relayed ? known : nullptr;
     ResendLog log = known != nullptr ? known->m_impl->relayed->log() : ResendLog();
-    const std::uint64_t resent = unsignedField(hello, "resent", 0);
-    if (!log.confirm(unsignedField(hello, "received", 0)) || resent > log.received()) {
+    const std::uint64_t resent = hello.resentFrom.value_or(0);
+    if (!log.confirm(hello.received) || resent > log.received()) {
         ::close(descriptor);
-        emit server->rejected(QStringLiteral("Connection from %1 dropped: it continues none that is open.").arg(fieldText(hello, "host")));
+        emit server->rejected(QStringLiteral("Connection from %1 dropped: it continues none that is open.").arg(fromNative(hello.host)));
         return;
     }
     const QPointer<AgentLink> link(known != nullptr ? known : newLink(hello, tls != nullptr));
@@ -313,15 +314,15 @@ void AgentServer::Impl::admitAgent(int descriptor, const Fields& hello, std::sha
 }
 
 /// The old connection may still look open here.
-void AgentServer::Impl::resumeAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
+void AgentServer::Impl::resumeAgent(int descriptor, const messages::Hello& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
     AgentLink* link = linkOf(hello);
     if (link == nullptr || !link->m_impl->resumable) {
-        const std::string refusal = encodeFrame(kRelayChannel, {}, kRelayEnd);
+        const std::string refusal = encodeFrame(kRelayChannel, {}, relayEnd());
         AgentSocket(descriptor, {}).write(tls ? tls->encrypt(refusal) : refusal);
         return;
     }
     AgentLink::Impl& impl = *link->m_impl;
-    if (!(impl.relayed ? impl.relayed->log() : *impl.log).confirm(unsignedField(hello, "resume", 0))) {
+    if (!(impl.relayed ? impl.relayed->log() : *impl.log).confirm(hello.received)) {
         ::close(descriptor); // an attempt that the agent has given up
         return;
     }
@@ -329,7 +330,7 @@ void AgentServer::Impl::resumeAgent(int descriptor, const Fields& hello, std::sh
     impl.leaveRelay();
     impl.repeatedBytes = 0;
     impl.attach(descriptor, std::move(tls), std::move(reader));
-    impl.send(kRelayChannel, Fields{{"received", std::to_string(impl.log->received())}});
+    impl.send(kRelayChannel, RelayControl{.received = impl.log->received()}.encode());
     impl.write(impl.log->unconfirmed());
     impl.away = false;
     emit link->fault(QString::fromLatin1(kLinkRestoredCode), {}, {});
@@ -353,13 +354,14 @@ void AgentServer::Impl::admitHost(int descriptor, std::shared_ptr<TlsChannel> tl
 }
 
 void AgentServer::Impl::admitRelayed(HostLink& host, std::uint32_t number, const Frame& frame) {
-    const Fields hello = frame.channel() == Channel::Hello ? decodeFields(frame.body) : Fields();
-    if (!hello.contains("token")) {
+    const auto decoded = frame.channel() == Channel::Hello ? wire::decode<messages::Hello>(frame.body) : std::nullopt;
+    if (!decoded) {
         return; // the agent has been dismissed, and does not know that yet
     }
-    if (const QString wrong = hello.contains("relay") ? QStringLiteral("it is a relay") : check(frame, hello); !wrong.isEmpty()) {
+    const messages::Hello& hello = *decoded;
+    if (const QString wrong = hello.isRelay ? QStringLiteral("it is a relay") : check(frame, hello); !wrong.isEmpty()) {
         host.dismiss(number);
-        emit server->rejected(QStringLiteral("Connection from %1 dropped: %2.").arg(fieldText(hello, "host"), wrong));
+        emit server->rejected(QStringLiteral("Connection from %1 dropped: %2.").arg(fromNative(hello.host), wrong));
         return;
     }
     AgentLink* link = newLink(hello, host.encrypted());

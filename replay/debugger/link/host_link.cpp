@@ -53,7 +53,7 @@ void HostLink::flush() {
 }
 
 void HostLink::dismiss(std::uint32_t agent) {
-    send(agent, kRelayChannel, kRelayEnd);
+    send(agent, kRelayChannel, relayEnd());
     flush(); // the caller may go on to wait for the launcher
 }
 
@@ -98,7 +98,7 @@ void RelayedAgent::send(Channel channel, std::string_view body) {
     // An agent confirms too rarely by itself for a debugger that has a log for each of 100,000 ranks.
     if (channel == Channel::Config ||
         before / kAskEveryBytes != m_log.unconfirmed().size() / kAskEveryBytes) {
-        m_host->send(m_number, kRelayChannel, kRelayAsk);
+        m_host->send(m_number, kRelayChannel, relayAsk());
     }
 }
 

@@ -1,40 +1,38 @@
 #include "replay/debugger/link/rewind_state.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/debugger/link/agent_link_impl.h"
 
 namespace stopline::agent {
 
-Fields DataConfig::fields() const {
-    return {{"data", std::to_string(static_cast<int>(use))},
-            {"interval", std::to_string(intervalNs)},
-            {"every", std::to_string(everyEvents)},
-            {"memory", std::to_string(memoryBytes)},
-            {"disk", std::to_string(diskBytes)},
-            {"logdir", toNative(directory)},
-            {"stream0", toNative(streams[0])},
-            {"stream1", toNative(streams[1])},
-            {"calls", std::to_string(calls)},
-            {"last", std::to_string(lastNs)},
-            {"nan", holdsAtNan ? "1" : "0"},
-            {"history", history},
-            {"images", toNative(images)},
-            {"neighbours", std::to_string(neighbours)},
-            {"ignoresends", ignoreSends ? "1" : "0"}};
+messages::DataSettings DataConfig::message() const {
+    return {.use = use,
+            .intervalNs = intervalNs,
+            .everyEvents = everyEvents,
+            .memoryBytes = memoryBytes,
+            .diskBytes = diskBytes,
+            .directory = toNative(directory),
+            .streams = {toNative(streams[0]), toNative(streams[1])},
+            .calls = calls,
+            .ignoresSends = ignoreSends,
+            .lastNs = lastNs,
+            .holdsAtNan = holdsAtNan,
+            .history = history,
+            .images = toNative(images),
+            .neighbours = neighbours};
 }
 
-ReplayStatus ReplayStatus::from(const Fields& fields) {
-    return {unsignedField(fields, "calls", 0),
-            unsignedField(fields, "incall", 0) != 0,
-            static_cast<PastWay>(unsignedField(fields, "way", 0)),
-            unsignedField(fields, "missing", 0),
-            static_cast<trace::PastEnd>(unsignedField(fields, "ended", 0)),
-            fieldText(fields, "why"),
-            unsignedField(fields, "since", 0),
-            fieldText(fields, "differs"),
-            unsignedField(fields, "origin", 0),
-            unsignedField(fields, "untouched", 0) != 0,
-            fieldText(fields, "report")};
+ReplayStatus ReplayStatus::from(const messages::Replay& replay, const messages::Progress& progress) {
+    return {.calls = progress.loggedCalls,
+            .inCall = progress.inLoggedCall,
+            .way = replay.way,
+            .missing = replay.missing,
+            .ended = replay.ended,
+            .why = fromNative(replay.why),
+            .differsSince = replay.differsSince,
+            .difference = fromNative(replay.difference),
+            .origin = replay.origin,
+            .untouched = replay.isUntouched,
+            .report = fromNative(replay.report)};
 }
 
 QString ReplayStatus::endText(const QString& rank) const {
@@ -43,18 +41,18 @@ QString ReplayStatus::endText(const QString& rank) const {
                : QStringLiteral("Rank %1 %2.").arg(rank, why);
 }
 
-void RewindState::update(const Fields& fields) {
-    limit = static_cast<trace::DataLimit>(unsignedField(fields, "limit", 0));
-    refusal = static_cast<trace::DataLimit>(unsignedField(fields, "refusal", 0));
-    diskError = static_cast<int>(numberField(fields, "error", 0));
-    directory = fieldText(fields, "logdir");
-    logBytes = unsignedField(fields, "logbytes", 0);
-    memoryBudget = unsignedField(fields, "memory", 0);
-    diskBudget = unsignedField(fields, "disk", 0);
-    replayBytes = unsignedField(fields, "replays", 0);
-    forkHazard = fieldText(fields, "hazard");
-    shadowFailure = fieldText(fields, "shadowfailure");
-    alone = ReplayStatus::from(fields);
+void RewindState::update(const messages::LogState& state) {
+    limit = state.limit;
+    refusal = state.refusal;
+    diskError = state.diskError;
+    directory = fromNative(state.directory);
+    logBytes = state.logBytes;
+    memoryBudget = state.memoryBudget;
+    diskBudget = state.diskBudget;
+    replayBytes = state.replayBytes;
+    forkHazard = fromNative(state.forkHazard);
+    shadowFailure = fromNative(state.shadowFailure);
+    alone = ReplayStatus::from(state.alone, {});
 }
 
 QString RewindState::explain(trace::DataLimit reason) const {

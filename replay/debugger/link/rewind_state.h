@@ -1,8 +1,7 @@
-// The typed form of the fields in rewind_protocol.h.
+// The debugger's view of the messages about a data log, with Qt's strings.
 #pragma once
 
-#include "replay/protocol/agent_protocol.h"
-#include "replay/protocol/rewind_protocol.h"
+#include "replay/protocol/messages.h"
 #include "tracelib/format/control/checkpoint_info.h"
 
 #include <QString>
@@ -28,7 +27,7 @@ struct DataConfig {
     QString images;
     quint64 neighbours = 1;
 
-    [[nodiscard]] Fields fields() const;
+    [[nodiscard]] messages::DataSettings message() const;
 };
 
 /// A process's position in the data log.
@@ -46,7 +45,7 @@ struct ReplayStatus {
     bool untouched = false;
     QString report = {}; ///< of the check that has stopped a debug build
 
-    static ReplayStatus from(const Fields& fields);
+    static ReplayStatus from(const messages::Replay& replay, const messages::Progress& progress);
     /// A sentence about the end of a rank that replays a stored log.
     [[nodiscard]] QString endText(const QString& rank) const;
 };
@@ -66,7 +65,7 @@ struct RewindState {
     QString shadowFailure;   ///< the same, if that shadow has failed
     ReplayStatus alone;      ///< the end of a rank that replays a stored log
 
-    void update(const Fields& fields);
+    void update(const messages::LogState& state);
     /// Completes "rank N ...".
     [[nodiscard]] QString explain(trace::DataLimit reason) const;
 };

@@ -2,8 +2,8 @@
 
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/mapped_file.h"
+#include "replay/protocol/positional.h"
 #include "replay/protocol/sha256.h"
-#include "replay/protocol/wire.h"
 
 #include <array>
 #include <fcntl.h>
@@ -46,8 +46,8 @@ RecordSignature signRecord(const std::string& key, std::uint64_t place, const Re
                            std::string_view payload) {
     agent::Sha256 digest;
     digest.add(payload);
-    return signText(key, "record " + wire::encode(place) + wire::encode(header.kind) +
-                             wire::encode(header.rank) + digest.finish());
+    return signText(key, "record " + positional::encode(place) + positional::encode(header.kind) +
+                             positional::encode(header.rank) + digest.finish());
 }
 
 } // namespace
@@ -149,7 +149,8 @@ std::uint64_t HistoryFolder::read(const SetFile& file, std::int32_t rank, const 
 }
 
 std::string HistoryFolder::imageKey(std::uint64_t set, std::int32_t rank) const {
-    const RecordSignature derived = signText(key, "image " + wire::encode(set) + wire::encode(rank));
+    const RecordSignature derived =
+        signText(key, "image " + positional::encode(set) + positional::encode(rank));
     return {derived.begin(), derived.end()};
 }
 

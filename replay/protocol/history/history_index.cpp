@@ -3,7 +3,7 @@
 #include "replay/protocol/history/handovers.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/mapped_file.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -37,11 +37,12 @@ std::optional<IndexFile> readIndexFile(const std::string& folder) {
     }
     const MappedFile contents(opened.get(), MappedFile::Access::Read, path);
     std::uint64_t version = 0;
-    if (std::string_view start = contents.text(); wire::take(start, version) && version > kHistoryVersion) {
+    if (std::string_view start = contents.text();
+        positional::take(start, version) && version > kHistoryVersion) {
         throw HistoryError(path + " has version " + std::to_string(version) +
                            ", and this Stopline reads up to version " + std::to_string(kHistoryVersion));
     }
-    std::optional<IndexFile> file = wire::decode<IndexFile>(contents.text());
+    std::optional<IndexFile> file = positional::decode<IndexFile>(contents.text());
     if (!file) {
         throw HistoryError(path + " is damaged");
     }
@@ -115,8 +116,8 @@ void writeIndex(const HistoryFolder& folder, const std::string& keyName, const H
     if (!file.valid()) {
         throw HistoryError::ofSystem(draft + " cannot be created");
     }
-    const std::string record = folder.frame(0, RecordKind::Index, 0, wire::encode(index));
-    appendWhole(file.get(), wire::encode(IndexFile{.keyName = keyName, .record = record}), draft);
+    const std::string record = folder.frame(0, RecordKind::Index, 0, positional::encode(index));
+    appendWhole(file.get(), positional::encode(IndexFile{.keyName = keyName, .record = record}), draft);
     if (::close(::dup(file.get())) != 0 || ::rename(draft.c_str(), path.c_str()) != 0) {
         throw HistoryError::ofSystem(path + " cannot be written");
     }
@@ -131,7 +132,7 @@ HistoryIndex readIndex(const HistoryFolder& folder) {
     const IndexFile file = readIndexFile(folder.path).value_or(IndexFile());
     std::optional<HistoryIndex> index;
     folder.scan(file.record, 0, 0, [&index](RecordKind, std::int32_t, std::string_view payload) {
-        index = wire::decode<HistoryIndex>(payload);
+        index = positional::decode<HistoryIndex>(payload);
         return false;
     });
     if (!index) {

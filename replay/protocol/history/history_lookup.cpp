@@ -3,7 +3,7 @@
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/log_packer.h"
 #include "replay/protocol/history/stored_state.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <algorithm>
 #include <fstream>
@@ -50,7 +50,7 @@ void readMarks(const HistoryFolder& folder, const HistoryIndex& index, std::int3
     const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
     bool wantsMore = true;
     const auto take = [&](RecordKind, std::int32_t, std::string_view payload) {
-        wantsMore = visit(unpackMarks(wire::decode<LogBlock>(payload).value_or(LogBlock())));
+        wantsMore = visit(unpackMarks(positional::decode<LogBlock>(payload).value_or(LogBlock())));
         return wantsMore;
     };
     for (const ImageSet& set : index.sets) {
@@ -103,7 +103,7 @@ std::map<std::int32_t, bool> floatFlagsInSet(const HistoryFolder& folder, const 
     std::map<std::int32_t, bool> raised;
     const auto take = [&raised](RecordKind kind, std::int32_t rank, std::string_view payload) {
         if (kind == RecordKind::FloatFlags) {
-            raised[rank] = wire::decode<bool>(payload).value_or(false);
+            raised[rank] = positional::decode<bool>(payload).value_or(false);
         }
         return true;
     };

@@ -1,4 +1,5 @@
-// The payloads of a history's records. They are encoded as in wire.h, and stored, so they must stay readable.
+// The payloads of a history's records. They are encoded as in positional.h, and stored, so they must stay
+// readable.
 #pragma once
 
 #include "replay/protocol/checkpoint_image.h"

@@ -1,7 +1,7 @@
 #include "replay/protocol/history/log_packer.h"
 
 #include "replay/protocol/history/history_error.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 #include "tracelib/format/byte_reader.h"
 #include "tracelib/format/varint.h"
 
@@ -254,10 +254,10 @@ bool LogPacker::isFull() const {
 LogBlock LogPacker::takeBlock() {
     LogBlock block = m_block;
     block.contentBytes = m_contents.size();
-    block.marks = compressBytes(wire::encode(std::move(m_marks)));
-    block.calls = compressBytes(wire::encode(PackedCalls{.structure = std::move(m_structure),
-                                                         .differences = std::move(m_differences),
-                                                         .literals = std::move(m_literals)}));
+    block.marks = compressBytes(positional::encode(std::move(m_marks)));
+    block.calls = compressBytes(positional::encode(PackedCalls{.structure = std::move(m_structure),
+                                                               .differences = std::move(m_differences),
+                                                               .literals = std::move(m_literals)}));
     block.contents = compressBytes(m_contents, kContentLevel);
     *this =
         LogPacker({.bytes = {block.callsBegin + block.callBytes, block.contentsBegin + block.contentBytes}});
@@ -267,8 +267,8 @@ LogBlock LogPacker::takeBlock() {
 std::string unpackCalls(const LogBlock& block) {
     constexpr std::uint64_t kMostGrowth = 3; // a changed word takes up to 10 bytes, and its place up to 5
     constexpr std::uint64_t kEmptyBytes = 24;
-    const auto packed =
-        wire::decode<PackedCalls>(expandBytes(block.calls, kMostGrowth * block.callBytes + kEmptyBytes));
+    const auto packed = positional::decode<PackedCalls>(
+        expandBytes(block.calls, kMostGrowth * block.callBytes + kEmptyBytes));
     if (!packed || block.callBytes > kMostUnpackedBytes) {
         throw damagedBlock();
     }
@@ -292,7 +292,7 @@ std::string unpackContents(const LogBlock& block) {
 
 std::vector<LogMark> unpackMarks(const LogBlock& block) {
     constexpr std::uint64_t kMostMarkBytes = std::uint64_t{16} << 20;
-    auto marks = wire::decode<std::vector<LogMark>>(expandBytes(block.marks, kMostMarkBytes));
+    auto marks = positional::decode<std::vector<LogMark>>(expandBytes(block.marks, kMostMarkBytes));
     if (!marks) {
         throw damagedBlock();
     }
@@ -300,11 +300,12 @@ std::vector<LogMark> unpackMarks(const LogBlock& block) {
 }
 
 std::string packCounts(const SentCounts& counts) {
-    return compressBytes(wire::encode(counts), kContentLevel);
+    return compressBytes(positional::encode(counts), kContentLevel);
 }
 
 SentCounts unpackCounts(std::string_view packed) {
-    std::optional<SentCounts> counts = wire::decode<SentCounts>(expandBytes(packed, kMostUnpackedBytes));
+    std::optional<SentCounts> counts =
+        positional::decode<SentCounts>(expandBytes(packed, kMostUnpackedBytes));
     if (!counts) {
         throw HistoryError("the counts of its messages are damaged");
     }

@@ -1,7 +1,7 @@
 #include "replay/protocol/history/stored_state.h"
 
 #include "replay/protocol/history/history_error.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 namespace stopline::history {
 
@@ -12,9 +12,9 @@ StoredState StoredState::read(const HistoryFolder& folder, std::uint64_t set, st
     std::optional<ReceiveState> received;
     folder.read(file, rank, [&](RecordKind kind, std::int32_t, std::string_view payload) {
         if (kind == RecordKind::Image) {
-            state.stored = wire::decode<StoredSetImage>(payload).value_or(StoredSetImage());
+            state.stored = positional::decode<StoredSetImage>(payload).value_or(StoredSetImage());
         } else if (kind == RecordKind::Ledger) {
-            received = wire::decode<ReceiveState>(payload);
+            received = positional::decode<ReceiveState>(payload);
         }
         return true;
     });

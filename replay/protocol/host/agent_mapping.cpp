@@ -225,28 +225,28 @@ std::size_t Mapping::fileBytes() const {
                : 0;
 }
 
-std::string Mapping::copyForWindow(const Fields& pull) {
+std::string Mapping::copyForWindow(const messages::Pull& pull) {
     m_guard.lookAtAll();
     const trace::MappingHeader& copied = m_guard.recordedHeader();
 
     TraceHeader out{};
-    out.id = unsignedField(pull, "id", 0);
+    out.id = pull.id;
     out.headerBytes = sizeof(trace::MappingHeader);
     const std::string staging = packStaging(m_guard.staging(), copied);
     out.stagingBytes = static_cast<std::uint32_t>(staging.size());
     const std::size_t size = fileBytes();
-    const auto part = [&](const char* name, std::uint64_t valid, std::uint64_t capacity, std::uint64_t& from,
+    const auto part = [&](std::uint64_t known, std::uint64_t valid, std::uint64_t capacity, std::uint64_t& from,
                           std::uint64_t& bytes) {
         valid = std::min(valid, capacity);
-        from = std::min(unsignedField(pull, name, 0), valid);
+        from = std::min(known, valid);
         bytes = valid - from;
     };
-    part("dictionary", copied.dictionaryLength.load(std::memory_order_relaxed), m_guard.dictionary().size(),
+    part(pull.dictionary, copied.dictionaryLength.load(std::memory_order_relaxed), m_guard.dictionary().size(),
          out.dictionaryFrom, out.dictionaryBytes);
-    part("comms", copied.commLength.load(std::memory_order_relaxed), m_guard.comms().size(), out.commsFrom,
+    part(pull.comms, copied.commLength.load(std::memory_order_relaxed), m_guard.comms().size(), out.commsFrom,
          out.commsBytes);
-    part("stops", m_guard.stops().size(), m_guard.stops().size(), out.stopsFrom, out.stopsBytes);
-    const trace::CopiedBlocks blocks = newBlocks(unsignedField(pull, "blocks", 0), copied, size);
+    part(pull.stops, m_guard.stops().size(), m_guard.stops().size(), out.stopsFrom, out.stopsBytes);
+    const trace::CopiedBlocks blocks = newBlocks(pull.blocks, copied, size);
     out.blocksFrom = blocks.from;
     out.blocksBytes = blocks.blocks.size();
     out.startBytes = blocks.start.size();

@@ -6,6 +6,7 @@
 #include "replay/protocol/agent_frames.h"
 #include "replay/protocol/host/agent_guard.h"
 #include "replay/protocol/host/agent_program.h"
+#include "replay/protocol/messages.h"
 
 #include <cstdint>
 #include <optional>
@@ -54,7 +55,7 @@ class Mapping {
 
     /// Body of a Trace frame: everything beyond the lengths that the window says it has. When the program has
     /// overwritten the mapping: what was copied before.
-    [[nodiscard]] std::string copyForWindow(const Fields& pull);
+    [[nodiscard]] std::string copyForWindow(const messages::Pull& pull);
     /// As many as fit into a frame, even if the window has had them before.
     [[nodiscard]] trace::CopiedBlocks blocksFrom(std::uint64_t position);
 

@@ -1,17 +1,12 @@
 // Which MPI a program is linked with, and so which library records it.
 #pragma once
 
+#include "replay/protocol/fault_text.h"
+
 #include <optional>
 #include <string>
 
 namespace stopline::agent {
-
-/// Something the user must know: goes into a Fault frame.
-struct FaultText {
-    std::string code;   ///< stable word, e.g. "program-missing"
-    std::string text;   ///< names the thing that is wrong
-    std::string remedy; ///< what to do about it; may be empty
-};
 
 /// What a binary tells of its MPI.
 struct LinkedMpi {

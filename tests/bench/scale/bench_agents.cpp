@@ -2,6 +2,7 @@
 // The program is also its own launcher, and then plays all agents and their gdbs.
 #include "replay/analyses/assembly/session.h"
 #include "replay/debugger/link/agent_link_impl.h"
+#include "replay/protocol/messages.h"
 #include "replay/protocol/staging_transfer.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/timeline/halo.h"
@@ -16,7 +17,7 @@ namespace {
 
 using namespace stopline;
 using agent::Channel;
-using agent::Fields;
+namespace messages = agent::messages;
 
 /// Its rank makes one halo exchange between two stops.
 class SimulatedAgent : public QObject {
@@ -25,10 +26,11 @@ class SimulatedAgent : public QObject {
         connect(&m_socket, &QTcpSocket::readyRead, this, [this] { receive(); });
         m_socket.connectToHost(QHostAddress::LocalHost,
                                qEnvironmentVariable(agent::kConnectVariable).section(u':', -1).toUShort());
-        send(Channel::Hello, agent::encodeFields({{"version", std::to_string(agent::kProtocolVersion)},
-                                                  {"token", qgetenv(agent::kTokenVariable).toStdString()},
-                                                  {"rank", std::to_string(rank)},
-                                                  {"size", std::to_string(ranks)}}));
+        const messages::Hello hello{.token = qgetenv(agent::kTokenVariable).toStdString(),
+                                    .version = agent::kProtocolVersion,
+                                    .rank = rank,
+                                    .size = ranks};
+        send(Channel::Hello, wire::encode(hello));
     }
 
   private:
@@ -40,15 +42,15 @@ class SimulatedAgent : public QObject {
         m_reader.append(agent::bytesView(m_socket.readAll()));
         for (agent::Frame frame; m_reader.next(frame);) {
             if (frame.channel() == Channel::Config) {
-                const std::string pid = std::to_string(QCoreApplication::applicationPid());
-                send(Channel::State,
-                     agent::encodeFields(
-                         {{"pid", pid}, {"gdb", pid}, {"alive", "1"}, {"gate", "1"}, {"mpi", "1"}}));
+                const qint64 pid = QCoreApplication::applicationPid();
+                const messages::State state{
+                    .pid = pid, .atGate = true, .mpiLinked = true, .alive = true, .gdbPid = pid};
+                send(Channel::State, wire::encode(state));
                 send(Channel::Mi, "(gdb)\n");
             } else if (frame.channel() == Channel::Mi) {
                 answerAsGdb(frame.body);
             } else if (frame.channel() == Channel::Pull) {
-                sendTrace(agent::decodeFields(frame.body));
+                sendTrace(wire::decode<messages::Pull>(frame.body).value());
             }
         }
     }
@@ -69,7 +71,7 @@ class SimulatedAgent : public QObject {
         }
     }
 
-    void sendTrace(const Fields& pull) {
+    void sendTrace(const messages::Pull& pull) {
         const trace::RankImage image = bench::recording(m_rank, m_ranks, m_exchanges);
         std::string parts;
         const auto add = [&parts](const std::vector<std::byte>& part, std::uint64_t from) {
@@ -77,9 +79,9 @@ class SimulatedAgent : public QObject {
             return static_cast<std::uint32_t>(part.size() - from);
         };
         agent::TraceHeader header{};
-        header.id = agent::unsignedField(pull, "id", 0);
-        header.dictionaryFrom = agent::unsignedField(pull, "dictionary", 0);
-        header.commsFrom = agent::unsignedField(pull, "comms", 0);
+        header.id = pull.id;
+        header.dictionaryFrom = pull.dictionary;
+        header.commsFrom = pull.comms;
         header.headerBytes = add(image.header, 0);
         parts +=
             agent::packStaging({reinterpret_cast<const char*>(image.staging.data()), image.staging.size()},

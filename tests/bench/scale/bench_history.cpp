@@ -3,7 +3,7 @@
 #include "replay/debugger/job/history/history_store.h"
 #include "replay/model/recording/recording_writer.h"
 #include "replay/protocol/history/history_records.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <QDir>
 #include <QElapsedTimer>
@@ -44,7 +44,7 @@ void writeRecordsOfRanks(const history::HistoryFolder& folder, std::uint64_t set
         }
         history::SetFile file{
             .set = set, .host = std::uint64_t(rank / kRanksOfHost), .kind = FileKind::Counts};
-        folder.append(file, RecordKind::Counts, rank, wire::encode(counts), false);
+        folder.append(file, RecordKind::Counts, rank, positional::encode(counts), false);
         for (const FileKind kind : {FileKind::Images, FileKind::States, FileKind::Log}) {
             file.kind = kind;
             std::ignore = folder.openToAppend(file);
@@ -56,7 +56,7 @@ void writeRecordsOfRanks(const history::HistoryFolder& folder, std::uint64_t set
 int readAllCounts(const replay::StoredHistory& stored, std::uint64_t set) {
     int seen = 0;
     const auto take = [&seen](RecordKind, std::int32_t, std::string_view payload) {
-        seen += wire::decode<history::SentCounts>(payload) ? 1 : 0;
+        seen += positional::decode<history::SentCounts>(payload) ? 1 : 0;
         return true;
     };
     for (std::uint64_t host = 0; host < stored.index.hosts; ++host) {

@@ -14,6 +14,7 @@
 #include "replay/debugger/session/api/uses.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/protocol/messages.h"
 #include "replay/protocol/peek_protocol.h"
 #include "replay/protocol/staging_transfer.h"
 #include "replay/protocol/tracer_protocol.h"
@@ -30,7 +31,7 @@ namespace {
 using namespace stopline;
 using agent::Channel;
 using agent::DataHeader;
-using agent::Fields;
+namespace messages = agent::messages;
 using agent::TracerReport;
 
 constexpr int kRanksPerHost = 128;
@@ -61,7 +62,7 @@ class HangingJob {
                                           {0x1200, "main", "/src/solver.c", 240}}});
     }
 
-    [[nodiscard]] std::string traceOf(int rank, const Fields& pull) {
+    [[nodiscard]] std::string traceOf(int rank, const messages::Pull& pull) {
         const trace::RankImage& image = imageFor(sourceOf(rank));
         agent::TraceHeader header{};
         std::string parts;
@@ -69,9 +70,9 @@ class HangingJob {
             parts.append(reinterpret_cast<const char*>(part.data()) + from, part.size() - from);
             return std::uint32_t(part.size() - from);
         };
-        header.id = agent::unsignedField(pull, "id", 0);
-        header.dictionaryFrom = agent::unsignedField(pull, "dictionary", 0);
-        header.commsFrom = agent::unsignedField(pull, "comms", 0);
+        header.id = pull.id;
+        header.dictionaryFrom = pull.dictionary;
+        header.commsFrom = pull.comms;
         std::vector<std::byte> own = image.header;
         auto& mapped = *reinterpret_cast<trace::MappingHeader*>(own.data());
         mapped.worldRank = rank;
@@ -135,15 +136,16 @@ class SimulatedHost : public QObject {
         connect(&m_socket, &QTcpSocket::readyRead, this, [this] { receive(); });
         m_socket.connectToHost(QHostAddress::LocalHost,
                                qEnvironmentVariable(agent::kConnectVariable).section(u':', -1).toUShort());
-        const std::string shared =
-            agent::encodeFields({{"version", std::to_string(agent::kProtocolVersion)},
-                                 {"token", qgetenv(agent::kTokenVariable).toStdString()},
-                                 {"host", "node" + std::to_string(first / kRanksPerHost)},
-                                 {"size", std::to_string(job.ranks())}});
-        agent::writeTo(m_socket, nullptr, agent::encodeFrame(Channel::Hello, {}, shared + "relay 1\n"));
+        messages::Hello hello{.token = qgetenv(agent::kTokenVariable).toStdString(),
+                              .version = agent::kProtocolVersion,
+                              .host = "node" + std::to_string(first / kRanksPerHost),
+                              .isRelay = true,
+                              .size = job.ranks()};
+        agent::writeTo(m_socket, nullptr, agent::encodeFrame(Channel::Hello, {}, wire::encode(hello)));
+        hello.isRelay = false;
         for (int rank = first; rank < std::min(first + kRanksPerHost, job.ranks()); ++rank) {
-            m_merger.add(rank, Channel::Hello,
-                         shared + agent::encodeFields({{"rank", std::to_string(rank)}}));
+            hello.rank = rank;
+            m_merger.add(rank, Channel::Hello, wire::encode(hello));
         }
         agent::writeTo(m_socket, nullptr, m_merger.take());
     }
@@ -166,9 +168,10 @@ class SimulatedHost : public QObject {
         std::string_view body = frame.body;
         DataHeader header{};
         if (frame.channel() == Channel::Config) {
-            sendState(rank, {{"gate", "1"}});
+            sendState(rank, {.atGate = true});
         } else if (frame.channel() == Channel::Pull) {
-            m_merger.add(rank, Channel::Trace, m_job.traceOf(rank, agent::decodeFields(body)));
+            m_merger.add(rank, Channel::Trace,
+                         m_job.traceOf(rank, wire::decode<messages::Pull>(body).value()));
         } else if (frame.channel() == Channel::Command &&
                    agent::Command::decode(body).is<agent::commands::Stop>()) {
             report(rank, {.kind = TracerReport::Kind::Paused, .pc = 0x7000, .libraries = m_job.libraries()});
@@ -179,22 +182,22 @@ class SimulatedHost : public QObject {
         } else if (agent::TracerCommand(header.value) == agent::TracerCommand::Seize) {
             report(rank, {.kind = TracerReport::Kind::Seized, .pc = 0x7300});
         } else if (agent::TracerCommand(header.value) == agent::TracerCommand::Continue) {
-            sendState(rank, {{"event", "5"}, {"inside", "1"}});
+            sendState(rank, {.progress = {.event = 5, .insideCall = true}});
         }
     }
 
     /// The rank is there because real ranks differ in their pids, so that their states are never merged.
-    void sendState(int rank, Fields fields) {
-        fields.insert({{"pid", std::to_string(QCoreApplication::applicationPid())},
-                       {"world", std::to_string(rank)},
-                       {"alive", "1"},
-                       {"mpi", "1"}});
-        m_merger.add(rank, Channel::State, agent::encodeFields(fields));
+    void sendState(int rank, messages::State state) {
+        state.pid = QCoreApplication::applicationPid();
+        state.worldRank = rank;
+        state.alive = true;
+        state.mpiLinked = true;
+        m_merger.add(rank, Channel::State, wire::encode(state));
     }
 
     void report(int rank, TracerReport what) {
         m_merger.add(rank, Channel::Data,
-                     agent::encodeData({DataHeader::Kind::Tracer, 0}, wire::encode(std::move(what))));
+                     agent::encodeData({DataHeader::Kind::Tracer, 0}, wire::encode(what)));
     }
 
     HangingJob& m_job;

@@ -35,7 +35,7 @@ with socket.socket(socket.AF_UNIX) as relay:
     relay.connect("\\0" + sys.argv[1])
     while relay.recv(4096):
         print("greeted")
-        relay.sendall(struct.pack("<2sBB4I", b"SL", 4, 1, 0, 0, 1, 12) + b"token wrong\\n")
+        relay.sendall(struct.pack("<2sBB4I", b"SL", 6, 1, 0, 0, 1, 8) + b"\\x05\\x05wrong\\x00")
 print("closed")
 """
 
@@ -270,7 +270,7 @@ class Tests(unittest.TestCase):
             for delay in (5, 0):
                 with listener.accept()[0] as agent:
                     agent.settimeout(60)
-                    self.assertIn(b"token word", agent.recv(65536))
+                    self.assertIn(b"\x05\x04word", agent.recv(65536))  # the first field of its Hello
                     time.sleep(delay)  # the debugger's limit itself
             self.assertIn("the window closed the connection", self.finish(1))
 

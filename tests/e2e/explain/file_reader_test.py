@@ -12,15 +12,42 @@ from types import SimpleNamespace
 
 READER = Path(os.environ["STOPLINE_TEST_BUILD"]) / "bin/stopline-files"
 COMPARE, FIND_NAN = 0, 1
-FIELDS = "type:Q name:s offset:Q value:d before:d after:d length:Q gap:s good:d mismatch:s first:Q differing:Q"
-FIELDS += " agreeing:Q varying:Q doubt:s means:Q untyped:Q"
+ELEMENT = "type name offset value before after length".split()
+ANSWER = "element gap good mismatch first differing agreeing varying doubt means untyped".split()
+NUMBER, BYTES, RECORD, LIST = range(4)  # the shapes of wire.h
 FLOAT, DOUBLE = 2, 3
 NAN = float("nan")
 
 
-def text(value):
-    data = os.fsencode(value)
-    return struct.pack("Q", len(data)) + data
+def number(value):
+    return bytes([value]) if value < 128 else bytes([value % 128 + 128]) + number(value >> 7)
+
+
+def encoded(value):
+    """Returns the shape and the bytes. A dict is a record by tags, and a list holds records."""
+    if isinstance(value, float):
+        return NUMBER, number(*struct.unpack("Q", struct.pack("d", value)))
+    if isinstance(value, int):
+        return NUMBER, number(value)
+    if isinstance(value, bytes):
+        return BYTES, number(len(value)) + value
+    if isinstance(value, list):
+        return LIST, number(4 * len(value) + RECORD) + b"".join(encoded(one)[1] for one in value)
+    fields = {tag: encoded(field) for tag, field in value.items()}
+    return RECORD, b"".join(number(4 * tag + shape) + data for tag, (shape, data) in fields.items()) + number(0)
+
+
+def decoded(stream, shape):
+    """A record becomes the list of its fields."""
+    if shape == NUMBER:
+        byte, = stream.read(1)
+        return byte if byte < 128 else byte - 128 + (decoded(stream, NUMBER) << 7)
+    if shape == RECORD:
+        return [decoded(stream, key % 4) for key in iter(lambda: decoded(stream, NUMBER), 0)]
+    head = decoded(stream, NUMBER)
+    if shape == BYTES:
+        return stream.read(head).decode(errors="surrogateescape")
+    return [decoded(stream, head % 4) for _ in range(head // 4)]
 
 
 def raw(code, values):
@@ -47,14 +74,13 @@ def ask(bad, good=None, same_layout=False, runs=()):
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "bad").write_bytes(bad)
         Path(folder, "good").write_bytes(good or b"")
-        request = (struct.pack("Q", FIND_NAN if good is None else COMPARE) + text("bad") + text("good")
-                   + struct.pack("3Q2d6Q", 0, 0, same_layout, 1e-9, 0, 0, 0, True, 0, 0, len(runs))
-                   + b"".join(struct.pack("2Q", *run) for run in runs))
+        _, request = encoded({1: FIND_NAN if good is None else COMPARE, 2: b"bad", 3: b"good", 5: 0, 6: same_layout,
+                              7: 1e-9, 13: [{1: offset, 2: kind} for offset, kind in runs]})
         reply = io.BytesIO(subprocess.check_output([READER], input=request, cwd=folder, timeout=300))
-    answer = SimpleNamespace()
-    for name, code in (field.split(":") for field in FIELDS.split()):
-        value, = struct.unpack(code.replace("s", "Q"), reply.read(8))
-        setattr(answer, name, reply.read(value).decode() if code == "s" else value)
+    fields = decoded(reply, RECORD)
+    answer = SimpleNamespace(**dict(zip(ANSWER, fields)), **dict(zip(ELEMENT, fields[0])))
+    answer.value, = struct.unpack("d", struct.pack("Q", answer.value))
+    answer.untyped = answer.untyped[0]  # its offset
     return answer
 
 

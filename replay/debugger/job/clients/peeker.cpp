@@ -82,7 +82,7 @@ void Peeker::ask(peek::Request request, const AnswerHandler& handler) {
     m_open[number] = handler;
     request.pid = m_process.tracedByAgent() ? 0 : int(m_process.view().pid);
     request.firstAddress = awaitedAddress();
-    m_live->link()->sendData({agent::DataHeader::Kind::Peek, number}, wire::encode(std::move(request)));
+    m_live->link()->sendData({agent::DataHeader::Kind::Peek, number}, wire::encode(request));
 }
 
 void Peeker::frames(const std::function<void(const QVector<mi::Frame>&)>& handler) {

@@ -55,7 +55,7 @@ void SeekClient::ask(seek::Query query, Handler handler) {
         m_lastScan = m_asked;
     }
     if (m_live.link()->connected()) {
-        m_live.link()->sendData({DataHeader::Kind::Query, m_asked}, wire::encode(std::move(query)));
+        m_live.link()->sendData({DataHeader::Kind::Query, m_asked}, wire::encode(query));
     } else {
         QTimer::singleShot(0, this, &SeekClient::failAll);
     }

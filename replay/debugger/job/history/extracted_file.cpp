@@ -2,7 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/model/recording/recording_reader.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <QFile>
 
@@ -33,7 +33,7 @@ QString copyExtractedImage(const ExtractedFile::Image& image, const ExtractedFil
             left -= view.size();
         }
     }
-    return add(ChunkType::ImageEnd, image.rank, wire::encode(image.description),
+    return add(ChunkType::ImageEnd, image.rank, positional::encode(image.description),
                image.description.checkpoint.event);
 }
 

@@ -5,6 +5,7 @@
 #include "replay/debugger/job/recorder/program_keeper.h"
 #include "replay/debugger/job/stored/saved_stack.h"
 #include "replay/model/symbols/code_owner.h"
+#include "replay/protocol/positional.h"
 #include "replay/protocol/wire.h"
 
 namespace stopline::replay {
@@ -98,7 +99,7 @@ void StackSampler::store(const Subject& subject, const QByteArray& answer) const
             SavedStack stack = placeOfStopped(*subject.link, subject.hasFailed);
             stack.instruction = innermost ? frame->address : callBefore(m_programs, *module, frame->address);
             stack.frames = {frame, frames.end()};
-            m_file.add(ChunkType::Stack, subject.rank, wire::encode(stack), 0);
+            m_file.add(ChunkType::Stack, subject.rank, positional::encode(stack), 0);
             return;
         }
     }

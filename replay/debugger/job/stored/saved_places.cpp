@@ -1,6 +1,6 @@
 #include "replay/debugger/job/stored/saved_places.h"
 
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #pragma push_macro("slots") // Qt's keyword is a member of DataControl
 #undef slots
@@ -133,14 +133,24 @@ std::vector<seek::Hop*> hopsOf(StoredPlaces& places) {
 }
 
 std::optional<StoredPlacesWithChain> decodeAnyVersion(std::string_view bytes) {
-    if (auto first = wire::decode<StoredPlaces>(bytes); first && first->version == 1) {
-        return StoredPlacesWithChain{StoredPlacesWithLineages{*first, {}}};
-    }
-    auto stored = wire::decode<StoredPlacesWithChain>(bytes);
-    if (auto second = wire::decode<StoredPlacesWithLineages>(bytes); second && second->places.version == 2) {
-        stored = StoredPlacesWithChain{*second};
-    } else if (!stored || stored->base.places.version != kPlacesVersion) {
+    std::optional<StoredPlacesWithChain> stored(std::in_place);
+    if (!positional::take(bytes, stored->base.places)) {
         return std::nullopt;
+    }
+    const std::uint64_t version = stored->base.places.version;
+    bool isSound = version >= 1 && version <= kPlacesVersion;
+    if (version >= 2) {
+        isSound = isSound && positional::take(bytes, stored->base.lineages);
+    }
+    if (version >= 3) {
+        isSound =
+            isSound && positional::take(bytes, stored->links) && positional::take(bytes, stored->outputOrder);
+    }
+    if (!isSound || !bytes.empty()) {
+        return std::nullopt;
+    }
+    if (version == 1) {
+        return stored;
     }
     const std::vector<seek::Hop*> hops = hopsOf(stored->base.places);
     if (hops.size() != stored->base.lineages.size() || stored->links > stored->base.places.bookmarks.size()) {
@@ -251,9 +261,9 @@ std::string encodePlaces(const SavedPlaces& places, int job) {
     for (const seek::Hop* hop : hopsOf(stored)) {
         lineages.push_back(hop->trigger.lineage);
     }
-    return wire::encode(StoredPlacesWithChain{{std::move(stored), std::move(lineages)},
-                                              places.chain.size(),
-                                              converted<StoredOutputRun>(places.outputOrder)});
+    return positional::encode(StoredPlacesWithChain{{std::move(stored), std::move(lineages)},
+                                                    places.chain.size(),
+                                                    converted<StoredOutputRun>(places.outputOrder)});
 }
 
 std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {

@@ -1,15 +1,21 @@
 #include "replay/debugger/job/stored/saved_stack.h"
 
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 namespace stopline::replay {
 
 std::optional<SavedStack> savedStackOf(const RecordedRank& rank) {
-    std::optional<SavedStack> stack = wire::decode<SavedStack>(rank.stack);
-    if (!stack) {
-        stack = wire::decode<SavedStack>(rank.stack + wire::encode(SavedStack::Activity::Computing));
+    SavedStack stack;
+    std::string_view rest = rank.stack;
+    bool isSound = positional::take(rest, stack.event) && positional::take(rest, stack.instruction) &&
+                   positional::take(rest, stack.frames);
+    if (isSound && !rest.empty()) { // The chunk of release 0.6 ends before the activity.
+        isSound = positional::take(rest, stack.activity);
     }
-    return stack && !stack->frames.empty() ? stack : std::nullopt;
+    if (!isSound || !rest.empty() || stack.frames.empty()) {
+        return std::nullopt;
+    }
+    return stack;
 }
 
 std::optional<SavedStack> savedStackOf(const RecordedRank& rank, EventIndex event) {

@@ -8,7 +8,7 @@
 
 namespace stopline::replay {
 
-/// A Stack chunk holds it in the encoding of wire.h.
+/// A Stack chunk holds it in the encoding of positional.h.
 struct SavedStack {
     enum class Activity : std::uint8_t { Computing, InCall, Failing };
 

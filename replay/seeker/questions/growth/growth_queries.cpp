@@ -42,7 +42,7 @@ wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& searc
     survey.series = request.kind == Request::Kind::Messages
                         ? surveyMessages(log, oldest, request.events)
                         : surveyArrays(search.replays(), request.arrays, survey.calls);
-    return wire::Box::of(std::move(survey));
+    return wire::Box::of(survey);
 }
 
 } // namespace stopline::growth

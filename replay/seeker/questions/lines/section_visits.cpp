@@ -19,7 +19,7 @@ std::string encodedDigest(const Section& section, const expression::ThreadView& 
         tick();
         digest.add(run.words, run.type.isReal(), request);
     });
-    return wire::encode(std::move(digest));
+    return wire::encode(digest);
 }
 
 std::string encodedValues(const Section& section, const expression::ThreadView& thread,
@@ -53,7 +53,7 @@ std::string encodedValues(const Section& section, const expression::ThreadView& 
         row.count += run.words.size() / values.parts;
         values.words.append(reinterpret_cast<const char*>(run.words.data()), run.words.size_bytes());
     });
-    return wire::encode(std::move(values));
+    return wire::encode(values);
 }
 
 } // namespace

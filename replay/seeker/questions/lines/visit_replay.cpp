@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/lines/visit_replay.h"
 
 #include "gdbmi/base/process/descriptors.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
 #include "replay/seeker/mechanisms/search/gdb_helper.h"
 #include "replay/seeker/mechanisms/search/stops/site_conditions.h"
@@ -217,7 +217,7 @@ void VisitReplay::evaluateInGdb(const Window& window, std::size_t column, std::v
     }
     callGdbHelper(m_inquiry, *probe, "visits.evaluate", arguments + "]");
     const GdbValues reply =
-        wire::decode<GdbValues>(file.contents()).value_or(GdbValues{"gdb did not answer", {}});
+        positional::decode<GdbValues>(file.contents()).value_or(GdbValues{"gdb did not answer", {}});
     if (!reply.error.empty()) {
         throw SearchError("cannot evaluate the expression at that line: " + reply.error);
     }

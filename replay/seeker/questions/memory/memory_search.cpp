@@ -101,7 +101,7 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
         hasDamage = hasDamage || problem.damagesHeap();
         seek::Answer part;
         part.partial = true;
-        part.result = wire::Box::of(std::move(problem));
+        part.result = wire::Box::of(problem);
         inquiry.publish(part);
     };
     Summary summary;

@@ -263,7 +263,7 @@ seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query
         digest.gap = std::string("could not be hashed: ") + error.what();
     }
     seek::Answer answer;
-    answer.result = wire::Box::of(std::move(digest));
+    answer.result = wire::Box::of(digest);
     return answer;
 }
 

@@ -1,7 +1,7 @@
 #include "replay/seeker/questions/python/observed_replay.h"
 
 #include "gdbmi/base/process/process_memory.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
@@ -72,7 +72,7 @@ bool ObservedReplay::drain(Probe& probe, const Reader& read) const {
     const bool standsBeforeLine = m_python.isLine(probe.registers().pc());
     for (std::string_view rest = output; !rest.empty();) {
         PythonRecord record;
-        if (!wire::take(rest, record)) {
+        if (!positional::take(rest, record)) {
             throw SearchError("has a replay whose Python records cannot be read");
         }
         if (record.kind == PythonRecord::Kind::Failure) {
@@ -102,8 +102,8 @@ bool ObservedReplay::run(const Window& interval, const std::string& observer, co
         return readControl<trace::PythonVisit>(memory, offsetof(PythonControl, current));
     };
     const trace::PythonVisit first = currentLine();
-    if (!memory.write(kObservationAddress,
-                      wire::encode(PythonObservation::kRequested) + wire::encode(0) + script + '\0')) {
+    if (!memory.write(kObservationAddress, positional::encode(PythonObservation::kRequested) +
+                                               positional::encode(0) + script + '\0')) {
         throw SearchError("has a replay whose memory cannot be written");
     }
     const auto full = readControl<Address>(memory, offsetof(PythonControl, arrivalFunction));

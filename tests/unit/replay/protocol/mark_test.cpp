@@ -134,7 +134,7 @@ TEST(Mark, DecodingSurvivesDamage) {
         EXPECT_FALSE(wire::decode<Mark>(bytes.substr(0, random() % bytes.size())));
         bytes[random() % bytes.size()] = static_cast<char>(random());
         if (const auto accepted = wire::decode<Mark>(bytes)) {
-            EXPECT_EQ(wire::encode(*accepted).size(), bytes.size());
+            EXPECT_TRUE(wire::decode<Mark>(wire::encode(*accepted)));
             EXPECT_EQ(addressesOf(accepted->trimmed().pending()), addressesOf(accepted->pending()));
         }
     }

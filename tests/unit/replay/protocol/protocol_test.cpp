@@ -7,36 +7,6 @@
 namespace stopline::agent {
 namespace {
 
-TEST(AgentFields, RoundTripOfEveryByte) {
-    std::string all;
-    for (int c = 0; c < 256; ++c) {
-        all += static_cast<char>(c);
-    }
-    const Fields fields{{"empty", ""},         {"bytes", all},          {"lines", "a\nb\n\nc\\n\\"},
-                        {"spaces", "  x  y "}, {"path", "/a b/c\\d\n"}, {"number", "-12"}};
-    EXPECT_EQ(decodeFields(encodeFields(fields)), fields);
-    EXPECT_EQ(encodeFields({}), "");
-    EXPECT_TRUE(decodeFields("").empty());
-}
-
-TEST(AgentFields, IncompleteAndWrongLinesAreLeftOut) {
-    EXPECT_EQ(decodeFields("a 1\nnospace\n value\nb 2"), (Fields{{"a", "1"}, {"b", "2"}}));
-    EXPECT_EQ(decodeFields("a 1\na 2\n"), (Fields{{"a", "2"}}));
-    EXPECT_EQ(decodeFields("a x\\"), (Fields{{"a", "x\\"}}));
-}
-
-TEST(AgentFields, Numbers) {
-    const Fields fields{{"a", "12"}, {"b", "-1"}, {"c", "12x"}, {"d", ""}, {"e", "18446744073709551615"}};
-    EXPECT_EQ(numberField(fields, "a", 5), 12);
-    EXPECT_EQ(numberField(fields, "b", 5), -1);
-    EXPECT_EQ(numberField(fields, "c", 5), 5);
-    EXPECT_EQ(numberField(fields, "d", 5), 5);
-    EXPECT_EQ(numberField(fields, "missing", 5), 5);
-    EXPECT_EQ(unsignedField(fields, "e", 0), UINT64_MAX);
-    EXPECT_EQ(unsignedField(fields, "b", 3), 3u);
-    EXPECT_EQ(numberField(fields, "e", 7), 7);
-}
-
 TEST(AgentFrames, AnyCutOfTheStreamGivesTheSameFrames) {
     std::mt19937 random(7);
     std::string stream;

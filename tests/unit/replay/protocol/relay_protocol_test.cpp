@@ -1,5 +1,7 @@
 #include "replay/protocol/relay_protocol.h"
 
+#include "replay/protocol/messages.h"
+
 #include <gtest/gtest.h>
 
 namespace stopline::agent {
@@ -50,16 +52,23 @@ TEST(RelayProtocol, FramesAreKeptUntilTheyAreConfirmed) {
     ResendLog sender;
     ResendLog receiver;
     sender.keep(Channel::Output, "one");
-    sender.keep(kRelayChannel, kRelayAsk);
+    sender.keep(kRelayChannel, relayAsk());
     sender.keep(Channel::Output, "two");
     EXPECT_EQ(receiver.take(frameOf(Channel::Output, "one")), "");
-    const std::string answer = receiver.take(frameOf(kRelayChannel, kRelayAsk));
-    EXPECT_EQ(answer, "received 23\n");
+    const std::string answer = receiver.take(frameOf(kRelayChannel, relayAsk()));
+    EXPECT_EQ(RelayControl::decode(answer).received, 23U);
     EXPECT_EQ(sender.take(frameOf(kRelayChannel, answer)), "");
     EXPECT_EQ(sender.unconfirmed(), encodeFrame(Channel::Output, {}, "two"));
     EXPECT_FALSE(sender.confirm(22));
     EXPECT_FALSE(sender.confirm(47));
-    EXPECT_EQ(receiver.take(frameOf(Channel::Output, std::string(20'000, 'x'))), "received 20043\n");
+    const std::string unasked = receiver.take(frameOf(Channel::Output, std::string(20'000, 'x')));
+    EXPECT_EQ(RelayControl::decode(unasked).received, 20043U);
+}
+
+TEST(RelayProtocol, AControlIsNeverTakenForAHello) {
+    EXPECT_FALSE(wire::decode<messages::Hello>(relayAsk()));
+    EXPECT_FALSE(wire::decode<messages::Hello>(RelayControl{.received = 5}.encode()));
+    EXPECT_FALSE(wire::decode<RelayControl>(wire::encode(messages::Hello())));
 }
 
 } // namespace

@@ -28,7 +28,7 @@ TEST(SeekProtocol, SurvivesTruncationAndMutation) {
         std::string damaged = bytes;
         damaged[random() % damaged.size()] = static_cast<char>(random());
         if (const auto accepted = wire::decode<Answer>(damaged)) {
-            EXPECT_EQ(wire::encode(*accepted).size(), bytes.size());
+            EXPECT_TRUE(wire::decode<Answer>(wire::encode(*accepted)));
         }
     }
 }
@@ -63,6 +63,22 @@ TEST(AgentCommand, ArrivesOnlyAsItsOwnType) {
     EXPECT_FALSE(read.as<MarkStop>());
     EXPECT_TRUE(agent::Command::decode(agent::Command(Kill()).encode()).is<Kill>());
     EXPECT_FALSE(agent::Command::decode("do threshold\n").as<SetThreshold>());
+}
+
+TEST(AgentCommand, GoesToTheHandlerOfItsType) {
+    using namespace agent::commands;
+    std::uint64_t event = 0;
+    int kills = 0;
+    const auto obey = [&](const agent::Command& command) {
+        return command.dispatch([&](Kill) { ++kills; },
+                                [&](const SetThreshold& threshold) { event = threshold.event; });
+    };
+    EXPECT_TRUE(obey(SetThreshold{.event = 7}));
+    EXPECT_FALSE(obey(HoldAtCall{.call = 9}));
+    EXPECT_FALSE(obey({}));
+    EXPECT_TRUE(obey(Kill()));
+    EXPECT_EQ(event, 7U);
+    EXPECT_EQ(kills, 1);
 }
 
 } // namespace stopline::seek

@@ -1,7 +1,7 @@
 // The accounts of several ranks exchange their counts through real files. A model that forgets nothing is the
 // truth.
 #include "replay/agent/ledger/message_accounts.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <gtest/gtest.h>
 
@@ -134,11 +134,12 @@ class AccountedJob {
         Balance balance;
         const auto take = [&](RecordKind kind, std::int32_t rank, std::string_view payload) {
             if (kind == RecordKind::Counts) {
-                for (const ChannelCount& sent : wire::decode<SentCounts>(payload).value_or(SentCounts())) {
+                for (const ChannelCount& sent :
+                     positional::decode<SentCounts>(payload).value_or(SentCounts())) {
                     add(balance, {sent.receiver, sent.channel}, sent.count);
                 }
             } else if (kind == RecordKind::Ledger) {
-                const ReceiveState state = wire::decode<ReceiveState>(payload).value_or(ReceiveState());
+                const ReceiveState state = positional::decode<ReceiveState>(payload).value_or(ReceiveState());
                 for (const ChannelCount& received : state.counts) {
                     add(balance, {std::uint32_t(rank), received.channel}, -received.count);
                 }

@@ -1,6 +1,6 @@
 #include "replay/agent/ledger/message_ledger.h"
 #include "replay/protocol/history/history_error.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <gtest/gtest.h>
 
@@ -58,7 +58,8 @@ TEST(MessageLedger, NumbersReceivesInPostingOrderAcrossACut) {
         const std::size_t cut = random() % receives.size();
         for (std::uint32_t posted = 0; posted < receives.size() || !open.empty();) {
             if (posted == cut) {
-                const auto stored = wire::decode<ReceiveState>(wire::encode(ledger.receiveState()));
+                const auto stored =
+                    positional::decode<ReceiveState>(positional::encode(ledger.receiveState()));
                 ledger = MessageLedger({}, stored.value_or(ReceiveState()), check);
             }
             if (!open.empty() && (posted == receives.size() || random() % 5 < 2)) {

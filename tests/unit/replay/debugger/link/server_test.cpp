@@ -45,23 +45,23 @@ class Server : public ::testing::Test {
         EXPECT_TRUE(socket->waitForConnected(5000));
         return socket;
     }
-    Fields hello() const {
-        return {{"version", std::to_string(kProtocolVersion)},
-                {"token", server.token().toStdString()},
-                {"rank", "3"},
-                {"size", "4"},
-                {"host", "somewhere"},
-                {"pid", "77"},
-                {"program", "a.out"},
-                {"directory", "/tmp"},
-                {"clock", "5"}};
+    messages::Hello hello() const {
+        return {.token = server.token().toStdString(),
+                .version = kProtocolVersion,
+                .host = "somewhere",
+                .rank = 3,
+                .size = 4,
+                .pid = 77,
+                .program = "a.out",
+                .directory = "/tmp",
+                .clockNs = 5};
     }
     static void say(QTcpSocket& socket, const std::string& bytes) {
         socket.write(bytes.data(), static_cast<qint64>(bytes.size()));
         socket.flush();
     }
-    static std::string helloFrame(const Fields& fields) {
-        return encodeFrame(Channel::Hello, {}, encodeFields(fields));
+    static std::string helloFrame(const messages::Hello& fields) {
+        return encodeFrame(Channel::Hello, {}, wire::encode(fields));
     }
     void expectRejected(const std::string& bytes, const char* word) {
         const auto socket = connectTo();
@@ -87,7 +87,7 @@ TEST_F(Server, RightTokenOpensAndConfigComes) {
     const auto socket = connectTo();
     // Byte by byte, and a State right behind the Hello.
     const std::string bytes =
-        helloFrame(hello()) + encodeFrame(Channel::State, {}, "pid 12\nalive 1\nevent 7\n");
+        helloFrame(hello()) + encodeFrame(Channel::State, {}, wire::encode(messages::State{.pid = 12, .alive = true, .progress = {.event = 7}}));
     for (const char c : bytes) {
         say(*socket, std::string(1, c));
     }
@@ -107,26 +107,25 @@ TEST_F(Server, RightTokenOpensAndConfigComes) {
         return reader.next(frame);
     }));
     EXPECT_EQ(frame.channel(), Channel::Config);
-    EXPECT_EQ(textField(decodeFields(frame.body), "gdb"), "gdb");
-    EXPECT_EQ(unsignedField(decodeFields(frame.body), "threshold", 0), kNoThreshold.value());
+    EXPECT_EQ(wire::decode<messages::Config>(frame.body).value().gdb, "gdb");
+    EXPECT_EQ(wire::decode<messages::Config>(frame.body).value().threshold, kNoThreshold.value());
     EXPECT_TRUE(rejected.isEmpty());
 }
 
 TEST_F(Server, StrangersAreDropped) {
-    Fields fields = hello();
-    fields["token"] = "";
+    messages::Hello fields = hello();
+    fields.token = "";
     expectRejected(helloFrame(fields), "token");
-    fields["token"] = std::string(server.token().size(), '0');
+    fields.token = std::string(server.token().size(), '0');
     expectRejected(helloFrame(fields), "token");
-    fields.erase("token");
-    expectRejected(helloFrame(fields), "token");
+    expectRejected(encodeFrame(Channel::Hello, {}, "garbage"), "token");
     fields = hello();
-    fields["version"] = "99";
+    fields.version = 99;
     expectRejected(helloFrame(fields), "version");
     fields = hello();
-    fields["rank"] = "-1";
+    fields.rank = -1;
     expectRejected(helloFrame(fields), "rank");
-    fields["rank"] = "99999999999";
+    fields.rank = 99999999999;
     expectRejected(helloFrame(fields), "rank");
     expectRejected(encodeFrame(Channel::State, {}, "pid 1\n"), "Hello");
     expectRejected("GET / HTTP/1.0\r\nHost: localhost\r\n\r\n", "no frame");
@@ -138,7 +137,7 @@ TEST_F(Server, StrangersAreDropped) {
     server.renewToken();
     EXPECT_NE(server.token(), old);
     fields = hello();
-    fields["token"] = old.toStdString();
+    fields.token = old.toStdString();
     expectRejected(helloFrame(fields), "token");
 }
 

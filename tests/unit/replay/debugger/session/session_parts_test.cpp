@@ -74,11 +74,10 @@ class ConnectedParts : public testing::Test {
                          [&](agent::AgentLink* link) { process = new RankProcess(rank, link, {}, &server); });
         auto* socket = new QTcpSocket(&server);
         socket->connectToHost(QHostAddress::LocalHost, server.connectAddress().section(u':', 1).toUShort());
-        const agent::Fields hello{{"token", server.token().toStdString()},
-                                  {"version", std::to_string(agent::kProtocolVersion)},
-                                  {"rank", std::to_string(rank.value())}};
-        socket->write(QByteArray::fromStdString(
-            agent::encodeFrame(agent::Channel::Hello, {}, agent::encodeFields(hello))));
+        const agent::messages::Hello hello{
+            .token = server.token().toStdString(), .version = agent::kProtocolVersion, .rank = rank.value()};
+        socket->write(
+            QByteArray::fromStdString(agent::encodeFrame(agent::Channel::Hello, {}, wire::encode(hello))));
         EXPECT_TRUE(eventually([&] { return process != nullptr; }));
         return process;
     }

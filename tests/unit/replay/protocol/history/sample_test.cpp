@@ -3,7 +3,7 @@
 #include "replay/agent/ledger/message_ledger.h"
 #include "replay/protocol/history/history_index.h"
 #include "replay/protocol/history/log_packer.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <gtest/gtest.h>
 
@@ -24,7 +24,7 @@ std::vector<Payload> samplePayloads(int version, const SetFile& file, RecordKind
     std::vector<Payload> found;
     sampleFolder(version).read(file, rank, [&](RecordKind kind, std::int32_t, std::string_view payload) {
         if (kind == wanted) {
-            found.push_back(wire::decode<Payload>(payload).value_or(Payload()));
+            found.push_back(positional::decode<Payload>(payload).value_or(Payload()));
         }
         return true;
     });
@@ -71,7 +71,7 @@ MessageLedger ledgerAfterLog(int version, std::uint64_t set, std::int32_t rank) 
 /// The receiver's counts without those of the sender. They are negative for the messages in flight.
 std::string balanceBetween(const MessageLedger& sender, MessageLedger receiver) {
     receiver.subtract(sender.sentCounts());
-    return wire::encode(receiver.receiveState());
+    return positional::encode(receiver.receiveState());
 }
 
 TEST(ReleasedHistory, LogLeadsFromTheCountsOfOneSetToThoseOfTheNext) {
@@ -81,9 +81,10 @@ TEST(ReleasedHistory, LogLeadsFromTheCountsOfOneSetToThoseOfTheNext) {
     for (const std::int32_t rank : {0, 1}) {
         const MessageLedger logged = ledgerAfterLog(1, 2, rank);
         const MessageLedger after = ledgerAtCut(1, 3, rank);
-        EXPECT_NE(wire::encode(ledgerAtCut(1, 2, rank).sentCounts()), wire::encode(after.sentCounts()));
-        EXPECT_EQ(wire::encode(logged.sentCounts()), wire::encode(after.sentCounts()));
-        EXPECT_EQ(wire::encode(logged.receiveState()), wire::encode(after.receiveState()));
+        EXPECT_NE(positional::encode(ledgerAtCut(1, 2, rank).sentCounts()),
+                  positional::encode(after.sentCounts()));
+        EXPECT_EQ(positional::encode(logged.sentCounts()), positional::encode(after.sentCounts()));
+        EXPECT_EQ(positional::encode(logged.receiveState()), positional::encode(after.receiveState()));
     }
 }
 

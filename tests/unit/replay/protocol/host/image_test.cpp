@@ -2,7 +2,7 @@
 #include "replay/protocol/host/checkpoint_policy.h"
 #include "replay/protocol/host/image_needs.h"
 #include "replay/protocol/image_sum.h"
-#include "replay/protocol/wire.h"
+#include "replay/protocol/positional.h"
 
 #include <gtest/gtest.h>
 
@@ -33,7 +33,7 @@ std::string problemOfImage(const std::function<void(CheckpointImage&)>& change) 
     CheckpointImage image = smallImage();
     change(image);
     std::string problem;
-    const bool decoded = decodeImage(wire::encode(image), problem).has_value();
+    const bool decoded = decodeImage(positional::encode(image), problem).has_value();
     EXPECT_EQ(decoded, problem.empty());
     return problem;
 }
@@ -156,8 +156,8 @@ TEST(CheckpointImage, AnotherVersionIsNamed) {
 TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {
     CheckpointImage image = smallImage();
     image.version = 1;
-    std::string bytes = wire::encode(image);
-    bytes.resize(bytes.size() - 40 - wire::encode(FinalState()).size());
+    std::string bytes = positional::encode(image);
+    bytes.resize(bytes.size() - 40 - positional::encode(FinalState()).size());
     std::string problem;
     image = decodeImage(bytes, problem).value_or(CheckpointImage());
     EXPECT_EQ(problem, "");
@@ -175,7 +175,7 @@ TEST(CheckpointImage, ItCarriesOnlyFilesThatItMaps) {
 }
 
 TEST(CheckpointImage, RandomDamageIsRefusedOrConsistent) {
-    const std::string sound = wire::encode(smallImage());
+    const std::string sound = positional::encode(smallImage());
     std::seed_seq seed{1};
     std::mt19937 random(seed);
     int refused = 0;
