@@ -30,6 +30,7 @@
 
 namespace {
 
+using namespace stopline;
 using namespace stopline::agent;
 
 constexpr int kConfigMs = 30'000;

@@ -10,7 +10,8 @@ namespace stopline::seek {
 /// progress nor trust. An empty one serves to cancel its predecessor.
 struct BackgroundRequest {
     static constexpr std::string_view kName = "background";
-    Query inner = {}; ///< it gets the mark and the libraries of the outer query
+    using Result = void; ///< The answer has the result of the inner request.
+    Query inner = {};    ///< it gets the mark and the libraries of the outer query
     auto fields() { return std::tie(inner); }
 };
 

@@ -1,13 +1,15 @@
-// The memory to which a pointer leads. The answer has the stack and the event of the allocation, and
-// BlockFacts as its data.
+// The memory to which a pointer leads.
 #pragma once
 
 #include "replay/protocol/mark.h"
 
 namespace stopline::seek {
 
+struct BlockFacts;
+
 struct BlockRequest {
     static constexpr std::string_view kName = "block";
+    using Result = BlockFacts;
     Address pointer = 0;
     Address slot = 0; ///< the memory that holds the pointer; 0: there is none
     auto fields() { return std::tie(pointer, slot); }
@@ -26,7 +28,11 @@ struct BlockFacts {
     std::string function = {};         ///< the allocator, or the owner of the stack frame
     std::vector<Address> release = {}; ///< return addresses, innermost first; empty: the block is in use
     std::uint64_t releaseEvent = 0;
-    auto fields() { return std::tie(kind, bytes, offset, function, release, releaseEvent); }
+    std::vector<Address> allocation = {}; ///< The return addresses of that call, innermost first.
+    std::uint64_t allocationEvent = 0;    ///< For OldHeap, it is the first event of the history.
+    auto fields() {
+        return std::tie(kind, bytes, offset, function, release, releaseEvent, allocation, allocationEvent);
+    }
 };
 
 } // namespace stopline::seek

@@ -5,18 +5,22 @@
 
 namespace stopline::debug_build {
 
-/// Starts the build if it is new, and replays it. The answer's result is a Run.
+struct Run;
+struct Deviation;
+
+/// Starts the build if it is new, and replays it.
 struct Request {
     static constexpr std::string_view kName = "debug build";
+    using Result = Run;
     std::string path;
     std::uint64_t lastEvent = 0; ///< 0: up to the rank's failure or exit
     auto fields() { return std::tie(path, lastEvent); }
 };
 
-/// For the job's program. The answer's result is a Deviation.
+/// For the job's program.
 struct CompareRequest {
     static constexpr std::string_view kName = "compare builds";
-    static auto fields() { return std::tie(); }
+    using Result = Deviation;
 };
 
 /// A check that has failed, or a crash.

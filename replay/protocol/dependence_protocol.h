@@ -60,20 +60,35 @@ struct Source {
     auto fields() { return std::tie(why, place, path, user); }
 };
 
-struct Request {
-    static constexpr std::string_view kName = "dependence";
-    std::vector<Seed> seeds = {};
-    Place read = {}; ///< instead of seeds: the answer's result is a string with its bytes
-    /// A number. The answer's result is a bool: the instruction at `read` only multiplies it by zero.
-    std::string factor = {};
-    auto fields() { return std::tie(seeds, read, factor); }
-};
-
 struct Graph {
     std::vector<Statement> statements = {};  ///< the first ones stand for the readers of the seeds
     std::vector<Source> sources = {};        ///< a few for each instruction that reads any
     std::vector<std::uint32_t> unswept = {}; ///< the seeds that could not be recorded
     auto fields() { return std::tie(statements, sources, unswept); }
+};
+
+struct Request {
+    static constexpr std::string_view kName = "dependence";
+    using Result = Graph;
+    std::vector<Seed> seeds = {};
+    auto fields() { return std::tie(seeds); }
+};
+
+/// Reads the bytes of a place.
+struct BytesRequest {
+    static constexpr std::string_view kName = "bytes";
+    using Result = std::string;
+    Place read = {};
+    auto fields() { return std::tie(read); }
+};
+
+/// The result is true if the instruction at the moment only multiplies the number by zero.
+struct ZeroFactorRequest {
+    static constexpr std::string_view kName = "zero factor";
+    using Result = bool;
+    seek::Mark moment = {};
+    std::string number = {};
+    auto fields() { return std::tie(moment, number); }
 };
 
 } // namespace stopline::dependences

@@ -7,11 +7,14 @@
 
 namespace stopline::verify {
 
+struct Digest;
+
 /// For the agent of a rank that runs alone: a file with a DigestOrder, which it replaces by the Digest.
 inline constexpr const char* kDigestVariable = "STOPLINE_DIGEST";
 
 struct DigestOrder {
     static constexpr std::string_view kName = "digest";
+    using Result = Digest;
     std::uint8_t fill = 0; ///< see trace::VerifyOrder, as the next one
     bool fillsHeap = false;
     std::vector<std::uint64_t> wanted = {}; ///< the keys of the pieces to name, ascending

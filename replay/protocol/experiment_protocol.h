@@ -7,6 +7,8 @@
 
 namespace stopline::experiment {
 
+struct Trial;
+
 /// What is done to a disposable replay.
 struct Change {
     enum class Kind : std::uint8_t {
@@ -37,33 +39,17 @@ struct Witness {
     }
 };
 
+/// Replays the rank with and without a change.
 struct Request {
     static constexpr std::string_view kName = "experiment";
+    using Result = Trial;
     enum class Kind : std::uint8_t {
-        // The data of these four is a Trial.
+
         ToWitness,
         ToStore,    ///< that gives the witness's cell its bytes
         ToNextCall, ///< that communicates
         ToEnd,
-        Spot, ///< of the witness's moment, which can be a stop
 
-        /// Pairs of links: a branch before the witness, and the store to the change's cell that it has
-        /// skipped.
-        SkippedStores,
-        /// A link for the next store that changes the cell, or that gives it about `value`. With `until`, the
-        /// search ends at the first visit of that address from the change's `event` on.
-        NextStore,
-        /// A link just after the first store of a NaN or an infinity to the change's cell by the function at
-        /// `until`.
-        FirstBadStore,
-        Loop,    ///< around the witness's call, or around `until` in the witness's segment
-        Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
-        Memory,  ///< the program's memory at the witness, as cells; the spot has the moment
-        /// The first number that is formatted as the change's `value` before its `event`, as an operand at
-        /// the
-        /// spot; or no operand.
-        Formatted,
-        Written, ///< the same for the write that best fits a WrittenElement; the data is a WriteFit
     };
     Kind kind = Kind::ToEnd;
     Change change = {};
@@ -129,6 +115,105 @@ struct Loop {
     std::vector<LoopExit> exits = {};           ///< of the outermost running loop
     seek::Spot head = {};
     auto fields() { return std::tie(repeats, changedWords, changedNames, exits, head); }
+};
+
+struct SpotRequest {
+    static constexpr std::string_view kName = "spot";
+    using Result = seek::Spot;
+    seek::Mark moment = {}; ///< It can be a stop.
+    auto fields() { return std::tie(moment); }
+};
+
+/// Reads the program's memory at the witness.
+struct MemoryRequest {
+    static constexpr std::string_view kName = "program memory";
+    using Result = std::vector<seek::Cell>;
+    Witness witness = {};
+    auto fields() { return std::tie(witness); }
+};
+
+/// Examines the loop around the witness's call, or around `until` in the witness's segment.
+struct LoopRequest {
+    static constexpr std::string_view kName = "loop";
+    using Result = Loop;
+    Witness witness = {};
+    seek::Address until = 0;
+    auto fields() { return std::tie(witness, until); }
+};
+
+/// A branch that has kept a rank from a store.
+struct SkippedStore {
+    seek::Spot branch = {};
+    seek::Spot store = {};
+    auto fields() { return std::tie(branch, store); }
+};
+
+/// Finds the branches between the change's moment and `until` that have skipped a store to its cell.
+struct SkippedStoresRequest {
+    static constexpr std::string_view kName = "skipped stores";
+    using Result = std::vector<SkippedStore>;
+    Change change = {};
+    seek::Mark until = {};
+    auto fields() { return std::tie(change, until); }
+};
+
+/// Finds the next store that changes the cell, or that gives it about the change's `value`.
+struct NextStoreRequest {
+    static constexpr std::string_view kName = "next store";
+    using Result = std::optional<seek::Link>;
+    Change change = {};
+    seek::Address until = 0; ///< If it is set, its first visit from the change's `event` on ends the search.
+    auto fields() { return std::tie(change, until); }
+};
+
+/// Finds the moment just after a function's first store of a NaN or an infinity to the change's cell.
+struct BadStoreRequest {
+    static constexpr std::string_view kName = "bad store";
+    using Result = seek::Link;
+    Change change = {};
+    seek::Address function = 0;
+    auto fields() { return std::tie(change, function); }
+};
+
+/// Finds the operand that a statement prints as this number.
+struct PrintedRequest {
+    static constexpr std::string_view kName = "printed";
+    using Result = seek::Operand;
+    seek::Mark statement = {};
+    std::string number = {};
+    int stream = 1;
+    auto fields() { return std::tie(statement, number, stream); }
+};
+
+/// The place from which a number has gone into a file.
+struct NumberWrite {
+    seek::Operand argument = {};
+    seek::Spot statement = {};
+    // These two are set only for a binary file. They identify the same write in another run.
+    std::uint64_t call = 0;
+    WriteFit fit = {};
+    auto fields() { return std::tie(argument, statement, call, fit); }
+};
+
+/// Finds the first number that is formatted as this text.
+struct FormattedRequest {
+    static constexpr std::string_view kName = "formatted";
+    using Result = std::optional<NumberWrite>;
+    std::string number = {};
+    seek::Mark begin = {};      ///< The default is the start of the history.
+    std::uint64_t endEvent = 0; ///< The search ends before the call with this event.
+    auto fields() { return std::tie(number, begin, endEvent); }
+};
+
+/// Finds the write that fits the element best.
+struct WrittenRequest {
+    static constexpr std::string_view kName = "written element";
+    using Result = std::optional<NumberWrite>;
+    WrittenElement element = {};
+    std::uint64_t endEvent = 0; ///< The search ends before the call with this event.
+    std::uint64_t onlyCall = 0; ///< Unless it is zero, only this call and `onlyOffset` count.
+    std::uint64_t onlyOffset = 0;
+    auto fields() { return std::tie(element, endEvent, onlyCall, onlyOffset); }
 };
 
 /// Equal but for rounding, as floats or doubles.

@@ -25,7 +25,7 @@ struct Array {
 
 /// The finite numbers that have changed since the last sample. Masks and unset memory therefore do not count.
 struct Sample {
-    std::uint64_t index = 0; ///< in Request::events
+    std::uint64_t index = 0; ///< in SurveyRequest::events
     double size = 0;         ///< the largest magnitude
     double change = 0;       ///< the largest one, which the next three describe
     double before = 0;
@@ -57,21 +57,31 @@ struct Element {
     auto fields() { return std::tie(held, name, function); }
 };
 
-struct Request {
-    static constexpr std::string_view kName = "growth";
-    enum class Kind : std::uint8_t {
-        Arrays,   ///< a vector of those that hold the `cells` at `moment`
-        Survey,   ///< of the `arrays` and of blocks like them, before the calls of the `events`
-        Messages, ///< a Survey of the data that was received between the `events`; it needs no replay
-        Element,  ///< of `sample` in the first array
-    };
-    Kind kind = Kind::Arrays;
+/// Finds the arrays that hold these cells.
+struct ArraysRequest {
+    static constexpr std::string_view kName = "growth arrays";
+    using Result = std::vector<Array>;
     seek::Mark moment = {};
     std::vector<seek::Cell> cells = {};
+    auto fields() { return std::tie(moment, cells); }
+};
+
+/// Samples the arrays, and blocks like them, before the calls of the events. Without arrays, it samples the
+/// data that was received between the events, which needs no replay.
+struct SurveyRequest {
+    static constexpr std::string_view kName = "growth survey";
+    using Result = Survey;
     std::vector<Array> arrays = {};
-    std::vector<std::uint64_t> events = {}; ///< ascending
+    std::vector<std::uint64_t> events = {}; ///< They ascend.
+    auto fields() { return std::tie(arrays, events); }
+};
+
+struct ElementRequest {
+    static constexpr std::string_view kName = "growth element";
+    using Result = Element;
+    Array array = {};
     Sample sample = {};
-    auto fields() { return std::tie(kind, moment, cells, arrays, events, sample); }
+    auto fields() { return std::tie(array, sample); }
 };
 
 } // namespace stopline::growth

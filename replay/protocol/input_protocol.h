@@ -6,25 +6,21 @@
 
 namespace stopline::inputs {
 
-/// Each kind names the type of the answer's result.
+struct Source;
+
+/// Finds the input from which a value comes.
 struct Request {
     static constexpr std::string_view kName = "input";
+    using Result = Source;
     enum class Kind : std::uint8_t {
-        Stored,     ///< the Source of the value that the statement at `moment` stores in `cell`
-        Held,       ///< the same for the value that the cell has at that moment
-        Locate,     ///< the Source of the line `text` among the rank's files
-        Contents,   ///< a string: the rank's reads of the file with the absolute path `text`
-        LastRead,   ///< the LastRead of a rank that has failed
-        Allocation, ///< the FailedAllocation of such a rank
-        Footprints, ///< a vector of Footprint
-        KeptBlocks,
+        Stored, ///< the value that the statement at `moment` stores in `cell`
+        Held,   ///< the value that the cell has at that moment
     };
     Kind kind = Kind::Stored;
     seek::Mark moment = {};
     seek::Cell cell = {};
     bool mayBeScaled = false;
-    std::string text = {};
-    auto fields() { return std::tie(kind, moment, cell, mayBeScaled, text); }
+    auto fields() { return std::tie(kind, moment, cell, mayBeScaled); }
 };
 
 struct Source {
@@ -86,6 +82,44 @@ struct Footprint {
     std::uint64_t allocated = 0; ///< since the first footprint
     std::uint64_t resident = 0;
     auto fields() { return std::tie(event, allocated, resident); }
+};
+
+/// Looks for a line among the rank's files.
+struct LocateRequest {
+    static constexpr std::string_view kName = "locate line";
+    using Result = Source;
+    std::string line = {};
+    auto fields() { return std::tie(line); }
+};
+
+/// The bytes that the rank has read from a file.
+struct ContentsRequest {
+    static constexpr std::string_view kName = "file contents";
+    using Result = std::string;
+    std::string path = {}; ///< It is absolute.
+    auto fields() { return std::tie(path); }
+};
+
+/// For a rank that has failed.
+struct LastReadRequest {
+    static constexpr std::string_view kName = "last read";
+    using Result = LastRead;
+};
+
+/// For a rank that has failed.
+struct AllocationRequest {
+    static constexpr std::string_view kName = "failed allocation";
+    using Result = FailedAllocation;
+};
+
+struct FootprintsRequest {
+    static constexpr std::string_view kName = "footprints";
+    using Result = std::vector<Footprint>;
+};
+
+struct KeptBlocksRequest {
+    static constexpr std::string_view kName = "kept blocks";
+    using Result = KeptBlocks;
 };
 
 } // namespace stopline::inputs

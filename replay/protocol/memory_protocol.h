@@ -2,9 +2,11 @@
 // Problem, and the last answer a Summary. See resources/docs/internals/memory.md.
 #pragma once
 
-#include "replay/protocol/mark.h"
+#include "replay/protocol/seek_protocol.h"
 
 namespace stopline::memory {
+
+struct Summary;
 
 using seek::Address;
 
@@ -24,6 +26,7 @@ enum class Subject : std::uint8_t { Memory, Threads };
 
 struct Request {
     static constexpr std::string_view kName = "memory";
+    using Result = Summary;
     /// The rank has exited or crashed, or waits in a call. Otherwise it may be in an endless loop.
     bool endsByItself = true;
     /// Ascending by event. If there are any, only their uses are searched.
@@ -32,9 +35,10 @@ struct Request {
     auto fields() { return std::tie(endsByItself, received, subject); }
 };
 
-/// The answer has the spot just before a problem's access.
+/// Finds the spot just before a problem's access.
 struct PlaceRequest {
     static constexpr std::string_view kName = "memory place";
+    using Result = seek::Spot;
     std::string sighting;
     auto fields() { return std::tie(sighting); }
 };

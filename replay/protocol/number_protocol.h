@@ -38,15 +38,8 @@ struct Execution {
     auto fields() { return std::tie(operation, spot, result); }
 };
 
-struct Request {
-    static constexpr std::string_view kName = "number";
-    enum class Kind : std::uint8_t {
-        Summary,     ///< of the good run
-        Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
-        Counterpart, ///< a vector of those that fit the pattern's centre, with different results
-        Stores,      ///< a vector of them, in the order of each line's first store
-    };
-    Kind kind = Kind::Summary;
+/// The part of a run that the requests below examine, and what they compare it with.
+struct Parameters {
     std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint
     std::uint64_t toEvent = 0;   ///< the code before its call; 0: before the last logged call
     std::uint64_t mostOperations = UINT64_MAX;
@@ -56,8 +49,7 @@ struct Request {
     double wanted = 0;
     Pattern pattern = {};
     auto fields() {
-        return std::tie(kind, fromEvent, toEvent, mostOperations, mostNumbers, isCoarse, known, wanted,
-                        pattern);
+        return std::tie(fromEvent, toEvent, mostOperations, mostNumbers, isCoarse, known, wanted, pattern);
     }
 };
 
@@ -102,6 +94,38 @@ struct Stores {
     std::uint64_t bytes = 0;
     bool isExact = true;
     auto fields() { return std::tie(spot, functionBytes, bytes, isExact); }
+};
+
+/// For the good run.
+struct SummaryRequest {
+    static constexpr std::string_view kName = "number summary";
+    using Result = Summary;
+    Parameters parameters = {};
+    auto fields() { return std::tie(parameters); }
+};
+
+/// Finds the root of `wanted`, or else that with the longest chain of foreign numbers.
+struct RootRequest {
+    static constexpr std::string_view kName = "number root";
+    using Result = Root;
+    Parameters parameters = {};
+    auto fields() { return std::tie(parameters); }
+};
+
+/// Finds the operations that fit the pattern's centre, with different results.
+struct CounterpartsRequest {
+    static constexpr std::string_view kName = "number counterparts";
+    using Result = std::vector<Counterpart>;
+    Parameters parameters = {};
+    auto fields() { return std::tie(parameters); }
+};
+
+/// The result is in the order of each line's first store.
+struct StoresRequest {
+    static constexpr std::string_view kName = "number stores";
+    using Result = std::vector<Stores>;
+    Parameters parameters = {};
+    auto fields() { return std::tie(parameters); }
 };
 
 /// Unites two NumberSets. Their sizes are powers of two, and the smaller one repeats.

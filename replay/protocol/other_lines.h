@@ -6,7 +6,7 @@
 
 namespace stopline::seek {
 
-/// The result of an OriginRequest whose last link is an assignment. It lists the lines that may have made the
+/// The part of a Provenance whose last link is an assignment. It lists the lines that may have made the
 /// store in place of the link's own line.
 struct OtherLines {
     std::vector<int> lines = {};

@@ -1,11 +1,11 @@
-// The control flow of one run, for a comparison with another one. Each kind of PathRequest
-// names the type of the answer's result. See
-// resources/docs/internals/comparing.md.
+// The control flow of one run, for a comparison with another one. See resources/docs/internals/comparing.md.
 #pragma once
 
 #include "replay/protocol/seek_protocol.h"
 
 namespace stopline::seek {
+
+struct Path;
 
 /// OriginRequest::term for the operands of the last store alone, with the previous value as one of them.
 inline constexpr std::uint64_t kLastUpdate = UINT64_MAX;
@@ -40,20 +40,11 @@ struct Stretch {
     auto fields() { return std::tie(event, thread, segment); }
 };
 
+/// Records the branches on the way to the statement at the end of `lines`.
 struct PathRequest {
     static constexpr std::string_view kName = "path";
-    enum class Kind : std::uint8_t {
-        Files,       ///< ProgramFiles
-        Owners,      ///< a SourceFrame for each of `lines`, with its function
-        Calls,       ///< the CallList up to the `call`
-        Place,       ///< the ExecutedPlace at the query's mark, or of the `call`
-        Stop,        ///< the ExecutedPlace of the live rank, which has failed or is paused at that mark
-        Path,        ///< the Path to the statement at the end of `lines`
-        Branch,      ///< the answer's spot is at decision number `index` of that path
-        Counterpart, ///< it is at the `ordinal`-th `instruction` after `index` decisions
-        Throw,       ///< the ExecutedPlace of the last C++ exception shortly before the query's mark
-    };
-    Kind kind = Kind::Files;
+    using Result = Path;
+
     std::vector<LineRange> lines = {};
     Stretch stretch = {};
     std::string instruction = {};
@@ -61,10 +52,8 @@ struct PathRequest {
     std::uint64_t index = 0; ///< a path ends at the mark if it has so many decisions by then
     std::uint64_t ordinal = 0;
     std::uint64_t mostRecords = UINT64_MAX; ///< ends a path that may be endless
-    std::uint64_t call = 0;                 ///< its first event
-    auto fields() {
-        return std::tie(kind, lines, stretch, instruction, hasMark, index, ordinal, mostRecords, call);
-    }
+
+    auto fields() { return std::tie(lines, stretch, instruction, hasMark, index, ordinal, mostRecords); }
 };
 
 struct ProgramFiles {
@@ -112,6 +101,63 @@ struct Path {
     auto fields() {
         return std::tie(levelsWithCode, start, decisions, sequence, length, position, ordinal, records);
     }
+};
+
+/// Finds decision number `index` of a path. The result has no pc if the replay has gone another way.
+struct BranchRequest {
+    static constexpr std::string_view kName = "branch";
+    using Result = Spot;
+    PathRequest path = {};
+    auto fields() { return std::tie(path); }
+};
+
+/// The same for the `ordinal`-th `instruction` after `index` decisions.
+struct CounterpartRequest {
+    static constexpr std::string_view kName = "counterpart";
+    using Result = Spot;
+    PathRequest path = {};
+    auto fields() { return std::tie(path); }
+};
+
+struct FilesRequest {
+    static constexpr std::string_view kName = "files";
+    using Result = ProgramFiles;
+};
+
+/// The result has a frame with the function of each statement.
+struct OwnersRequest {
+    static constexpr std::string_view kName = "owners";
+    using Result = SourceStack;
+    std::vector<LineRange> lines = {};
+    auto fields() { return std::tie(lines); }
+};
+
+/// Lists the calls up to this one.
+struct CallsRequest {
+    static constexpr std::string_view kName = "calls";
+    using Result = CallList;
+    std::uint64_t call = 0; ///< The first event of a call.
+    auto fields() { return std::tie(call); }
+};
+
+/// Describes the place of a call, or else that of the query's mark.
+struct PlaceRequest {
+    static constexpr std::string_view kName = "place";
+    using Result = ExecutedPlace;
+    std::uint64_t call = 0; ///< The first event of a call. Zero means none.
+    auto fields() { return std::tie(call); }
+};
+
+/// For a live rank that has failed or is paused at the query's mark.
+struct StopPlaceRequest {
+    static constexpr std::string_view kName = "place of stop";
+    using Result = ExecutedPlace;
+};
+
+/// Finds the last C++ exception shortly before the query's mark.
+struct ThrowPlaceRequest {
+    static constexpr std::string_view kName = "place of throw";
+    using Result = ExecutedPlace;
 };
 
 } // namespace stopline::seek

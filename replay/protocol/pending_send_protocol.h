@@ -4,10 +4,11 @@
 
 namespace stopline::seek {
 
-/// Follows a received value that the buffer of a nonblocking send got only after the call. The answer is as
-/// for an OriginRequest. It has no links if the sender has not written that value there in time.
+/// Follows a received value that the buffer of a nonblocking send got only after the call. The result
+/// has no links if the sender has not written that value there in time.
 struct PendingSendRequest {
     static constexpr std::string_view kName = "pending send";
+    using Result = Provenance;
     SentElement sent;
     std::uint64_t completion = 0; ///< the begin of the call that completes the send; 0: none has
     std::string received = {};

@@ -6,8 +6,14 @@
 
 namespace stopline::seek {
 
+struct FileCounts;
+struct LineReasons;
+struct WriteList;
+struct WalkedCall;
+
 struct CountRequest {
     static constexpr std::string_view kName = "counts";
+    using Result = std::vector<FileCounts>;
     ScanRange range;
     std::string subject; ///< a function, or the end of a path; empty: all lines that have run
     auto fields() { return std::tie(range, subject); }
@@ -20,7 +26,6 @@ struct LineCount {
     auto fields() { return std::tie(line, count, isBlurred); }
 };
 
-/// The answer is a vector of these.
 struct FileCounts {
     std::string file;
     std::vector<LineCount> lines = {}; ///< those with code, ascending
@@ -35,6 +40,7 @@ struct NamedValue {
 
 struct WhyRequest {
     static constexpr std::string_view kName = "why";
+    using Result = LineReasons;
     ScanRange range;
     std::string file;
     int line = 0;
@@ -65,6 +71,7 @@ struct LineReasons {
 /// The Python stacks of the latest MPI calls. The answer is a CallList, which is empty for other programs.
 struct PythonStacksRequest {
     static constexpr std::string_view kName = "python-stacks";
+    using Result = CallList;
     ScanRange range;
     /// mpi4py makes several calls for one visit of a line. The stacks of the later ones then end in an empty
     /// frame.
@@ -76,6 +83,7 @@ struct PythonStacksRequest {
 /// The writes before the query's mark, which is the shown place.
 struct WriteRequest {
     static constexpr std::string_view kName = "writes";
+    using Result = WriteList;
     ScanRange range;
     Cell cell;
     bool isInReplay = false;     ///< the address is not that of the shown process
@@ -101,6 +109,7 @@ struct WriteList {
 
 struct WalkRequest {
     static constexpr std::string_view kName = "walk";
+    using Result = WalkedCall;
     ScanRange range;
     std::string function;     ///< empty: the call at the query's mark, up to there
     std::uint64_t number = 0; ///< from 1; 0: the last call

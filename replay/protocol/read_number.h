@@ -2,16 +2,16 @@
 #pragma once
 
 #include "replay/protocol/mark.h"
+#include "replay/protocol/written_line.h"
 
 #include <string>
 #include <tuple>
 
 namespace stopline::inputs {
 
-/// The answer's spot is the writing statement, and its result is an experiment::LineWrites. It has the number
-/// as an operand, if that was found there.
 struct ReadNumber {
     static constexpr std::string_view kName = "read number";
+    using Result = experiment::LineWrites;
     static constexpr std::size_t kContextBytes = 256;
     std::string before = {};
     std::string bytes = {}; ///< empty if the number is not from a file

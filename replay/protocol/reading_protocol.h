@@ -5,6 +5,8 @@
 
 namespace stopline::seek {
 
+struct CallReading;
+
 struct FrameChoice {
     Address pc = 0; ///< 0: the name decides
     std::string function = {};
@@ -33,6 +35,7 @@ struct WantedPlace {
 
 struct ReadingRequest {
     static constexpr std::string_view kName = "reading";
+    using Result = CallReading;
     FrameChoice frame;
     std::string fileName;             ///< without folders
     int line = 0;                     ///< where the frame stands

@@ -1,11 +1,12 @@
-// Values that optimised code keeps in registers, or has dropped. The task of a RegisterRequest
-// tells what the answer holds.
+// Values that optimised code keeps in registers, or has dropped.
 #pragma once
 
 #include "replay/protocol/mark.h"
 #include "replay/protocol/seek_protocol.h"
 
 namespace stopline::seek {
+
+struct LastValue;
 
 /// A frame as gdb shows it.
 struct StoppedFrame {
@@ -28,10 +29,11 @@ struct LocalPart {
 
 struct RegisterRequest {
     static constexpr std::string_view kName = "registers";
+    using Result = std::vector<LastValue>;
     enum class Task : std::uint8_t {
-        LastValues, ///< the answer's result is a LastValue for each of the `parts`
+        LastValues, ///< there is a LastValue for each of the `parts`
         Starts,     ///< the same, but only with values that can be followed
-        Crash,      ///< the data is a CrashCause
+
     };
     Task task = Task::LastValues;
     StoppedFrame frame = {};
@@ -65,6 +67,12 @@ struct CrashCause {
     bool pointer = true;
     HeldValue held = {};
     auto fields() { return std::tie(role, pointer, held); }
+};
+
+/// For a rank that has crashed at the query's mark.
+struct CrashRequest {
+    static constexpr std::string_view kName = "crash";
+    using Result = CrashCause;
 };
 
 } // namespace stopline::seek

@@ -5,6 +5,7 @@
 #include "replay/protocol/box.h"
 #include "replay/protocol/doubts.h"
 #include "replay/protocol/mark.h"
+#include "replay/protocol/other_lines.h"
 #include "replay/protocol/wire.h"
 #include "tracelib/format/control/probe_control.h"
 
@@ -12,6 +13,9 @@
 #include <string>
 
 namespace stopline::seek {
+
+struct NanLinks;
+struct Provenance;
 
 inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
 
@@ -90,9 +94,10 @@ struct LogRange {
 };
 
 /// The part of a rank's history in which to look for operations that make a NaN or an infinity. The
-/// answer has their links, up to the query's mark if that is a known stop.
+/// search goes up to the query's mark if that is a known stop.
 struct NanRange {
     static constexpr std::string_view kName = "NaNs";
+    using Result = NanLinks;
     std::uint64_t firstSegment = 0;
     bool trustsFlags = true;                  ///< skips the checkpoints before the first exception flag
     bool toTheEnd = false;                    ///< goes on after the first checkpoint interval with a new line
@@ -110,9 +115,10 @@ struct HeldValue {
     auto fields() { return std::tie(moment, bytes, cells, derived, inMemory); }
 };
 
-/// Follows a value. The answer has its links, and the computation of the last one.
+/// Follows a value.
 struct OriginRequest {
     static constexpr std::string_view kName = "origin";
+    using Result = Provenance;
     /// Where the value is.
     enum class Kind : std::uint8_t {
         Origin,       ///< in `cell` of the process that the user sees
@@ -140,11 +146,12 @@ struct OriginRequest {
     auto fields() { return std::tie(kind, cell, sent, window, held, outcome, term, compares); }
 };
 
-/// Carries one request of any type. Each search has its own type, with a unique `kName` and fields().
+/// Carries one request of any type. Each search has its own type, with a unique `kName`, the type of
+/// its `Result`, and fields() unless it is empty.
 class Query {
   public:
     Query() = default;
-    template <typename Request, typename = decltype(Request::kName)>
+    template <typename Request, typename = typename Request::Result>
     Query(const Request& request, Mark at = {})
         : mark(std::move(at)), m_name(Request::kName), m_request(wire::encode(request)) {}
     Query(const OriginRequest& request);
@@ -290,6 +297,33 @@ struct PayloadPart {
     auto fields() { return std::tie(sent, signature, size, bytes, differs); }
 };
 
+/// The history of a value within one rank. A search that fails still gives the links that it has found.
+struct Provenance {
+    std::vector<Link> links = {};
+    Computation computation = {};  ///< How the value of the last link was computed.
+    Address address = 0;           ///< Where the value is at the last link.
+    ReceivedElement received = {}; ///< It is set if the last link is Received.
+    WindowElement window = {};     ///< It takes the place of `received` for one-sided communication.
+    OtherLines otherLines = {};
+    std::uint64_t nextSegment = 0; ///< Where the search for a write can go on. Zero means nowhere.
+    auto fields() { return std::tie(links, computation, address, received, window, otherLines, nextSegment); }
+};
+
+/// The operations that have made a NaN or an infinity. A search that fails still gives those that it has
+/// found.
+struct NanLinks {
+    std::vector<Link> links = {};
+    std::uint64_t nextSegment = 0; ///< Where the search can go on. Zero means nowhere.
+    auto fields() { return std::tie(links, nextSegment); }
+};
+
+/// Makes the `result` of an Answer, which must have the type that the request names.
+template <typename Request>
+[[nodiscard]] wire::Box boxResult(const typename Request::Result& result) {
+    return wire::Box::of(result);
+}
+
+/// What the answers to all requests have in common.
 struct Answer {
     /// The errors that say nothing about the rank's history.
     enum class Dropped : std::uint8_t {
@@ -299,23 +333,16 @@ struct Answer {
     };
     std::string error; ///< completes "rank N ..."
     Doubts doubts;
-    Spot spot;
-    int site = 0;        ///< the id of the one that was hit
-    Address address = 0; ///< as translated, or of the value at the last link
-    std::vector<Link> links;
-    ReceivedElement received; ///< if the last link is Received
-    WindowElement window;     ///< in its place, for one-sided communication
-    std::vector<PayloadPart> parts;
-    std::vector<Address> stack; ///< return addresses, innermost first
-    Computation computation;
-    std::uint64_t nextSegment = 0; ///< where a search for NaNs or a write can go on; 0: nowhere
-    wire::Box result;              ///< of the type that the request names
-    bool partial = false;          ///< further answers to this query follow
+    wire::Box result;     ///< It has the Result that the request names. After an error it may be empty.
+    bool partial = false; ///< further answers to this query follow
     Dropped dropped = Dropped::No;
-    auto fields() {
-        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, result,
-                        partial, computation, nextSegment, dropped);
+
+    /// The result of a request of this type, or a default one if the answer has none.
+    template <typename Request>
+    [[nodiscard]] typename Request::Result resultOf() const {
+        return result.as<typename Request::Result>().value_or(typename Request::Result());
     }
+    auto fields() { return std::tie(error, doubts, result, partial, dropped); }
 };
 
 } // namespace stopline::seek

@@ -8,12 +8,15 @@
 
 namespace stopline::verify {
 
+struct Verdict;
+
 /// So many ranks are verified at the same time.
 inline constexpr std::uint64_t kMostRanksAtOnce = 4;
 
 /// Asks for the verdict on the interval with a segment. Query::mark is the stop of the live rank.
 struct Request {
     static constexpr std::string_view kName = "verify";
+    using Result = Verdict;
     std::uint64_t segment = 0;
     bool awaited = false;                      ///< the user waits, so it runs at normal priority
     std::string noPresent = {};                ///< why the live rank is no truth; completes "rank N ..."
@@ -24,7 +27,7 @@ struct Request {
 /// Ends the Request before it.
 struct CancelRequest {
     static constexpr std::string_view kName = "cancel verification";
-    static auto fields() { return std::tie(); }
+    using Result = void;
 };
 
 /// A variable or an array that has other contents in the replay than in the live run.

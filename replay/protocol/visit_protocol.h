@@ -7,8 +7,11 @@
 
 namespace stopline::seek {
 
+struct VisitSummary;
+
 struct VisitRequest {
     static constexpr std::string_view kName = "visits";
+    using Result = VisitSummary;
     std::vector<std::string> expressions; ///< at least one
     std::string file;                     ///< the end of a path
     int line = 0;

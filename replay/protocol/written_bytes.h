@@ -17,9 +17,9 @@ struct WrittenType {
     auto fields() { return std::tie(matchingBytes, type, offsetInNumber); }
 };
 
-/// The answer's result is a WrittenType.
 struct WrittenBytes {
     static constexpr std::string_view kName = "written bytes";
+    using Result = WrittenType;
     data_files::RawSpot spot;
     std::uint64_t endEvent = 0; ///< The search ends before the call with this event.
     auto fields() { return std::tie(spot, endEvent); }

@@ -30,6 +30,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     decodeAs<agent::Command>(bytes);
     decodeAs<seek::Query>(bytes);
     decodeAs<seek::Answer>(bytes);
-    decodeAs<std::vector<seek::Link>>(bytes);
+    decodeAs<seek::Provenance>(bytes);
     return 0;
 }

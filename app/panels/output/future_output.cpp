@@ -76,7 +76,7 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
             m_isOutdated = true;
             co_return failure(QStringLiteral("a search has taken over"));
         }
-        m_printed[index] = answer.spot;
+        m_printed[index] = answer.resultOf<seek::OutputRequest>();
         if (m_isOutdated) {
             co_return failure(QStringLiteral("the ranks have moved"));
         }

@@ -44,9 +44,9 @@ Task<> printAssigningLines(Context& c, RankId rank, QString expression) {
     if (name.isEmpty()) {
         co_return Unit{};
     }
-    const seek::Query query = seek::PathRequest{.kind = seek::PathRequest::Kind::Files};
+    const seek::Query query = seek::FilesRequest();
     const seek::Answer answer = co_await c.complete(c.session.searches().askSeeker(rank, query));
-    const seek::ProgramFiles files = answer.result.as<seek::ProgramFiles>().value_or(seek::ProgramFiles());
+    const seek::ProgramFiles files = answer.resultOf<seek::FilesRequest>();
     QStringList lines;
     for (const std::string& path : files.sources) {
         lines << linesThatAssign(path, name);

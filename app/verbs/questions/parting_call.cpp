@@ -91,9 +91,7 @@ Task<CallLists> listCalls(Context& c, const RankRanges& ranges) {
     }
     for (const auto& one : ranges) {
         const EventIndex last = c.session.recording().timeline().lastEvent(one.first);
-        question.add(one.first,
-                     seek::PathRequest{.kind = seek::PathRequest::Kind::Calls, .call = last.value()},
-                     ScanApi::End::MarkOfQuery);
+        question.add(one.first, seek::CallsRequest{.call = last.value()}, ScanApi::End::MarkOfQuery);
     }
     co_return co_await question.ask<seek::CallList>();
 }

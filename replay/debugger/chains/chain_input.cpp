@@ -23,7 +23,7 @@ bool mayBeRead(const OriginChain& chain) {
 }
 
 std::optional<inputs::Source> inputOf(const OriginChain& chain) {
-    return chain.answer.result.as<inputs::Source>();
+    return chain.answer.input;
 }
 
 QString inputText(const inputs::Source& source) {

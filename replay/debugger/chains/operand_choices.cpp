@@ -53,7 +53,7 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
 
 } // namespace
 
-QJsonArray cellsToName(const seek::Answer& answer) {
+QJsonArray cellsToName(const seek::Provenance& answer) {
     const auto entry = [](bool inMemory, const seek::Cell& cell, bool needed) {
         return inMemory ? QJsonValue(QJsonArray{qint64(cell.address), qint64(cell.bytes.size()), needed})
                         : QJsonValue();
@@ -66,7 +66,7 @@ QJsonArray cellsToName(const seek::Answer& answer) {
     return cells;
 }
 
-void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArray& names,
+void addOperands(OriginChain& chain, const seek::Provenance& answer, const QJsonArray& names,
                  const QString& kind) {
     const seek::Computation& computation = answer.computation;
     QVector<OriginChoice> values;

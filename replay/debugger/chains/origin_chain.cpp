@@ -261,4 +261,8 @@ QStringList OriginChain::lines(qsizetype first) const {
     return text;
 }
 
+OriginAnswer::OriginAnswer(const seek::Answer& answer)
+    : seek::Provenance(answer.resultOf<seek::OriginRequest>()), error(answer.error), doubts(answer.doubts),
+      dropped(answer.dropped) {}
+
 } // namespace stopline::replay

@@ -3,6 +3,7 @@
 
 #include "replay/debugger/chains/message_route.h"
 #include "replay/debugger/job/rank_process.h"
+#include "replay/protocol/input_protocol.h"
 
 #include <QJsonValue>
 
@@ -117,6 +118,17 @@ struct FaultVerdict {
     [[nodiscard]] QStringList sourceLines() const;
 };
 
+/// The decoded answer to a request whose result is a seek::Provenance. It is a plain value.
+struct OriginAnswer : seek::Provenance {
+    OriginAnswer() = default;
+    OriginAnswer(const seek::Answer& answer);
+
+    std::string error; ///< It completes "rank N ...". There may be links nevertheless.
+    seek::Doubts doubts;
+    seek::Answer::Dropped dropped = seek::Answer::Dropped::No;
+    std::optional<inputs::Source> input; ///< A later search has found that the last link reads it.
+};
+
 struct OriginChain {
     QVector<OriginLink> links; ///< backwards in time
     QVector<OriginChoice> choices;
@@ -132,7 +144,7 @@ struct OriginChain {
     qsizetype newest = 0;               ///< the first link of the latest search
     bool compares = false;              ///< see GoodRun
     std::optional<FaultVerdict> verdict;
-    seek::Answer answer; ///< that has given the last links
+    OriginAnswer answer; ///< that has given the last links
     QString kind;        ///< of their value, as in Scalar
     /// The search for the last link, if its rank has given no answer.
     std::optional<OriginChoice> unanswered;

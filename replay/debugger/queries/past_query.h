@@ -14,22 +14,23 @@ struct Answered {
     seek::Doubts doubts = {};
 };
 
-/// A plain value that pairs a request with the one reader of its answer. The functions in the namespace
-/// `questions` make it, so that verbs and analyses never see which part of a seek::Answer has their result.
+/// A plain value that holds a request whose Result is T. The functions in the namespace `questions` make it.
 template <typename T>
 class PastQuery {
   public:
-    /// Returns nothing if the answer lacks the result.
-    using Reader = std::optional<T> (*)(const seek::Answer&);
-
-    /// By default, the answer's `result` has the value.
-    explicit PastQuery(seek::Query query, Reader reader = readResult)
-        : m_query(std::move(query)), m_reader(reader) {}
+    template <typename Request>
+    explicit PastQuery(const Request& request) : m_query(request) {
+        static_assert(std::is_same_v<typename Request::Result, T>);
+    }
+    template <typename Request>
+    PastQuery(const Request& request, const seek::Mark& mark) : PastQuery(request) {
+        m_query.mark = mark;
+    }
 
     [[nodiscard]] const seek::Query& query() const { return m_query; }
     /// The answer must be one without an error.
     [[nodiscard]] Result<Answered<T>> read(RankId rank, const seek::Answer& answer) const {
-        std::optional<T> value = m_reader(answer);
+        std::optional<T> value = answer.result.as<T>();
         if (!value) {
             return failure(rankSentence(rank, "sent an answer that cannot be read"));
         }
@@ -37,10 +38,7 @@ class PastQuery {
     }
 
   private:
-    static std::optional<T> readResult(const seek::Answer& answer) { return answer.result.as<T>(); }
-
     seek::Query m_query;
-    Reader m_reader;
 };
 
 } // namespace stopline::replay

@@ -2,35 +2,16 @@
 
 namespace stopline::replay::questions {
 
-namespace {
-
-using PathKind = seek::PathRequest::Kind;
-
-template <auto kPart>
-auto readPart(const seek::Answer& answer) {
-    return std::optional(answer.*kPart);
-}
-
-std::optional<std::string> readFirstValue(const seek::Answer& answer) {
-    return answer.links.empty() ? std::nullopt : std::optional(answer.links.front().value);
-}
-
-PastQuery<seek::ExecutedPlace> place(PathKind kind, const seek::Mark& mark, std::uint64_t call) {
-    return PastQuery<seek::ExecutedPlace>({seek::PathRequest{.kind = kind, .call = call}, mark});
-}
-
-} // namespace
-
 PastQuery<std::vector<seek::FileCounts>> counts(const seek::CountRequest& request) {
     return PastQuery<std::vector<seek::FileCounts>>(request);
 }
 
 PastQuery<seek::LineReasons> why(const seek::WhyRequest& request, const seek::Mark& mark) {
-    return PastQuery<seek::LineReasons>({request, mark});
+    return PastQuery<seek::LineReasons>(request, mark);
 }
 
 PastQuery<seek::WriteList> writes(const seek::WriteRequest& request, const seek::Mark& mark) {
-    return PastQuery<seek::WriteList>({request, mark});
+    return PastQuery<seek::WriteList>(request, mark);
 }
 
 PastQuery<seek::WalkedCall> walk(const seek::WalkRequest& request) {
@@ -38,11 +19,11 @@ PastQuery<seek::WalkedCall> walk(const seek::WalkRequest& request) {
 }
 
 PastQuery<seek::ProgramFiles> programFiles() {
-    return PastQuery<seek::ProgramFiles>(seek::PathRequest{.kind = PathKind::Files});
+    return PastQuery<seek::ProgramFiles>(seek::FilesRequest());
 }
 
 PastQuery<seek::CallList> callsUpTo(std::uint64_t event) {
-    return PastQuery<seek::CallList>(seek::PathRequest{.kind = PathKind::Calls, .call = event});
+    return PastQuery<seek::CallList>(seek::CallsRequest{.call = event});
 }
 
 PastQuery<seek::CallList> pythonCalls(const seek::ScanRange& range) {
@@ -50,54 +31,50 @@ PastQuery<seek::CallList> pythonCalls(const seek::ScanRange& range) {
 }
 
 PastQuery<seek::ExecutedPlace> placeAt(const seek::Mark& moment) {
-    return place(PathKind::Place, moment, 0);
+    return PastQuery<seek::ExecutedPlace>(seek::PlaceRequest(), moment);
 }
 
 PastQuery<seek::ExecutedPlace> placeOfCall(std::uint64_t event) {
-    return place(PathKind::Place, {}, event);
+    return PastQuery<seek::ExecutedPlace>(seek::PlaceRequest{.call = event});
 }
 
 PastQuery<seek::ExecutedPlace> placeOfStop(const seek::Mark& stop) {
-    return place(PathKind::Stop, stop, 0);
+    return PastQuery<seek::ExecutedPlace>(seek::StopPlaceRequest(), stop);
 }
 
 PastQuery<seek::ExecutedPlace> placeOfThrow(const seek::Mark& moment) {
-    return place(PathKind::Throw, moment, 0);
+    return PastQuery<seek::ExecutedPlace>(seek::ThrowPlaceRequest(), moment);
 }
 
-PastQuery<seek::Path> path(seek::PathRequest request) {
-    request.kind = PathKind::Path;
+PastQuery<seek::Path> path(const seek::PathRequest& request) {
     return PastQuery<seek::Path>(request);
 }
 
-PastQuery<seek::Spot> branchOfPath(seek::PathRequest request) {
-    request.kind = PathKind::Branch;
-    return PastQuery<seek::Spot>(request, readPart<&seek::Answer::spot>);
+PastQuery<seek::Spot> branchOfPath(const seek::PathRequest& request) {
+    return PastQuery<seek::Spot>(seek::BranchRequest{.path = request});
 }
 
 PastQuery<seek::Spot> printingStatement(const seek::OutputRequest& line) {
-    return PastQuery<seek::Spot>(line, readPart<&seek::Answer::spot>);
+    return PastQuery<seek::Spot>(line);
 }
 
 PastQuery<seek::Spot> lastLine() {
-    return PastQuery<seek::Spot>(seek::LastLineRequest(), readPart<&seek::Answer::spot>);
+    return PastQuery<seek::Spot>(seek::LastLineRequest());
 }
 
 PastQuery<std::vector<seek::Address>> callStack(std::uint64_t event) {
-    return PastQuery<std::vector<seek::Address>>(seek::CallStackRequest{.event = event},
-                                                 readPart<&seek::Answer::stack>);
+    return PastQuery<std::vector<seek::Address>>(seek::CallStackRequest{.event = event});
 }
 
 PastQuery<std::vector<seek::PayloadPart>> callData(const seek::SentElement& sent) {
-    return PastQuery<std::vector<seek::PayloadPart>>(seek::CallDataRequest{.sent = sent},
-                                                     readPart<&seek::Answer::parts>);
+    return PastQuery<std::vector<seek::PayloadPart>>(seek::CallDataRequest{.sent = sent});
 }
 
-PastQuery<std::string> sentValue(const seek::SentElement& sent, std::size_t bytes) {
+PastQuery<seek::Provenance> sentValue(const seek::SentElement& sent, std::size_t bytes) {
     const seek::OriginRequest request{.kind = seek::OriginRequest::Kind::SentValue,
                                       .cell = {.address = 0, .bytes = std::string(bytes, '\0')},
                                       .sent = sent};
-    return PastQuery<std::string>(request, readFirstValue);
+    return PastQuery<seek::Provenance>(request);
 }
 
 } // namespace stopline::replay::questions

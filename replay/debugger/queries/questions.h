@@ -25,10 +25,10 @@ namespace stopline::replay::questions {
 [[nodiscard]] PastQuery<seek::ExecutedPlace> placeOfStop(const seek::Mark& stop);
 /// The last C++ exception shortly before the moment.
 [[nodiscard]] PastQuery<seek::ExecutedPlace> placeOfThrow(const seek::Mark& moment);
-/// The branches on the way to a statement. The request's kind is ignored, also by the next function.
-[[nodiscard]] PastQuery<seek::Path> path(seek::PathRequest request);
+/// The branches on the way to a statement.
+[[nodiscard]] PastQuery<seek::Path> path(const seek::PathRequest& request);
 /// The moment of the decision with the request's index. It has no pc if the replay has gone another way.
-[[nodiscard]] PastQuery<seek::Spot> branchOfPath(seek::PathRequest request);
+[[nodiscard]] PastQuery<seek::Spot> branchOfPath(const seek::PathRequest& request);
 
 [[nodiscard]] PastQuery<seek::Spot> printingStatement(const seek::OutputRequest& line);
 /// For a rank that has exited.
@@ -38,7 +38,7 @@ namespace stopline::replay::questions {
 [[nodiscard]] PastQuery<std::vector<seek::Address>> callStack(std::uint64_t event);
 /// The packed data of the call that sends the element.
 [[nodiscard]] PastQuery<std::vector<seek::PayloadPart>> callData(const seek::SentElement& sent);
-/// The bytes of one element of that data.
-[[nodiscard]] PastQuery<std::string> sentValue(const seek::SentElement& sent, std::size_t bytes);
+/// The first link has the bytes of one element of that data.
+[[nodiscard]] PastQuery<seek::Provenance> sentValue(const seek::SentElement& sent, std::size_t bytes);
 
 } // namespace stopline::replay::questions

@@ -1,13 +1,7 @@
 // stopline-seeker DESCRIPTOR GDB [log]: searches the past of one rank for its agent, which is its parent.
 // DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
 // process of its own, because the agent would collect the ptrace stops of its children.
-// stopline-seeker --describe ..., --reduce ...: answers gdb's helpers; see description/questions.h.
-// stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
-// stopline-seeker --line PID FILE LINE ADDRESS...: prints the stops of a line; see describeLine().
-// stopline-seeker --statements FILE c|fortran: prints SourceFile::listing().
-// stopline-seeker --names: reads an OperandRequest from standard input, and prints proposeOperandNames().
-// stopline-seeker --function NAME: prints functionLabel().
-// stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
+// With one of the options in kTools, it answers one question of gdb's helpers or of the agent, and exits.
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/process/descriptors.h"
@@ -16,31 +10,18 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/protocol/agent_frames.h"
 #include "replay/protocol/background_protocol.h"
-#include "replay/protocol/digest_protocol.h"
-#include "replay/protocol/memory_protocol.h"
 #include "replay/protocol/rewind_protocol.h"
 #include "replay/protocol/wire.h"
+#include "replay/seeker/main/all_questions.h"
 #include "replay/seeker/mechanisms/condition/condition_compiler.h"
 #include "replay/seeker/questions/bounds/store_remark.h"
-#include "replay/seeker/questions/debug_build/build_run.h"
-#include "replay/seeker/questions/dependences/dependence_query.h"
 #include "replay/seeker/questions/description/instruction_list.h"
 #include "replay/seeker/questions/description/line_description.h"
 #include "replay/seeker/questions/description/questions.h"
 #include "replay/seeker/questions/dispatch/seeker.h"
-#include "replay/seeker/questions/experiment/inputs/input_queries.h"
-#include "replay/seeker/questions/experiment/queries.h"
-#include "replay/seeker/questions/experiment/written_type.h"
-#include "replay/seeker/questions/growth/growth_queries.h"
-#include "replay/seeker/questions/lines/line_questions.h"
-#include "replay/seeker/questions/memory/memory_search.h"
 #include "replay/seeker/questions/memory/race_audit.h"
-#include "replay/seeker/questions/numbers/number_queries.h"
-#include "replay/seeker/questions/path/path_search.h"
 #include "replay/seeker/questions/peek/peek.h"
-#include "replay/seeker/questions/process_state/memory_digest.h"
 #include "replay/seeker/questions/process_state/operand_names.h"
-#include "replay/seeker/questions/process_state/verifier.h"
 
 #include <charconv>
 #include <csignal>
@@ -50,6 +31,7 @@
 #include <iterator>
 #include <mutex>
 #include <poll.h>
+#include <span>
 #include <sys/prctl.h>
 #include <sys/time.h>
 
@@ -154,30 +136,15 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
     }
 }
 
-seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, debug_build::BuildRun& run,
-                         const seek::Query& query) {
-    seek::searchedBuild = query.mark.build;
-    if (query.is<debug_build::Request, debug_build::CompareRequest>()) {
-        return run.answer(query);
-    }
-    if (query.is<memory::Request, memory::PlaceRequest>()) {
-        return memory::answerMemoryQuery(inquiry, seeker.search(), query);
-    }
-    if (query.is<verify::Request>()) {
-        return verify::Verifier(inquiry, seeker.search(), query).answer();
-    }
-    return query.is<verify::DigestOrder>() ? verify::answerDigest(inquiry, query) : seeker.answer(query);
-}
-
-void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, memory::RaceAudit& races,
-                        const seek::Query& outer, bool isOvertaken) {
+void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::QuestionTable& questions,
+                        memory::RaceAudit& races, const seek::Query& outer, bool isOvertaken) {
     seek::Query query = outer.as<seek::BackgroundRequest>().value_or(seek::BackgroundRequest()).inner;
     query.mark = outer.mark;
     query.libraries = outer.libraries;
     seek::searchedBuild = query.mark.build;
     queryPriority = isOvertaken || query.name().empty() ? Priority::Overtaken : Priority::Background;
     setProgressTimer(std::chrono::milliseconds(5));
-    seek::Answer answer = races.audited([&] { return seeker.answer(query); });
+    seek::Answer answer = races.audited([&] { return seeker.answer(questions.find(query), query); });
     setProgressTimer({});
     if (const trust::Doubt& doubt = inquiry.trust.doubt; doubt.sign != trust::Sign::None) {
         answer.doubts.insert(doubt.reason);
@@ -192,39 +159,6 @@ void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, memory::Ra
     sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, wire::encode(answer));
 }
 
-/// The questions that lie in higher layers than the Seeker.
-class HigherQuestions {
-  public:
-    void operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
-                    seek::Answer& answer) {
-        if (query.is<seek::PathRequest>()) {
-            m_paths(inquiry, search, query, answer);
-        } else if (const auto trial = query.as<experiment::Request>()) {
-            experiment::answerQuery(inquiry, search, *trial, answer);
-        } else if (const auto line = query.as<experiment::WrittenLine>()) {
-            experiment::findWrittenLine({inquiry, search, {}}, *line, {}, answer);
-        } else if (const auto bytes = query.as<experiment::WrittenBytes>()) {
-            answer.result = wire::Box::of(experiment::findWrittenType(inquiry, search, *bytes));
-        } else if (const auto read = query.as<inputs::ReadNumber>()) {
-            experiment::findWriterOfNumber({inquiry, search, {}}, *read, answer);
-        } else if (const auto input = query.as<inputs::Request>()) {
-            answer.result = inputs::answerRequest({inquiry, search, {}}, *input);
-        } else if (const auto graph = query.as<dependences::Request>()) {
-            answer.result = dependences::answerRequest(inquiry, search, *graph);
-        } else if (const auto computed = query.as<numbers::Request>()) {
-            answer.result = numbers::answerRequest(inquiry, search, *computed);
-        } else if (const auto survey = query.as<growth::Request>()) {
-            answer.result = growth::answerRequest(inquiry, search, *survey);
-        } else {
-            m_lines.answer(inquiry, search, query, answer);
-        }
-    }
-
-  private:
-    path::PathQueries m_paths;
-    seek::LineQuestions m_lines;
-};
-
 void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
     inquiry.tick = [&inquiry] { reportProgress(inquiry); };
@@ -232,15 +166,14 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.publish = [&inquiry](const seek::Answer& part) {
         sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
     };
-    HigherQuestions higher;
-    seek::Seeker seeker(inquiry, std::ref(higher));
+    seek::Seeker seeker(inquiry);
     if (const char* mode = std::getenv("STOPLINE_CONDITIONS");
         mode == nullptr || std::string_view(mode) != "gdb") {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());
         inquiry.copyLoop = condition::copyLoop;
     }
     inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
-    debug_build::BuildRun run(inquiry, seeker.search().replays(), seeker.search().image());
+    const seek::QuestionTable questions = seek::allQuestions(inquiry, seeker.search());
     memory::RaceAudit races(inquiry, seeker.search());
     memory::RaceAudit backgroundRaces(inquiry, seeker.search()); // it must not spend the commands' time
     agent::FrameReader reader;
@@ -266,11 +199,14 @@ void serve(trace::DataControl& control, const char* gdb) {
             inquiry.trust = {};
             inquiry.checkEnd = {};
             if (query->is<seek::BackgroundRequest>()) {
-                answerInBackground(inquiry, seeker, backgroundRaces, *query, &frame != &frames.back());
+                answerInBackground(inquiry, seeker, questions, backgroundRaces, *query,
+                                   &frame != &frames.back());
                 continue;
             }
             setProgressTimer(std::chrono::milliseconds(200));
-            seek::Answer answer = races.audited([&] { return answerQuery(inquiry, seeker, run, *query); });
+            seek::searchedBuild = query->mark.build;
+            seek::Answer answer =
+                races.audited([&] { return seeker.answer(questions.find(*query), *query); });
             const bool isCancelled =
                 inquiry.order.verifier == 0 && control.cancelledQuery.load() >= inquiry.context.number;
             if (isCancelled && !answer.error.empty()) {
@@ -285,24 +221,70 @@ void serve(trace::DataControl& control, const char* gdb) {
     }
 }
 
-int printStatements(const std::string& path, std::string_view language) {
-    const std::string text = source::readText(path);
-    std::cout << source::SourceFile(text, source::formOf(path, text, language == "fortran")).listing();
-    return 0;
+using Arguments = std::span<char*>;
+
+int printText(const std::string& text) {
+    return std::cout << text << std::flush ? 0 : 2;
 }
 
-int printNames() {
+std::string readInput() {
+    return {std::istreambuf_iterator<char>(std::cin), {}};
+}
+
+int printStatements(Arguments arguments) {
+    const std::string path = arguments[0];
+    const std::string text = source::readText(path);
+    return printText(
+        source::SourceFile(text, source::formOf(path, text, std::string_view(arguments[1]) == "fortran"))
+            .listing());
+}
+
+int printInstructions(Arguments arguments) {
+    return printText(description::listInstructions(readInput(), std::strtoull(arguments[0], nullptr, 10)));
+}
+
+int printNames(Arguments /*arguments*/) {
     prepareProcess();
     const auto request = verify::OperandRequest::parse(std::cin);
-    return request && std::cout << verify::proposeOperandNames(*request) ? 0 : 2;
+    return request ? printText(verify::proposeOperandNames(*request)) : 2;
 }
 
-int servePeek() {
+int servePeek(Arguments /*arguments*/) {
     prepareProcess();
-    const auto request =
-        wire::decode<peek::Request>(std::string(std::istreambuf_iterator<char>(std::cin), {}));
-    return request && std::cout << wire::encode(peek::answerPeek(*request)) ? 0 : 2;
+    const auto request = wire::decode<peek::Request>(readInput());
+    return request ? printText(wire::encode(peek::answerPeek(*request))) : 2;
 }
+
+/// A question that needs no history. `run` gets the arguments after the option, and returns the exit code.
+struct Tool {
+    std::string_view option;
+    std::size_t fewestArguments;
+    std::size_t mostArguments;
+    int (*run)(Arguments);
+};
+
+constexpr Tool kTools[] = {
+    // description/questions.h has the arguments of these two.
+    {"--describe", 5, SIZE_MAX,
+     [](Arguments words) { return printText(description::answerQuestion(words) + '\n'); }},
+    {"--reduce", 1, SIZE_MAX,
+     [](Arguments words) { return printText(description::reduceArrays(words, stdin) + '\n'); }},
+    // PID FILE LINE ADDRESS...
+    {"--line", 3, SIZE_MAX,
+     [](Arguments words) { return printText(description::describeLine(words) + '\n'); }},
+    // compileCondition() has the arguments.
+    {"--condition", 5, SIZE_MAX,
+     [](Arguments words) { return printText(condition::compileCondition(words)); }},
+    // NAME
+    {"--function", 1, 1, [](Arguments words) { return printText(debuginfo::functionLabel(words[0])); }},
+    // FILE c|fortran
+    {"--statements", 2, 2, printStatements},
+    // ADDRESS, with the code on standard input
+    {"--instructions", 1, 1, printInstructions},
+    // These two read their request from standard input.
+    {"--names", 0, 0, printNames},
+    {peek::kPeekOption, 0, 0, servePeek},
+};
 
 /// Returns -1 unless the word is a number.
 int descriptorNamed(std::string_view word) {
@@ -314,37 +296,13 @@ int descriptorNamed(std::string_view word) {
 } // namespace
 
 int main(int argc, char** argv) {
-    if (argc >= 7 && std::string_view(argv[1]) == "--describe") {
-        std::puts(description::answerQuestion({argv + 2, argv + argc}).c_str());
-        return 0;
-    }
-    if (argc >= 3 && std::string_view(argv[1]) == "--reduce") {
-        std::puts(description::reduceArrays({argv + 2, argv + argc}, stdin).c_str());
-        return 0;
-    }
-    if (argc >= 5 && std::string_view(argv[1]) == "--line") {
-        std::puts(description::describeLine({argv + 2, argv + argc}).c_str());
-        return 0;
-    }
-    if (argc == 4 && std::string_view(argv[1]) == "--statements") {
-        return printStatements(argv[2], argv[3]);
-    }
-    if (argc == 3 && std::string_view(argv[1]) == "--instructions") {
-        const std::string code(std::istreambuf_iterator<char>(std::cin), {});
-        return std::cout << description::listInstructions(code, std::strtoull(argv[2], nullptr, 10)) ? 0 : 2;
-    }
-    if (argc == 2 && std::string_view(argv[1]) == "--names") {
-        return printNames();
-    }
-    if (argc == 3 && std::string_view(argv[1]) == "--function") {
-        return std::cout << debuginfo::functionLabel(argv[2]) ? 0 : 2;
-    }
-    if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {
-        return servePeek();
-    }
-    if (argc >= 7 && std::string_view(argv[1]) == "--condition") {
-        std::fputs(condition::compileCondition({argv + 2, argv + argc}).c_str(), stdout);
-        return 0;
+    for (const Tool& tool : kTools) {
+        if (argc >= 2 && argv[1] == tool.option) {
+            const Arguments arguments(argv + 2, argv + argc);
+            if (arguments.size() >= tool.fewestArguments && arguments.size() <= tool.mostArguments) {
+                return tool.run(arguments);
+            }
+        }
     }
     const int file = argc == 3 || argc == 4
                          ? ::open(process::descriptorLink(::getppid(), descriptorNamed(argv[1])).c_str(),

@@ -114,8 +114,7 @@ class CounterpartLinks {
     }
 
     [[nodiscard]] seek::ExecutedPlace placeAt(Run run, const seek::Mark& mark) const {
-        return m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place},
-                                               {mark.calls, mark.hops});
+        return m_runs.get(run, seek::PlaceRequest(), {mark.calls, mark.hops});
     }
 
     /// The conditions that a run has tested for a statement in the present iteration, the earliest first.

@@ -14,7 +14,7 @@ std::optional<seek::Spot> unpackingOf(const RunPair& runs, RankId rank, seek::Or
     const auto isValue = [](const seek::Operand& one) { return one.role != seek::Operand::Role::Index; };
     std::optional<seek::Spot> copy;
     for (int copies = 0; copies < kMostCopies; ++copies) {
-        const seek::Answer answer = runs.ask(Run::Bad, rank, query);
+        const seek::Provenance answer = runs.ask(Run::Bad, rank, query).resultOf<seek::OriginRequest>();
         const std::vector<seek::Link>& links = answer.links;
         if (!links.empty() && links.back().kind == seek::Link::Kind::Received) {
             return links.size() > 1 ? links[links.size() - 2].spot : copy.value_or(links.back().spot);

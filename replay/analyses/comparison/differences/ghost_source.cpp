@@ -33,11 +33,12 @@ std::optional<OriginLink> GhostSource::laterStore() const {
             (link.kind != seek::Link::Kind::Assigned && link.kind != seek::Link::Kind::Copied)) {
             continue;
         }
-        const experiment::Request request{experiment::Request::Kind::NextStore,
-                                          {{}, link.moment, link.cell, m_good}};
-        const seek::Answer answer = m_runs.ask(Run::Bad, link.rank, request);
-        if (!answer.links.empty() && answer.links.front().spot.event >= send().event.value()) {
-            return OriginLink::from(link.rank, answer.links.front(), {{}, m_chain.kind, {}});
+        const experiment::NextStoreRequest request{
+            .change = {.moment = link.moment, .cell = link.cell, .value = m_good}};
+        const std::optional<seek::Link> store =
+            m_runs.ask(Run::Bad, link.rank, request).resultOf<experiment::NextStoreRequest>();
+        if (store && store->spot.event >= send().event.value()) {
+            return OriginLink::from(link.rank, *store, {{}, m_chain.kind, {}});
         }
     }
     return std::nullopt;
@@ -47,11 +48,8 @@ std::optional<std::int64_t> GhostSource::distanceToGoodValue() const {
     if (m_good.empty() || m_chain.kind != u"real") {
         return std::nullopt;
     }
-    const experiment::Request request{
-        experiment::Request::Kind::Memory, {}, {.sent = {send().event.value()}}};
-    const auto memory = m_runs.ask(Run::Bad, send().rank, request)
-                            .result.as<std::vector<seek::Cell>>()
-                            .value_or(std::vector<seek::Cell>());
+    const experiment::MemoryRequest request{.witness = {.sent = {.event = send().event.value()}}};
+    const auto memory = m_runs.ask(Run::Bad, send().rank, request).resultOf<experiment::MemoryRequest>();
     const seek::Address source = m_chain.links[std::min(m_send + 2, m_chain.links.size() - 1)].cell.address;
     std::optional<std::int64_t> nearest;
     bool isElsewhere = false;
@@ -73,22 +71,21 @@ std::optional<std::int64_t> GhostSource::distanceToGoodValue() const {
 QVector<OriginLink> GhostSource::originsOfIndices(const OriginLink& copy) const {
     constexpr int kMostCopies = 4;
     const auto originOf = [&](const seek::Mark& moment, const seek::Cell& cell) {
-        return m_runs.ask(Run::Bad, copy.rank,
-                          seek::OriginRequest{seek::OriginRequest::Kind::Operand, moment, cell});
+        return m_runs
+            .ask(Run::Bad, copy.rank, seek::OriginRequest{seek::OriginRequest::Kind::Operand, moment, cell})
+            .resultOf<seek::OriginRequest>();
     };
     QVector<OriginLink> found;
     if (copy.kind != seek::Link::Kind::Copied || copy.cell.address == 0) {
         return found;
     }
-    const seek::Mark sending =
-        m_runs.get<seek::ExecutedPlace>(Run::Bad, {seek::PathRequest::Kind::Place}, {}, send().event.value())
-            .moment;
+    const seek::Mark sending = m_runs.get(Run::Bad, seek::PlaceRequest{.call = send().event.value()}).moment;
     for (seek::Operand index : originOf(sending, copy.cell).computation.operands) {
         const QString name = QString::fromStdString(index.name);
         const bool isIndex =
             index.role == seek::Operand::Role::Index && index.cell.bytes.size() <= sizeof(int);
         for (int copies = 0; isIndex && copies < kMostCopies; ++copies) {
-            const seek::Answer answer = originOf(index.moment, index.cell);
+            const seek::Provenance answer = originOf(index.moment, index.cell);
             const auto source = std::ranges::find(answer.computation.operands, true, &seek::Operand::copied);
             if (source == answer.computation.operands.end()) {
                 found << OriginLink::from(copy.rank, answer.links.back(), {{}, u"signed"_s, {}});

@@ -104,7 +104,7 @@ OriginChain LinkComparison::compareStop(const OriginChain& bad, const seek::Mark
 }
 
 void LinkComparison::explainStop(const seek::Mark& stop) {
-    const auto place = m_runs.get<seek::ExecutedPlace>(Run::Bad, {seek::PathRequest::Kind::Stop}, stop);
+    const auto place = m_runs.get(Run::Bad, seek::StopPlaceRequest(), stop);
     if (place.stack.empty()) {
         throw compare::CompareError("the rank stands in code without source lines; compile with -g");
     }
@@ -129,8 +129,7 @@ bool LinkComparison::explainNextCall(std::uint64_t event) {
     if (!before) {
         return false;
     }
-    const auto place =
-        m_runs.get<seek::ExecutedPlace>(Run::Good, {seek::PathRequest::Kind::Place}, {}, (*before + 1) | 1);
+    const auto place = m_runs.get(Run::Good, seek::PlaceRequest{.call = (*before + 1) | 1});
     const PathOutcome outcome = comparePaths(m_runs, Run::Good, place, nullptr);
     if (outcome.kind == Outcome::Missing) {
         blameMissing(outcome, u"makes this MPI call"_s);
@@ -156,8 +155,8 @@ void LinkComparison::compareContributions() {
         }
         seek::OriginRequest query = theirs->query;
         query.kind = seek::OriginRequest::Kind::SentValue;
-        const QString value =
-            choice.scalar.format(m_runs.ask(Run::Good, choice.rank, query).links.at(0).value);
+        const QString value = choice.scalar.format(
+            m_runs.ask(Run::Good, choice.rank, query).resultOf<seek::OriginRequest>().links.at(0).value);
         choice.goodSender = {choice.rank, query.sent};
         if (value != choice.scalar.text()) {
             choice.good = {i, value};
@@ -281,7 +280,7 @@ std::optional<seek::ExecutedPlace> LinkComparison::placeOf(Run run, std::size_t 
     }
     // The event of a receive is its end.
     const std::uint64_t call = spot.pc != 0 ? 0 : spot.event - (one.kind == LinkKind::Received ? 1 : 0);
-    auto place = m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, spot.moment, call);
+    auto place = m_runs.get(run, seek::PlaceRequest{.call = call}, spot.moment);
     return place.stack.empty() ? std::nullopt : std::optional(std::move(place));
 }
 
@@ -303,8 +302,7 @@ bool LinkComparison::correspond(const Places& places) {
 
 bool LinkComparison::explainCalls(Both<std::uint64_t> events) {
     for (const Run run : {Run::Good, Run::Bad}) {
-        const auto place =
-            m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, {}, events[run]);
+        const auto place = m_runs.get(run, seek::PlaceRequest{.call = events[run]});
         m_suspects.pass(run, place.stack, {});
         const PathOutcome outcome = comparePaths(m_runs, run, place, nullptr);
         const QString summary = u"%1 makes a call at %2, event %3, that %4 does not make"_s.arg(
@@ -519,7 +517,7 @@ bool LinkComparison::offerSentElement() {
         queries[run] = {.kind = seek::OriginRequest::Kind::SentOrigin, .sent = m_goodSenders.at(0).element};
         queries[run].sent.event = lastLink(run).spot.event;
         const std::vector<seek::PayloadPart> parts =
-            m_runs.ask(run, rank, seek::CallDataRequest{queries[run].sent}).parts;
+            m_runs.ask(run, rank, seek::CallDataRequest{queries[run].sent}).resultOf<seek::CallDataRequest>();
         const auto part = std::ranges::find(parts, true, &seek::PayloadPart::sent);
         sent[run] = part != parts.end() ? *part : seek::PayloadPart();
     }
@@ -600,8 +598,7 @@ bool LinkComparison::explainOtherStatements() {
             if (isShared || ++tries > kMostTries) {
                 continue;
             }
-            const auto place =
-                m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, spot.moment);
+            const auto place = m_runs.get(run, seek::PlaceRequest(), spot.moment);
             const PathOutcome outcome = comparePaths(m_runs, run, place, nullptr);
             if (outcome.kind == Outcome::Missing) {
                 blameMissing(outcome, u"executes this statement"_s);
@@ -628,8 +625,7 @@ bool LinkComparison::explainOtherOperands() {
     if (alone == choices.end()) {
         return false;
     }
-    const auto place =
-        m_runs.get<seek::ExecutedPlace>(Run::Bad, {seek::PathRequest::Kind::Place}, alone->query.mark);
+    const auto place = m_runs.get(Run::Bad, seek::PlaceRequest(), alone->query.mark);
     const PathOutcome outcome = comparePaths(m_runs, Run::Bad, place, nullptr);
     return (outcome.kind == Outcome::Parted || outcome.kind == Outcome::Counterpart) && offer(outcome);
 }
@@ -647,8 +643,8 @@ bool LinkComparison::offerArguments() {
     for (const Run run : kRuns) {
         seek::Spot spot = lastLink(run).spot;
         while (spot.function == lastLink(run).spot.function) {
-            spot =
-                m_runs.ask(run, own.rank, {seek::StepRequest{seek::StepRequest::Way::Out}, spot.moment}).spot;
+            spot = m_runs.ask(run, own.rank, {seek::StepRequest{seek::StepRequest::Way::Out}, spot.moment})
+                       .resultOf<seek::StepRequest>();
         }
         calls[run] = spot.moment;
     }

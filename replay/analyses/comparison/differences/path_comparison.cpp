@@ -52,9 +52,10 @@ class Decisions {
     std::vector<int> m_all;
 };
 
-std::optional<seek::Mark> momentAsked(RunPair& runs, Run run, const seek::PathRequest& request,
+template <typename Request>
+std::optional<seek::Mark> momentAsked(RunPair& runs, Run run, const Request& request,
                                       const seek::Mark& mark) {
-    const seek::Spot spot = runs.ask(run, request, mark).spot;
+    const seek::Spot spot = runs.get(run, request, mark);
     return spot.pc != 0 ? std::optional(spot.moment) : std::nullopt;
 }
 
@@ -79,7 +80,8 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     SourceVersions& sources = runs.sources();
     PathOutcome outcome{Kind::Unclear, run, place.stack};
     Both<Request> requests;
-    requests.bad = requests.good = {Request::Kind::Path, {}, place.stretch, place.instruction, true};
+    requests.bad =
+        requests.good = {.stretch = place.stretch, .instruction = place.instruction, .hasMark = true};
     std::vector<Statement> statements;
     for (const seek::SourceFrame& frame : place.stack) {
         const Statement& statement = statements.emplace_back(sources.at(run, frame.file, frame.line));
@@ -102,9 +104,7 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     Both<seek::Path> paths;
     const seek::Path& own = paths[run];
     const seek::Path& theirs = paths[other];
-    const auto fetch = [&](Run which) {
-        paths[which] = runs.get<seek::Path>(which, requests[which], marks[which]);
-    };
+    const auto fetch = [&](Run which) { paths[which] = runs.get(which, requests[which], marks[which]); };
     if (place.hasMoment) {
         fetch(run);
         requests[other].index = own.position;
@@ -152,10 +152,10 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     }
     STOPLINE_LOG("the paths share ", index, " decisions; the code is ",
                  outcome.sameCode ? "equal" : "different");
-    const auto momentOf = [&runs, requests, marks, index, ordinal = own.ordinal](Run which,
-                                                                                 Request::Kind kind) {
-        Request request = requests[which];
-        std::tie(request.kind, request.index, request.ordinal) = std::tie(kind, index, ordinal);
+    const auto momentOf = [&runs, requests, marks, index, ordinal = own.ordinal](Run which, auto request) {
+        request.path = requests[which];
+        request.path.index = index;
+        request.path.ordinal = ordinal;
         return momentAsked(runs, which, request, marks[which]);
     };
     if (index < shared) {
@@ -163,8 +163,8 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
         outcome.kind =
             sources.correspond(bad.at(index).branch, good.at(index).branch) ? Kind::Parted : Kind::Unclear;
         outcome.moments = [momentOf] {
-            const auto inBad = momentOf(Run::Bad, Request::Kind::Branch);
-            const auto inGood = momentOf(Run::Good, Request::Kind::Branch);
+            const auto inBad = momentOf(Run::Bad, seek::BranchRequest());
+            const auto inGood = momentOf(Run::Good, seek::BranchRequest());
             return inBad && inGood ? std::optional(Both<seek::Mark>{*inBad, *inGood}) : std::nullopt;
         };
     } else if (index == own.position && !place.hasMoment) {
@@ -181,7 +181,7 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
         outcome.followsPartner =
             !hasPartner || std::pair(theirs.position, theirs.ordinal) <= std::pair(index, own.ordinal);
         outcome.moments = [momentOf, other, marks]() mutable {
-            const auto found = momentOf(other, Request::Kind::Counterpart);
+            const auto found = momentOf(other, seek::CounterpartRequest());
             marks[other] = found.value_or(seek::Mark());
             return found ? std::optional(marks) : std::nullopt;
         };
@@ -191,18 +191,17 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
 
 std::vector<TakenBranch> branchesBefore(RunPair& runs, Run run, const seek::ExecutedPlace& place) {
     constexpr std::size_t kMostBranches = 32;
-    seek::PathRequest request{seek::PathRequest::Kind::Path, {}, place.stretch, place.instruction, true};
+    seek::PathRequest request{.stretch = place.stretch, .instruction = place.instruction, .hasMark = true};
     for (const seek::SourceFrame& frame : place.stack) {
         request.lines.push_back(runs.sources().at(run, frame.file, frame.line).own());
     }
-    const auto path = runs.get<seek::Path>(run, request, place.moment);
+    const auto path = runs.get(run, request, place.moment);
     std::map<Decisions::Key, int> numbers;
     const Decisions decisions(run, path, runs.sources(), numbers);
     std::vector<TakenBranch> branches;
-    request.kind = seek::PathRequest::Kind::Branch;
     for (request.index = path.position; request.index-- > 0 && branches.size() < kMostBranches;) {
         branches.push_back({decisions.at(request.index), [&runs, run, request, mark = place.moment] {
-                                return momentAsked(runs, run, request, mark);
+                                return momentAsked(runs, run, seek::BranchRequest{.path = request}, mark);
                             }});
     }
     return branches;

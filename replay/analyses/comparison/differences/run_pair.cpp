@@ -7,8 +7,6 @@
 
 namespace stopline::parting {
 
-using RequestKind = seek::PathRequest::Kind;
-
 seek::Answer RunPair::ask(Run run, RankId rank, const seek::Query& query) const {
     seek::Answer answer = m_ask(run, rank, query);
     if (!answer.error.empty()) {
@@ -18,17 +16,10 @@ seek::Answer RunPair::ask(Run run, RankId rank, const seek::Query& query) const 
     return answer;
 }
 
-seek::Answer RunPair::ask(Run run, const seek::PathRequest& request, const seek::Mark& mark,
-                          std::uint64_t event) const {
-    seek::PathRequest atCall = request;
-    atCall.call = event;
-    return ask(run, m_ranks[run], seek::Query(atCall, mark));
-}
-
 SourceVersions& RunPair::sources() {
     if (!m_sources) {
-        const Both<seek::ProgramFiles> files{get<seek::ProgramFiles>(Run::Bad, {RequestKind::Files}),
-                                             get<seek::ProgramFiles>(Run::Good, {RequestKind::Files})};
+        const Both<seek::ProgramFiles> files{get(Run::Bad, seek::FilesRequest()),
+                                             get(Run::Good, seek::FilesRequest())};
         m_sources.emplace(
             Both<std::vector<std::string>>{files.bad.sources, files.good.sources},
             [this, builtAt = Both<std::int64_t>{files.bad.builtAt, files.good.builtAt}](
@@ -55,7 +46,7 @@ std::optional<Both<std::uint64_t>> RunPair::pairCalls(RankId rank, Both<std::uin
     }
     Both<seek::CallList> lists;
     for (const Run run : kRuns) {
-        lists[run] = get<seek::CallList>(run, {RequestKind::Calls}, {}, events[run]);
+        lists[run] = get(run, seek::CallsRequest{.call = events[run]});
     }
     std::map<std::pair<std::uint64_t, std::uint64_t>, bool> differs;
     std::vector<Both<std::uint64_t>> strays; // the numbers of stacks that differ from their partners

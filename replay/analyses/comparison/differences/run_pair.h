@@ -28,12 +28,12 @@ class RunPair {
     [[nodiscard]] SourceVersions& sources();
 
     [[nodiscard]] seek::Answer ask(Run run, RankId rank, const seek::Query& query) const;
-    [[nodiscard]] seek::Answer ask(Run run, const seek::PathRequest& request, const seek::Mark& mark = {},
-                                   std::uint64_t event = 0) const;
-    template <typename Result>
-    [[nodiscard]] Result get(Run run, const seek::PathRequest& request, const seek::Mark& mark = {},
-                             std::uint64_t event = 0) const {
-        auto result = ask(run, request, mark, event).result.as<Result>();
+    /// Asks the chosen rank of the run.
+    template <typename Request>
+    [[nodiscard]] typename Request::Result get(Run run, const Request& request,
+                                               const seek::Mark& mark = {}) const {
+        const seek::Answer answer = ask(run, m_ranks[run], seek::Query(request, mark));
+        auto result = answer.result.as<typename Request::Result>();
         return result ? *std::move(result) : throw compare::CompareError("a seeker's answer cannot be read");
     }
 

@@ -43,14 +43,14 @@ const std::vector<std::pair<Statement, std::string>>& Suspects::changes() {
     for (const Run run : kRuns) {
         // An edited statement may have lost its code, so the good program names it.
         std::vector<Statement> own;
-        seek::PathRequest request{seek::PathRequest::Kind::Owners};
+        seek::OwnersRequest request;
         for (const Statement& one : all) {
             if ((one.state == Statement::State::Edited ? Run::Good : one.run) == run) {
                 own.push_back(one);
                 request.lines.push_back(one.lines[run]);
             }
         }
-        const auto owners = own.empty() ? seek::SourceStack() : m_runs.get<seek::SourceStack>(run, request);
+        const auto owners = own.empty() ? seek::SourceStack() : m_runs.get(run, request);
         for (std::size_t i = 0; i < own.size(); ++i) {
             named.emplace_back(own[i], owners.at(i).function);
         }

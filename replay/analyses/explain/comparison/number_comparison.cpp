@@ -108,7 +108,7 @@ int NumberComparison::rankCount(Run run) const {
     return (run == Run::Bad ? m_inquest.timeline() : m_inquest.goodRun->recording().timeline()).rankCount();
 }
 
-numbers::Request NumberComparison::requestFor(Span span, Run run, RankId rank) const {
+numbers::Parameters NumberComparison::requestFor(Span span, Run run, RankId rank) const {
     return {.fromEvent = m_meetings.eventOf(span.from, run, rank),
             .toEvent = m_meetings.eventOf(span.to, run, rank),
             .isCoarse = m_isCoarse};
@@ -154,8 +154,12 @@ Task<std::vector<SuspectNumber>> NumberComparison::sourcesOf(OriginChoice choice
 }
 
 Task<SuspectNumber> NumberComparison::sentBy(Sender sender, std::size_t bytes) {
-    const std::string sent = co_await m_inquest.ask(sender.rank, questions::sentValue(sender.element, bytes));
-    const double value = realIn({0, sent});
+    const seek::Provenance sent =
+        co_await m_inquest.ask(sender.rank, questions::sentValue(sender.element, bytes));
+    if (sent.links.empty()) {
+        co_return failure(rankSentence(sender.rank, "sent an answer that cannot be read"));
+    }
+    const double value = realIn({0, sent.links.front().value});
     co_return SuspectNumber{sender.rank, sender.element.event - 1, value};
 }
 
@@ -167,7 +171,7 @@ Task<std::size_t> NumberComparison::summarise(Span span, std::uint64_t mostOpera
     m_cutAfter.reset();
     for (int number = 0; number < rankCount(Run::Good); ++number) {
         const RankId rank(number);
-        numbers::Request request = requestFor(span, Run::Good, rank);
+        numbers::Parameters request = requestFor(span, Run::Good, rank);
         request.mostOperations = mostOperations / ranks;
         request.mostNumbers = kMostNumbers / ranks;
         numbers::Summary summary = co_await m_inquest.ask(rank, questions::numberSummary(request), Run::Good);
@@ -211,7 +215,7 @@ Task<WrongNumber> NumberComparison::strongestRoot(std::vector<SuspectNumber> sus
         std::vector<Task<numbers::Root>> tasks;
         for (const SuspectNumber& one :
              suspects | std::views::drop(first) | std::views::take(kMostComparedRanks)) {
-            numbers::Request request = requestFor(m_span, Run::Bad, one.rank);
+            numbers::Parameters request = requestFor(m_span, Run::Bad, one.rank);
             if (one.event != 0 && (request.toEvent == 0 || one.event < request.toEvent)) {
                 request.toEvent = one.event + 1;
             }
@@ -284,7 +288,7 @@ Task<> NumberComparison::findCounterpart(WrongNumber& wrong) {
     const numbers::Execution& at = wrong.root.execution;
     const std::size_t next = m_meetings.firstAfter(Run::Bad, wrong.rank, at.spot.event);
     for (int number = 0; number < rankCount(Run::Good); ++number) {
-        numbers::Request request = requestFor({next - 1, next}, Run::Good, RankId(number));
+        numbers::Parameters request = requestFor({next - 1, next}, Run::Good, RankId(number));
         request.pattern = wrong.root.pattern;
         request.mostOperations = m_cutAfter.value_or(UINT64_MAX);
         const std::vector<numbers::Counterpart> found =
@@ -326,7 +330,7 @@ Task<std::vector<RareStore>> NumberComparison::findRareStores(Run run, RankId ra
     parting::Both<std::vector<numbers::Stores>> all;
     for (const Run each : parting::kRuns) {
         for (int number = 0; number < rankCount(each); ++number) {
-            const numbers::Request request = requestFor(span, each, RankId(number));
+            const numbers::Parameters request = requestFor(span, each, RankId(number));
             const std::vector<numbers::Stores> own =
                 co_await m_inquest.ask(RankId(number), questions::numberStores(request), each);
             all[each].insert(all[each].end(), own.begin(), own.end());

@@ -57,7 +57,7 @@ class NumberComparison {
         std::size_t to = 0;
     };
     [[nodiscard]] int rankCount(parting::Run run) const;
-    [[nodiscard]] numbers::Request requestFor(Span span, parting::Run run, RankId rank) const;
+    [[nodiscard]] numbers::Parameters requestFor(Span span, parting::Run run, RankId rank) const;
     /// Returns the last meeting that it has reached.
     Task<std::size_t> summarise(Span span, std::uint64_t mostOperations);
     Task<> learnUpTo(std::size_t meeting);

@@ -1,5 +1,4 @@
-// The questions about a rank's past that have no verb. Each has one type of result. Where a function takes a
-// whole request, it sets the kind.
+// The questions about a rank's past that have no verb. Each has one type of result.
 #pragma once
 
 #include "replay/debugger/queries/questions.h"
@@ -12,27 +11,16 @@
 
 namespace stopline::replay {
 
-/// A branch that has kept a rank from a store.
-struct SkippedStore {
-    seek::Spot branch;
-    seek::Spot store;
-};
-
-/// The place from which a number has gone into a file.
-struct NumberWrite {
-    seek::Operand argument;
-    seek::Spot statement;
-    /// These two are set only for a binary file. They identify the same write in another run.
-    std::uint64_t call = 0;
-    experiment::WriteFit fit = {};
-};
+using experiment::NumberWrite;
+using experiment::SkippedStore;
 
 namespace questions {
 
-[[nodiscard]] PastQuery<numbers::Summary> numberSummary(numbers::Request request);
-[[nodiscard]] PastQuery<numbers::Root> numberRoot(numbers::Request request);
-[[nodiscard]] PastQuery<std::vector<numbers::Counterpart>> numberCounterparts(numbers::Request request);
-[[nodiscard]] PastQuery<std::vector<numbers::Stores>> numberStores(numbers::Request request);
+[[nodiscard]] PastQuery<numbers::Summary> numberSummary(const numbers::Parameters& parameters);
+[[nodiscard]] PastQuery<numbers::Root> numberRoot(const numbers::Parameters& parameters);
+[[nodiscard]] PastQuery<std::vector<numbers::Counterpart>>
+numberCounterparts(const numbers::Parameters& parameters);
+[[nodiscard]] PastQuery<std::vector<numbers::Stores>> numberStores(const numbers::Parameters& parameters);
 
 [[nodiscard]] PastQuery<std::vector<growth::Array>> arraysHolding(const std::vector<seek::Cell>& cells,
                                                                   const seek::Mark& moment);
@@ -54,7 +42,7 @@ namespace questions {
 /// True if the instruction at the moment only multiplies the number by zero.
 [[nodiscard]] PastQuery<bool> multipliesByZero(const seek::Mark& moment, const std::string& number);
 
-[[nodiscard]] PastQuery<experiment::Loop> loop(experiment::Request request);
+[[nodiscard]] PastQuery<experiment::Loop> loop(const experiment::LoopRequest& request);
 /// The branches between the change's moment and `until` that have skipped a store to its cell.
 [[nodiscard]] PastQuery<std::vector<SkippedStore>> skippedStores(const experiment::Change& change,
                                                                  const seek::Mark& until);

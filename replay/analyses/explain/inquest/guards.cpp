@@ -10,7 +10,7 @@ namespace stopline::replay {
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
                                   std::uint64_t event, bool eachOnce) {
     constexpr std::size_t kMostGuards = 16;
-    seek::PathRequest request{seek::PathRequest::Kind::Path, {}, {event}, place.instruction};
+    seek::PathRequest request{.stretch = {.event = event}, .instruction = place.instruction};
     for (const seek::SourceFrame& frame : place.stack) {
         request.lines.push_back({frame.file, frame.line, frame.line});
     }

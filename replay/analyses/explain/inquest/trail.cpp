@@ -67,7 +67,7 @@ experiment::Change Trail::changeOfStore(const std::string& value) const {
 Task<> extendQuietly(Inquest& inquest, Trail& trail, OriginChoice choice) {
     co_await inquest.beginQueries();
     const QueryApi::Followed outcome = co_await inquest.session.queries.follow(trail.chain, choice);
-    const seek::Answer& answer = outcome.chain.answer;
+    const OriginAnswer& answer = outcome.chain.answer;
     const seek::Link& first = answer.links.front();
     trail.last = outcome.last;
     if (trail.chain.links.isEmpty() || first.kind == seek::Link::Kind::Sent) {

@@ -60,7 +60,7 @@ bool isSubnormal(const Scalar& scalar) {
 
 bool isReadAsOtherType(const Trail& trail) {
     using enum seek::Link::Kind;
-    const seek::Answer& answer = trail.chain.answer;
+    const OriginAnswer& answer = trail.chain.answer;
     const seek::Link& last = answer.links.back();
     return isSubnormal({{}, trail.chain.kind, {0, last.value}}) &&
            (last.kind == Assigned || last.kind == Passed || last.kind == Computed) &&

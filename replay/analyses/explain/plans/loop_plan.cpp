@@ -19,7 +19,7 @@ struct RankLoop {
 /// A rank outside MPI is examined between its calls first.
 Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
     constexpr std::uint64_t kRecentEvents = 2000;
-    experiment::Request request;
+    experiment::LoopRequest request;
     if (callsMpi) {
         const std::uint64_t last = inquest.timeline().lastEvent(rank).value();
         request.witness.sent.event = (last - std::min(last / 2, kRecentEvents)) | 1;

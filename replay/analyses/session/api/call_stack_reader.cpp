@@ -25,7 +25,8 @@ Task<CallStack> readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session,
     if (!answer.error.empty()) {
         co_return failure(rankSentence(call.rank, answer.error));
     }
-    co_return session.findings().stackAt(call.rank, {answer.stack.begin(), answer.stack.end()});
+    const std::vector<seek::Address> stack = answer.resultOf<seek::CallStackRequest>();
+    co_return session.findings().stackAt(call.rank, {stack.begin(), stack.end()});
 }
 
 } // namespace stopline::replay

@@ -288,7 +288,7 @@ Status MemorySearch::goTo(const FindingSide& side) {
 
 Task<Destinations> MemorySearch::findAccess(RankId rank, seek::Query query) const {
     const seek::Answer answer = co_await m_search.require(rank, query);
-    co_return Destinations{{rank, m_search.targetOf(answer.spot, StopWhy::Step)}};
+    co_return Destinations{{rank, m_search.targetOf(answer.resultOf<memory::PlaceRequest>(), StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

@@ -24,7 +24,7 @@ class PassCounter {
         if (!ofPython.events.empty()) {
             return ofPython;
         }
-        return m_runs.get<seek::CallList>(parting::Run::Bad, {seek::PathRequest::Kind::Calls}, {}, m_call);
+        return m_runs.get(parting::Run::Bad, seek::CallsRequest{.call = m_call});
     }
 
     /// False also for a line that the good run's program lacks.

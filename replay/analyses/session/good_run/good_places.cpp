@@ -15,7 +15,7 @@ using namespace Qt::StringLiterals;
 namespace {
 
 seek::Query queryForSpot(const seek::Mark& moment) {
-    return experiment::Request{experiment::Request::Kind::Spot, {}, {moment}};
+    return experiment::SpotRequest{.moment = moment};
 }
 
 bool isPythonSpot(const seek::Spot& spot) {
@@ -35,8 +35,7 @@ Result<seek::Mark> correspondingMoment(parting::RunPair& runs, RankId rank, cons
     if (own.pc == 0 || isPythonSpot(own)) { // the moment of a Python line counts the lines since the call
         return own.moment;
     }
-    const auto place =
-        runs.get<seek::ExecutedPlace>(parting::Run::Bad, {seek::PathRequest::Kind::Place}, own.moment);
+    const auto place = runs.get(parting::Run::Bad, seek::PlaceRequest(), own.moment);
     const parting::PathOutcome outcome = comparePaths(runs, parting::Run::Bad, place, nullptr);
     if (outcome.kind == Kind::Parted) {
         return failure(u"the runs part at %1, from where the good run goes to line %2 instead of %3"_s.arg(
@@ -101,7 +100,7 @@ Task<seek::Spot> GoodPlaces::ownPlace(RankId rank) {
     }
     const seek::Query query = m_paths.withPriority(queryForSpot(mark));
     const seek::Answer answer = co_await m_search.require(rank, query);
-    co_return answer.spot;
+    co_return answer.resultOf<experiment::SpotRequest>();
 }
 
 Task<seek::Spot> GoodPlaces::counterpartOf(RankId rank, seek::Spot own) {
@@ -128,7 +127,7 @@ Task<seek::Spot> GoodPlaces::counterpartOf(RankId rank, seek::Spot own) {
     }
     const seek::Query query = m_paths.withPriority(queryForSpot(moment));
     const seek::Answer answer = co_await m_good.require(recording, rank, query);
-    const seek::Spot& theirs = answer.spot;
+    const seek::Spot theirs = answer.resultOf<experiment::SpotRequest>();
     if (isPythonSpot(own) &&
         (theirs.line != own.line || theirs.function != own.function || theirs.event != own.event)) {
         co_return failure(u"it runs other Python lines since the last call"_s);

@@ -66,11 +66,12 @@ Task<CallNotes> GoodRunReader::compareCall() {
     if (place.pc == 0) { // in an MPI call
         const Mark own = co_await m_search.currentMark(rank);
         moment = own.hops.empty() ? Mark{own.calls} : Mark::endOf(own.calls);
-        const seek::Query spot = experiment::Request{experiment::Request::Kind::Spot, {}, {moment}};
+        const seek::Query spot = experiment::SpotRequest{.moment = moment};
         const seek::Query goodSpot = seek::inBackground(spot);
         const seek::Answer here = co_await ask(rank, spot);
         const seek::Answer there = co_await m_good->chain().require(recording, rank, goodSpot);
-        if (here.spot.event != there.spot.event) {
+        if (here.resultOf<experiment::SpotRequest>().event !=
+            there.resultOf<experiment::SpotRequest>().event) {
             co_return failure(
                 QObject::tr("it has made other library calls up to this MPI call; step to a line"));
         }

@@ -244,11 +244,12 @@ Task<Destinations> ReferenceComparison::findOnlyValue(compare::Difference differ
     query.sent = difference.senders.front().element;
     query.cell.bytes.resize(difference.bytes);
     const seek::Answer answer = co_await m_search.ask(difference.call.rank, query);
-    if (answer.links.empty()) {
+    const std::vector<seek::Link> links = answer.resultOf<seek::OriginRequest>().links;
+    if (links.empty()) {
         co_return failure(rankSentence(difference.call.rank, answer.error));
     }
     compare::ValuePair sent{0, difference.fields.front().type};
-    sent.bad = answer.links.front().value;
+    sent.bad = links.front().value;
     m_afterSearch = [this, difference, sent] { std::ignore = follow(difference, sent); };
     co_return Destinations();
 }

@@ -26,12 +26,13 @@ Task<bool> keepsOutcome(const SearchOperation& search, GoodChain& good, const QS
         const seek::CallDataRequest query{{difference.good.event.value()}};
         const Result<seek::Answer> sent =
             co_await attempt(good.require(recording, difference.good.rank, query));
-        if (!sent || sent.value().parts.empty() ||
-            sent.value().parts.back().bytes.size() != difference.bytes ||
-            (difference.reduction && sent.value().parts.back().sent) || difference.fields.size() != 1) {
+        const std::vector<seek::PayloadPart> parts =
+            sent ? sent.value().resultOf<seek::CallDataRequest>() : std::vector<seek::PayloadPart>();
+        if (parts.empty() || parts.back().bytes.size() != difference.bytes ||
+            (difference.reduction && parts.back().sent) || difference.fields.size() != 1) {
             co_return false;
         }
-        request.change.value = sent.value().parts.back().bytes.substr(first.offset);
+        request.change.value = parts.back().bytes.substr(first.offset);
     }
     const experiment::Trial trial = co_await runTrial(search, difference.receiver.rank, request);
     const auto isFaithful = [](const experiment::Outcome& one) {

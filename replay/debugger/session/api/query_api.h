@@ -71,7 +71,7 @@ class QueryApi : public QObject {
     void closing();
 
   private:
-    /// The transport of answer(). No client sends a query without its reader.
+    /// The transport of answer(). No client sends a query without the type of its result.
     virtual Task<seek::Answer> send(RankId rank, seek::Query query) = 0;
 };
 

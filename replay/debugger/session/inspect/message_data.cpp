@@ -47,7 +47,7 @@ QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& ans
                             std::optional<ValueType> as) {
     const RankId rank = source.sender.rank;
     QVector<Payload> payloads;
-    for (const seek::PayloadPart& part : answer.parts) {
+    for (const seek::PayloadPart& part : answer.resultOf<seek::CallDataRequest>()) {
         QString title = !source.title.isEmpty()
                             ? source.title
                             : (part.sent ? u"sent by rank "_s : u"received by rank "_s) + rankText(rank);

@@ -149,8 +149,7 @@ bool StepSearch::isCheap() const {
 }
 
 template <typename Data>
-Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
-    seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
+Task<Data> StepSearch::ask(seek::Query query, EventIndex event) {
     if (callsFromPython(m_session.recording(), m_rank)) {
         seek::ScanRange unread{.to = {event.value() - 1, event.value()}, .exited = true};
         if (m_read > 1) {
@@ -175,8 +174,8 @@ Task<> StepSearch::readStacks() {
         m_builtAt = QDateTime::currentSecsSinceEpoch();
     } else if (m_builtAt == 0) {
         const EventIndex none(0);
-        const seek::ProgramFiles files =
-            co_await ask<seek::ProgramFiles>(seek::PathRequest::Kind::Files, none);
+        const seek::Query filesQuery = seek::FilesRequest();
+        const seek::ProgramFiles files = co_await ask<seek::ProgramFiles>(filesQuery, none);
         m_builtAt = files.sources.empty() ? 0 : files.builtAt;
     }
     if (m_builtAt == 0) {
@@ -212,7 +211,8 @@ Task<> StepSearch::completeBacklog() {
     const std::uint32_t oldest = replayedCalls().first;
     while (first > m_read && (oldest == 0 || first > oldest + 1)) {
         const EventIndex event = beginEvent(timeline(), {m_rank, CallIndex{first - 1}});
-        seek::CallList list = co_await ask<seek::CallList>(seek::PathRequest::Kind::Calls, event);
+        const seek::Query query = seek::CallsRequest{.call = event.value()};
+        seek::CallList list = co_await ask<seek::CallList>(query, event);
         const std::uint32_t reached =
             list.events.empty() ? first : callsBefore(timeline(), m_rank, EventIndex(list.events.front()));
         if (reached >= first && first > m_read + kSetupCalls && oldest == 0) {

@@ -64,7 +64,7 @@ class StepSearch {
     /// Adds the iterations before and after those calls. False if it cannot count the earlier ones.
     [[nodiscard]] bool addUnsavedSteps(NestedLoop& loop) const;
     template <typename Data>
-    Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
+    Task<Data> ask(seek::Query query, EventIndex event);
     Task<> readStacks();
     Task<> completeBacklog();
     Task<> scanHiddenSteps();

@@ -168,12 +168,13 @@ void translateWatch(mi::GdbSession* gdb, const InsertRequest& request,
         then(address);
         return;
     }
-    request.live->seeker().ask(seek::AddressRequest{direction, address},
-                               [alive = QPointer(gdb), address, then](const seek::Answer& answer) {
-                                   if (alive) {
-                                       then(answer.address != 0 ? answer.address : address);
-                                   }
-                               });
+    request.live->seeker().ask(seek::AddressRequest{direction, address}, [alive = QPointer(gdb), address,
+                                                                          then](const seek::Answer& answer) {
+        if (alive) {
+            const seek::Address translated = answer.resultOf<seek::AddressRequest>();
+            then(translated != 0 ? translated : address);
+        }
+    });
 }
 
 void watchExpression(RankProcess* process, const InsertRequest& request,

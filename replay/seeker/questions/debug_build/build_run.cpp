@@ -44,20 +44,26 @@ std::shared_ptr<trace::SendSamples> mapSamples(int descriptor) {
 
 } // namespace
 
-seek::Answer BuildRun::answer(const seek::Query& query) {
+seek::Answer BuildRun::replay(const Request& request) {
+    return answer("in the debug build", [&] {
+        advance(request.lastEvent, int(m_inquiry.context.samples));
+        return seek::boxResult<Request>(m_run);
+    });
+}
+
+seek::Answer BuildRun::compareBuilds() {
+    return answer("comparing the two builds",
+                  [&] { return seek::boxResult<CompareRequest>(compare(int(m_inquiry.context.samples))); });
+}
+
+seek::Answer BuildRun::answer(const char* activity, const std::function<wire::Box()>& work) {
     seek::Answer result;
     const std::function<void()> tick = m_inquiry.tick;
     m_inquiry.doubts.clear();
     try {
         m_replays.refresh();
-        if (query.is<CompareRequest>()) {
-            m_inquiry.activity = "comparing the two builds";
-            result.result = wire::Box::of(compare(int(m_inquiry.context.samples)));
-        } else {
-            m_inquiry.activity = "in the debug build";
-            advance(query.as<Request>().value_or(Request()).lastEvent, int(m_inquiry.context.samples));
-            result.result = wire::Box::of(m_run);
-        }
+        m_inquiry.activity = activity;
+        result.result = work();
     } catch (const seek::SearchError& error) {
         result.error = error.what();
     } catch (const std::exception& error) {

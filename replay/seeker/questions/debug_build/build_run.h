@@ -15,10 +15,13 @@ class BuildRun {
     BuildRun(seek::Inquiry& inquiry, seek::Replays& replays, seek::ProgramImage& image)
         : m_inquiry(inquiry), m_replays(replays), m_image(image) {}
 
-    /// To RunDebugBuild and CompareBuilds. A further replay goes on where the last one has ended.
-    [[nodiscard]] seek::Answer answer(const seek::Query& query);
+    /// A further replay goes on where the last one has ended.
+    [[nodiscard]] seek::Answer replay(const Request& request);
+    [[nodiscard]] seek::Answer compareBuilds();
 
   private:
+    /// Turns the exceptions of `work` into an error, and adds the doubts.
+    [[nodiscard]] seek::Answer answer(const char* activity, const std::function<wire::Box()>& work);
     void describeCode(int pid);
     void advance(std::uint64_t lastEvent, int samples);
     void follow(seek::Probe& probe);

@@ -189,16 +189,19 @@ bool multipliesByZero(seek::Probe& probe, const std::string& factor) {
 
 } // namespace
 
-wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+Graph findGraph(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+    return DependenceQuery(inquiry, search, request.seeds).run();
+}
 
-    if (!request.factor.empty()) {
-        return wire::Box::of(multipliesByZero(*search.replays().reach(request.read.moment), request.factor));
-    }
-    if (const Place& place = request.read; place.size != 0) {
-        return wire::Box::of(
-            search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size));
-    }
-    return wire::Box::of(DependenceQuery(inquiry, search, request.seeds).run());
+std::string readBytes(seek::Inquiry& /*inquiry*/, const seek::HistorySearch& search,
+                      const BytesRequest& request) {
+    const Place& place = request.read;
+    return search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size);
+}
+
+bool testZeroFactor(seek::Inquiry& /*inquiry*/, const seek::HistorySearch& search,
+                    const ZeroFactorRequest& request) {
+    return multipliesByZero(*search.replays().reach(request.moment), request.number);
 }
 
 } // namespace stopline::dependences

@@ -5,8 +5,11 @@
 
 namespace stopline::dependences {
 
-/// For a Request of dependence_protocol.h.
-[[nodiscard]] wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                      const Request& request);
+[[nodiscard]] Graph findGraph(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                              const Request& request);
+[[nodiscard]] std::string readBytes(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                    const BytesRequest& request);
+[[nodiscard]] bool testZeroFactor(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                  const ZeroFactorRequest& request);
 
 } // namespace stopline::dependences

@@ -26,8 +26,12 @@ const Answer* AnswerCache::find(const std::string& key) const {
 
 void AnswerCache::add(const std::string& key, const Answer& answer) {
     constexpr std::size_t kMostAnswers = 32;
-    if (!key.empty() && answer.error.empty() && answer.computation.gap.empty() &&
-        std::ranges::count(answer.links, Link::Kind::Unknown, &Link::kind) == 0) {
+    if (key.empty() || !answer.error.empty()) {
+        return;
+    }
+    const Provenance found = answer.resultOf<OriginRequest>();
+    if (found.computation.gap.empty() &&
+        std::ranges::count(found.links, Link::Kind::Unknown, &Link::kind) == 0) {
         m_answers.emplace_front(key, answer);
         m_answers.resize(std::min(m_answers.size(), kMostAnswers));
     }

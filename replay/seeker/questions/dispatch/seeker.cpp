@@ -1,48 +1,19 @@
 #include "replay/seeker/questions/dispatch/seeker.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/base/process/process_memory.h"
-#include "gdbmi/base/process/threads.h"
-#include "replay/seeker/mechanisms/probe/relocation.h"
-#include "replay/seeker/mechanisms/search/gdb_helper.h"
-#include "replay/seeker/mechanisms/search/stops/breakpoint_search.h"
-#include "replay/seeker/mechanisms/search/stops/output_search.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
-#include "replay/seeker/mechanisms/search/stops/reverse_stepper.h"
-#include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
-#include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/mechanisms/search/trust/live_stop.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
-#include "replay/seeker/questions/origins/block_search.h"
-#include "replay/seeker/questions/origins/instruction_inputs.h"
-#include "replay/seeker/questions/origins/nan_search.h"
-#include "replay/seeker/questions/origins/origin_search.h"
-#include "replay/seeker/questions/registers/register_search.h"
 
 namespace stopline::seek {
 
-namespace {
-
-Spot stepBack(Inquiry& inquiry, const HistorySearch& search, StepRequest::Way way, const Mark& stop) {
-    using enum StepRequest::Way;
-    if (const PythonSearch python(search); python.present() && python.covers(search.at(stop).stack)) {
-        if (way == Out) {
-            return python.finish(stop);
-        }
-        return way == Into ? python.step(stop) : python.next(stop);
-    }
-    const ReverseStepper stepper(search);
-    const Mark from = ThreadSearch(inquiry, search).inOwnThread(stop);
-    if (way == Out) {
-        return authorsSpot(search.image(), stepper.finish(from));
-    }
-    return way == Into ? spotOf(stepper.step(from)) : stepper.nextOverInlined(from);
-}
-
-} // namespace
-
-Answer Seeker::answer(const Query& query) {
+Answer Seeker::answer(const Question& question, const Query& query) {
+    const Asked asked{.inquiry = m_inquiry, .search = m_search, .query = query};
     Answer result;
+    if (question.preparation == Preparation::None) {
+        question.handler(asked, result);
+        return result;
+    }
     m_inquiry.doubts.clear();
     m_inquiry.passes = 0;
     STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.name(), " from ", query.mark.text());
@@ -56,7 +27,8 @@ Answer Seeker::answer(const Query& query) {
             return *known;
         }
         const Replays::Reuse reuse(m_replays);
-        perform(query, result);
+        prepare(question.preparation, query);
+        question.handler(asked, result);
     } catch (const SearchError& error) {
         result.error = error.what();
     } catch (const std::exception& error) {
@@ -75,10 +47,8 @@ Answer Seeker::answer(const Query& query) {
     }
     result.doubts = m_inquiry.doubts;
     STOPLINE_LOG("answer ", m_inquiry.context.number, " after ", m_inquiry.passes, " hits: ",
-                 result.error.empty()
-                     ? diagnostics::joinText(result.spot.moment.text(), ", line ", result.spot.line, ", ",
-                                             result.links.size(), " links")
-                     : result.error);
+                 result.error.empty() ? diagnostics::joinText("a result of ", result.result.size(), " bytes")
+                                      : result.error);
     for (const std::string& doubt : result.doubts.texts()) {
         STOPLINE_LOG("doubt: ", doubt);
     }
@@ -119,70 +89,7 @@ void Seeker::judge(const Query& query, std::chrono::nanoseconds searchTime) {
     }
 }
 
-Address Seeker::translate(Address address, int from, int to) {
-    const process::ProcessMemory source(from);
-    return m_image.isFixed(source, address) ? address
-                                            : relocate(source, process::ProcessMemory(to), address, 0,
-                                                       process::ThreadWait::of(source.pid()).sp)
-                                                  .value_or(0);
-}
-
-void Seeker::takeCheckpoint(const Query& query, const CheckpointRequest& request) {
-    const Mark moment = resolveStop(m_inquiry, m_search, query.mark);
-    const bool inWorker = !query.mark.pending().empty() && query.mark.stops.back().thread.pointer != 0;
-    if (inWorker && !m_inquiry.doubts.texts().empty()) {
-        throw SearchError("cannot tell its stop from other visits in a replay");
-    }
-    const auto probe = m_replays.reach(moment);
-    probe->catchUp(query.mark.calls);
-    // The past process enters the call, and so gets to its event.
-    if (inWorker && probe->event() < request.event && !probe->bringMainThreadToCall(query.mark.calls + 1)) {
-        throw SearchError("does not come to the call beside its stop in a replay");
-    }
-    probe->publishCheckpoint(request.stop);
-}
-
-void Seeker::followValue(const OriginRequest& request, Answer& result) {
-    using Kind = OriginRequest::Kind;
-    const auto search = [&] {
-        return OriginSearch(m_inquiry, m_search, result, request.term, request.compares);
-    };
-    switch (request.kind) {
-    case Kind::Origin:
-    case Kind::SentOrigin:
-    case Kind::SentValue: {
-        OriginSearch origin = search();
-        if (request.kind == Kind::Origin) {
-            origin.expect(request.cell);
-            origin.startAt(resolveStop(m_inquiry, m_search, request.mark), request.cell);
-        } else {
-            origin.startAt(request.sent, request.cell.bytes);
-        }
-        if (request.kind != Kind::SentValue) {
-            origin.follow();
-        }
-        break;
-    }
-    case Kind::WindowOrigin:
-        search().followInWindow(request.window, request.cell.bytes);
-        break;
-    case Kind::Operand:
-        search().followOperand(request.mark, request.cell);
-        break;
-    case Kind::Operation:
-        OriginSearch(m_inquiry, m_search, result).explainException(request.mark);
-        break;
-    case Kind::Instruction:
-        explainInstruction(m_inquiry, m_search, request, result);
-        break;
-    case Kind::Held:
-    case Kind::HeldCopies:
-        followHeldValue(m_inquiry, m_search, request, result);
-        break;
-    }
-}
-
-void Seeker::perform(const Query& query, Answer& result) {
+void Seeker::prepare(Preparation preparation, const Query& query) {
     const QueryContext& context = m_inquiry.context;
     m_inquiry.coverage =
         Coverage(double(context.end.calls + 1) -
@@ -190,54 +97,8 @@ void Seeker::perform(const Query& query, Answer& result) {
     // A checkpoint has no breakpoints in its code, and outlives the rank.
     const int newest = m_replays.roots().back().slot->pid.load();
     m_image.map(newest);
-    if (!query.is<CheckpointRequest, AddressRequest, CallDataRequest, CallStackRequest>()) {
+    if (preparation == Preparation::Lines) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
-    }
-    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
-    if (const auto step = query.as<StepRequest>()) {
-        result.spot = stepBack(m_inquiry, m_search, step->way, stop());
-    } else if (const auto hit = query.as<LastHitRequest>()) {
-        findLastHit(m_inquiry, m_search, stop(), hit->sites, result);
-    } else if (const auto origin = query.origin()) {
-        followValue(*origin, result);
-    } else if (const auto send = query.as<PendingSendRequest>()) {
-        OriginSearch(m_inquiry, m_search, result, send->term, send->compares).followPendingSend(*send);
-    } else if (const auto nans = query.as<NanRange>()) {
-        NanSearch(m_inquiry, m_search, *nans, result).run([&] {
-            return !query.mark.pending().empty() && query.mark.isTraceable() ? stop()
-                                                                             : Mark::endOf(context.end.calls);
-        });
-    } else if (const auto registers = query.as<RegisterRequest>()) {
-        answerAboutRegisters(m_inquiry, m_search, stop(), *registers, result);
-    } else if (const auto evaluation = query.as<EvaluateRequest>()) {
-        result.spot.moment = stop();
-        result.result = wire::Box::of(askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment),
-                                                   "calls.evaluate", evaluation->arguments));
-    } else if (const auto data = query.as<CallDataRequest>()) {
-        result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), data->sent.event)
-                           .payload(data->sent.edge);
-    } else if (const auto stack = query.as<CallStackRequest>()) {
-        const CallLog log(m_inquiry, m_replays);
-        const ReplayedCall call = ReplayedCall::atEvent(m_replays, log, stack->event);
-        for (const StackFrame& frame : m_image.unwind(call.probe().tracee())) {
-            result.stack.push_back(frame.code + 1);
-        }
-    } else if (const auto output = query.as<OutputRequest>()) {
-        result.spot = findOutput(m_inquiry, m_search, *output);
-    } else if (query.is<LastLineRequest>()) {
-        result.spot = PythonSearch(m_search).present()
-                          ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
-                          : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
-    } else if (const auto checkpoint = query.as<CheckpointRequest>()) {
-        takeCheckpoint(query, *checkpoint);
-    } else if (const auto block = query.as<BlockRequest>()) {
-        findBlock(m_inquiry, m_search, stop(), *block, result);
-    } else if (const auto memory = query.as<AddressRequest>()) {
-        result.address = memory->direction == AddressRequest::Direction::ToLive
-                             ? translate(memory->address, context.past, context.live)
-                             : translate(memory->address, context.live, context.past);
-    } else {
-        m_extension(m_inquiry, m_search, query, result);
     }
 }
 

@@ -327,22 +327,20 @@ seek::Operand findPrintedValue(const Setup& setup) {
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
 }
 
-void findFormattedNumber(const Setup& setup, seek::Answer& answer) {
+std::optional<NumberWrite> findFormattedNumber(const Setup& setup, const FormattedRequest& request) {
     const seek::HistorySearch& search = setup.search;
     const seek::Mark oldest{search.replays().roots().front().firstSegment};
-    const seek::Mark& statement = setup.request.witness.moment; // if the debugger knows it
-    const seek::Mark begin = statement != seek::Mark() ? statement : oldest;
-    const std::uint64_t end =
-        seek::CallLog(setup.inquiry, search.replays()).callOfEvent(setup.request.change.event);
-    if (const auto found =
-            end > begin.calls
-                ? findFormatted(search,
-                                {seek::Position{begin, seek::Mark{begin.calls}}, seek::Mark::endOf(end - 1)},
-                                formattersOf(search), setup.request.change.value, true)
-                : std::nullopt) {
-        answer.computation.operands = {found->argument};
-        answer.spot = seek::authorsSpot(search.image(), found->call);
+    const seek::Mark begin = request.begin != seek::Mark() ? request.begin : oldest;
+    const std::uint64_t end = seek::CallLog(setup.inquiry, search.replays()).callOfEvent(request.endEvent);
+    if (const auto found = end > begin.calls ? findFormatted(search,
+                                                             {seek::Position{begin, seek::Mark{begin.calls}},
+                                                              seek::Mark::endOf(end - 1)},
+                                                             formattersOf(search), request.number, true)
+                                             : std::nullopt) {
+        return NumberWrite{.argument = found->argument,
+                           .statement = seek::authorsSpot(search.image(), found->call)};
     }
+    return std::nullopt;
 }
 
 } // namespace stopline::experiment

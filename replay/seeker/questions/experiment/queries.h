@@ -7,10 +7,6 @@
 
 namespace stopline::experiment {
 
-/// Answers the queries of experiment_protocol.h.
-void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request,
-                 seek::Answer& answer);
-
 /// What the searches of this folder work with.
 struct Setup {
     seek::Inquiry& inquiry;
@@ -19,16 +15,21 @@ struct Setup {
 };
 
 [[nodiscard]] Trial runTrial(const Setup& setup);
-[[nodiscard]] std::vector<seek::Link> findSkippedStores(const Setup& setup);
+[[nodiscard]] std::vector<SkippedStore> findSkippedStores(const Setup& setup);
 [[nodiscard]] std::vector<seek::Link> findNextStore(const Setup& setup);
 [[nodiscard]] seek::Link findFirstBadStore(const Setup& setup);
 [[nodiscard]] Loop examineLoop(const Setup& setup);
 [[nodiscard]] seek::Operand findPrintedValue(const Setup& setup);
 /// A default `until` means the end of the history.
-void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until,
-                     seek::Answer& answer);
-void findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer);
-void findWrittenElement(const Setup& setup, seek::Answer& answer);
-void findFormattedNumber(const Setup& setup, seek::Answer& answer);
+[[nodiscard]] LineWrites findWrittenLine(const Setup& setup, const WrittenLine& line,
+                                         const seek::Mark& until);
+[[nodiscard]] LineWrites findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read);
+[[nodiscard]] std::optional<NumberWrite> findWrittenElement(const Setup& setup,
+                                                            const WrittenRequest& request);
+[[nodiscard]] std::optional<NumberWrite> findFormattedNumber(const Setup& setup,
+                                                             const FormattedRequest& request);
+/// A stop in a library stands for the line that has called it.
+[[nodiscard]] seek::Spot spotAt(const Setup& setup, const seek::Mark& stop);
+[[nodiscard]] std::vector<seek::Cell> readMemory(const Setup& setup, const Witness& at);
 
 } // namespace stopline::experiment

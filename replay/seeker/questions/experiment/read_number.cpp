@@ -49,47 +49,42 @@ class NumberScan {
     seek::Operand m_number;
 };
 
-void findInBinaryData(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer) {
+LineWrites findInBinaryData(const Setup& setup, const inputs::ReadNumber& read) {
     NumberScan scan(read);
     forEachKernelWrite(setup, read.until, std::bind_front(&NumberScan::add, &scan));
-    answer.result = wire::Box::of(scan.writes());
-    if (scan.writes().count != 0) {
-        const Request place{.kind = Request::Kind::Spot, .witness = {scan.number().moment}};
-        answerQuery(setup.inquiry, setup.search, place, answer);
-        answer.computation.operands = {scan.number()};
+    LineWrites writes = scan.writes();
+    if (writes.count != 0) {
+        writes.statement = spotAt(setup, scan.number().moment);
+        writes.number = scan.number();
     }
+    return writes;
 }
 
-void findInText(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer) {
+LineWrites findInText(const Setup& setup, const inputs::ReadNumber& read) {
     const std::size_t lineStart = read.before.rfind('\n') + 1;
     const std::string start = read.before.substr(lineStart);
-    findWrittenLine(setup, {read.before.substr(0, lineStart), start + read.bytes, read.after}, read.until,
-                    answer);
+    LineWrites writes = findWrittenLine(
+        setup, {read.before.substr(0, lineStart), start + read.bytes, read.after}, read.until);
     // The formatted number is known only by its text, so an equal one before it would be taken.
-    if (answer.spot.line == 0 || start.find(read.bytes) != std::string::npos) {
-        return;
+    if (writes.statement.line == 0 || start.find(read.bytes) != std::string::npos) {
+        return writes;
     }
-    const Request format{.kind = Request::Kind::Formatted,
-                         .change = {.value = read.bytes, .event = answer.spot.event + 1},
-                         .witness = {answer.spot.moment}};
-    seek::Answer formatted;
-    answerQuery(setup.inquiry, setup.search, format, formatted);
-    if (formatted.spot.place() == answer.spot.place()) {
-        answer.computation.operands = formatted.computation.operands;
+    const FormattedRequest format{
+        .number = read.bytes, .begin = writes.statement.moment, .endEvent = writes.statement.event + 1};
+    const std::optional<NumberWrite> formatted = findFormattedNumber(setup, format);
+    if (formatted && formatted->statement.place() == writes.statement.place()) {
+        writes.number = formatted->argument;
     }
+    return writes;
 }
 
 } // namespace
 
-void findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer) {
+LineWrites findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read) {
     if (read.bytes.empty()) {
         throw seek::SearchError("got a request that it cannot read");
     }
-    if (read.isText) {
-        findInText(setup, read, answer);
-    } else {
-        findInBinaryData(setup, read, answer);
-    }
+    return read.isText ? findInText(setup, read) : findInBinaryData(setup, read);
 }
 
 } // namespace stopline::experiment

@@ -110,7 +110,7 @@ bool isAbout(const Change& wanted, const std::string& value) {
 
 } // namespace
 
-std::vector<seek::Link> findSkippedStores(const Setup& setup) {
+std::vector<SkippedStore> findSkippedStores(const Setup& setup) {
     constexpr std::size_t kMostBranches = 300;
     const std::uint64_t last = std::min(setup.request.witness.moment.calls, setup.inquiry.context.end.calls);
     SkippedStores found;
@@ -123,11 +123,12 @@ std::vector<seek::Link> findSkippedStores(const Setup& setup) {
             from = {window.to.calls + 1};
         }
     });
-    std::vector<seek::Link> links;
+    std::vector<SkippedStore> skipped;
+    skipped.reserve(found.size());
     for (const auto& [store, pair] : found) {
-        links.insert(links.end(), pair.begin(), pair.end());
+        skipped.push_back({.branch = pair.front().spot, .store = pair.back().spot});
     }
-    return links;
+    return skipped;
 }
 
 seek::Link findFirstBadStore(const Setup& setup) {

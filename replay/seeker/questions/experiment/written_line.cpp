@@ -80,7 +80,7 @@ std::optional<seek::Found> lastStoreOfByte(const seek::HistorySearch& search, co
 /// made the text.
 seek::Spot pythonLineOfText(const Setup& setup, const LineScan& scan) {
     const seek::Spot flush = seek::PythonSearch(setup.search).next(scan.moment());
-    seek::Answer chain;
+    seek::Provenance chain;
     seek::OriginSearch(setup.inquiry, setup.search, chain).followOperand(scan.moment(), scan.byte());
     setup.inquiry.doubts.insert(
         "buffers Python's strings, so this line has made, copied or flushed the text");
@@ -106,17 +106,17 @@ seek::Spot statementOfLine(const Setup& setup, const LineScan& scan) {
 
 } // namespace
 
-void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until,
-                     seek::Answer& answer) {
+LineWrites findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until) {
     if (line.line.empty()) {
         throw seek::SearchError("got a request that it cannot read");
     }
     LineScan scan(line);
     forEachKernelWrite(setup, until, std::bind_front(&LineScan::add, &scan));
-    answer.result = wire::Box::of(scan.writes());
-    if (scan.writes().count != 0) {
-        answer.spot = statementOfLine(setup, scan);
+    LineWrites writes = scan.writes();
+    if (writes.count != 0) {
+        writes.statement = statementOfLine(setup, scan);
     }
+    return writes;
 }
 
 } // namespace stopline::experiment

@@ -77,27 +77,22 @@ class BufferScan {
 
 } // namespace
 
-void findWrittenElement(const Setup& setup, seek::Answer& answer) {
+std::optional<NumberWrite> findWrittenElement(const Setup& setup, const WrittenRequest& request) {
     const seek::HistorySearch& search = setup.search;
-    const auto element = wire::decode<WrittenElement>(setup.request.change.value);
-    if (!element) {
-        return;
-    }
-    const std::uint64_t onlyCall = setup.request.until;
-    BufferScan scan(*element,
-                    onlyCall != 0 ? std::optional(setup.request.witness.cell.address) : std::nullopt);
+    const std::uint64_t onlyCall = request.onlyCall;
+    BufferScan scan(request.element, onlyCall != 0 ? std::optional(request.onlyOffset) : std::nullopt);
+    std::optional<NumberWrite> best;
     const auto examine = [&](const FileWrite& write, const seek::Hit& hit, seek::Probe& probe) {
         if ((onlyCall == 0 || write.call == onlyCall) && scan.examine(write, probe)) {
-            answer.address = write.call;
-            seek::Operand operand{.cell = scan.cell(), .real = true};
-            operand.moment = hit.position.at;
-            answer.computation.operands = {operand};
-            answer.spot = seek::authorsSpot(search.image(), search.describe(hit, probe));
-            answer.result = wire::Box::of(scan.fit());
+            best = NumberWrite{.argument = {.cell = scan.cell(), .moment = hit.position.at, .real = true},
+                               .statement = seek::authorsSpot(search.image(), search.describe(hit, probe)),
+                               .call = write.call,
+                               .fit = scan.fit()};
         }
         return write.call != onlyCall;
     };
-    forEachFileWrite(setup.inquiry, search, setup.request.change.event, examine);
+    forEachFileWrite(setup.inquiry, search, request.endEvent, examine);
+    return best;
 }
 
 } // namespace stopline::experiment

@@ -25,24 +25,25 @@ std::vector<std::uint64_t> callsOf(const std::vector<std::uint64_t>& events, con
 
 } // namespace
 
-wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+std::vector<Array> findArrays(seek::Inquiry& /*inquiry*/, const seek::HistorySearch& search,
+                              const ArraysRequest& request) {
+    return arraysAround(search, request.moment, request.cells);
+}
 
-    if (request.kind == Request::Kind::Arrays) {
-        return wire::Box::of(arraysAround(search, request.moment, request.cells));
-    }
+Element findElement(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                    const ElementRequest& request) {
     const seek::CallLog log(inquiry, search.replays());
-    if (request.kind == Request::Kind::Element) {
-        const Array& array = request.arrays.at(0);
-        return wire::Box::of(array.bytes != 0
-                                 ? elementOf(search, array, request.sample)
-                                 : receivedElement(search.replays(), log, array, request.sample));
-    }
+    return request.array.bytes != 0 ? elementOf(search, request.array, request.sample)
+                                    : receivedElement(search.replays(), log, request.array, request.sample);
+}
+
+Survey takeSurvey(seek::Inquiry& inquiry, const seek::HistorySearch& search, const SurveyRequest& request) {
+    const seek::CallLog log(inquiry, search.replays());
     const seek::Root& oldest = search.replays().roots().front();
     Survey survey{.calls = callsOf(request.events, log, oldest, inquiry.context.end.calls)};
-    survey.series = request.kind == Request::Kind::Messages
-                        ? surveyMessages(log, oldest, request.events)
-                        : surveyArrays(search.replays(), request.arrays, survey.calls);
-    return wire::Box::of(survey);
+    survey.series = request.arrays.empty() ? surveyMessages(log, oldest, request.events)
+                                           : surveyArrays(search.replays(), request.arrays, survey.calls);
+    return survey;
 }
 
 } // namespace stopline::growth

@@ -8,8 +8,11 @@
 
 namespace stopline::growth {
 
-/// Returns the encoded structure that the request's kind names.
-[[nodiscard]] wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                      const Request& request);
+[[nodiscard]] std::vector<Array> findArrays(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                            const ArraysRequest& request);
+[[nodiscard]] Element findElement(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                  const ElementRequest& request);
+[[nodiscard]] Survey takeSurvey(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                const SurveyRequest& request);
 
 } // namespace stopline::growth

@@ -1,22 +1,10 @@
 #include "replay/seeker/questions/lines/line_questions.h"
 
-#include "gdbmi/source/kept_sources.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/questions/lines/library_loads.h"
-#include "replay/seeker/questions/lines/visit_search.h"
 #include "replay/seeker/questions/python/python_calls.h"
 
 namespace stopline::seek {
-
-namespace {
-
-void useKeptSources(const std::string& folder) {
-    if (!folder.empty()) {
-        source::setKeptSources(folder);
-    }
-}
-
-} // namespace
 
 Window LineInquiry::window(const ScanRange& range) const {
     scan::doubtLateStart(inquiry, search.replays(), range);
@@ -30,43 +18,16 @@ RangeCounts LineInquiry::countFor(Address code, const ScanRange& range) const {
     return store.count(inquiry, search, range, sinceLastLoad(inquiry, search, code, window(range)));
 }
 
-wire::Box LineQuestions::resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
-    const LineInquiry asked{inquiry, search, query.mark, m_counts};
-    if (const auto request = query.as<VisitRequest>()) {
-        useKeptSources(request->range.keptSources);
-        return wire::Box::of(findVisits(inquiry, search, *request, query.mark));
+CallList readPythonStacks(const LineInquiry& asked, const PythonStacksRequest& request) {
+    if (!PythonSearch(asked.search).present()) {
+        return {};
     }
-    if (const auto request = query.as<CountRequest>()) {
-        useKeptSources(request->range.keptSources);
-        return wire::Box::of(countLines(asked, *request));
-    }
-    if (const auto request = query.as<WhyRequest>()) {
-        useKeptSources(request->range.keptSources);
-        return wire::Box::of(findReasons(asked, *request));
-    }
-    if (const auto request = query.as<WriteRequest>()) {
-        useKeptSources(request->range.keptSources);
-        return wire::Box::of(findWrites(asked, *request));
-    }
-    if (const auto request = query.as<WalkRequest>()) {
-        useKeptSources(request->range.keptSources);
-        return wire::Box::of(walkCall(asked, *request));
-    }
-    if (const auto request = query.as<ReadingRequest>()) {
-        useKeptSources(request->keptSources);
-        return wire::Box::of(readCall(asked, *request));
-    }
-    if (const auto request = query.as<PythonStacksRequest>()) {
-        return wire::Box::of(PythonSearch(search).present()
-                                 ? PythonCalls(inquiry, search)
-                                       .stacks(asked.window(request->range), request->marksFurtherCalls)
-                                 : CallList());
-    }
-    throw SearchError("got a request that it cannot read");
+    return PythonCalls(asked.inquiry, asked.search)
+        .stacks(asked.window(request.range), request.marksFurtherCalls);
 }
 
-void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const Query& query,
-                           Answer& answer) {
+wire::Box LineQuestions::resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query,
+                                  const std::function<wire::Box(const LineInquiry&)>& scan) {
     constexpr std::size_t kMostKept = 16;
     constexpr std::size_t kMostBytes = 1 << 20;
     std::vector<std::uint64_t> history{inquiry.context.end.calls, inquiry.control.assignments.count.load()};
@@ -77,8 +38,7 @@ void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const 
     if (const auto known = std::ranges::find(m_kept, kept.key, &Kept::key); known != m_kept.end()) {
         std::ranges::for_each(known->parts, inquiry.publish);
         known->notes.addTo(inquiry);
-        answer.result = known->result;
-        return;
+        return known->result;
     }
 
     std::size_t bytes = 0;
@@ -90,19 +50,21 @@ void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const 
             kept.parts.push_back(part);
         }
     };
+    wire::Box result;
     try {
-        answer.result = resultOf(inquiry, search, query);
+        result = scan({.inquiry = inquiry, .search = search, .stop = query.mark, .store = m_counts});
     } catch (...) {
         inquiry.publish = publish;
         throw;
     }
     inquiry.publish = publish;
-    if (bytes + answer.result.size() <= kMostBytes) {
-        kept.result = answer.result;
+    if (bytes + result.size() <= kMostBytes) {
+        kept.result = result;
         kept.notes = ReplayNotes::of(inquiry);
         m_kept.push_front(std::move(kept));
         m_kept.resize(std::min(m_kept.size(), kMostKept));
     }
+    return result;
 }
 
 } // namespace stopline::seek

@@ -28,11 +28,14 @@ struct LineInquiry {
 [[nodiscard]] WriteList findWrites(const LineInquiry& asked, const WriteRequest& request);
 [[nodiscard]] WalkedCall walkCall(const LineInquiry& asked, const WalkRequest& request);
 [[nodiscard]] CallReading readCall(const LineInquiry& asked, const ReadingRequest& request);
+[[nodiscard]] CallList readPythonStacks(const LineInquiry& asked, const PythonStacksRequest& request);
 
-/// Answers the requests of visit_protocol.h and question_protocol.h, and keeps the latest small answers.
+/// Keeps the counts and the latest small results of the scans. The table of questions owns it.
 class LineQuestions {
   public:
-    void answer(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer);
+    /// Calls `scan`, unless the same query has been answered for the same history.
+    [[nodiscard]] wire::Box resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query,
+                                     const std::function<wire::Box(const LineInquiry&)>& scan);
 
   private:
     struct Kept {
@@ -41,8 +44,6 @@ class LineQuestions {
         wire::Box result = {};
         ReplayNotes notes = {};
     };
-
-    wire::Box resultOf(Inquiry& inquiry, const HistorySearch& search, const Query& query);
 
     CountStore m_counts;
     std::list<Kept> m_kept;

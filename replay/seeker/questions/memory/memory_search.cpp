@@ -145,10 +145,9 @@ seek::Spot findPlace(seek::Inquiry& inquiry, const seek::HistorySearch& search, 
     return seek::authorsSpot(search.image(), search.at(findMoment(stretch, sighting, search.replays())));
 }
 
-} // namespace
-
-seek::Answer answerMemoryQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                               const seek::Query& query) {
+/// Prepares the replays for `work`, and turns its exceptions into an error.
+seek::Answer answerWith(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                        const std::function<wire::Box(CodeLayout&, const std::vector<seek::Root>&)>& work) {
     seek::Answer result;
     try {
         if (const std::string feature = translation::missingFeature(); !feature.empty()) {
@@ -161,12 +160,7 @@ seek::Answer answerMemoryQuery(seek::Inquiry& inquiry, const seek::HistorySearch
         search.image().map(newest);
         search.image().readLines(newest, query.libraries, inquiry.tick);
         CodeLayout layout(search.image(), newest);
-        if (const auto place = query.as<PlaceRequest>()) {
-            result.spot = findPlace(inquiry, search, layout, place->sighting);
-        } else {
-            const Request request = query.as<Request>().value_or(Request());
-            result.result = wire::Box::of(searchHistory(inquiry, layout, roots, request));
-        }
+        result.result = work(layout, roots);
     } catch (const SearchError& error) {
         result.error = error.what();
     } catch (const std::exception& error) {
@@ -174,6 +168,22 @@ seek::Answer answerMemoryQuery(seek::Inquiry& inquiry, const seek::HistorySearch
     }
     inquiry.activity.clear();
     return result;
+}
+
+} // namespace
+
+seek::Answer searchMemory(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                          const Request& request) {
+    return answerWith(inquiry, search, query, [&](CodeLayout& layout, const std::vector<seek::Root>& roots) {
+        return seek::boxResult<Request>(searchHistory(inquiry, layout, roots, request));
+    });
+}
+
+seek::Answer findProblemAgain(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                              const seek::Query& query, const PlaceRequest& request) {
+    return answerWith(inquiry, search, query, [&](CodeLayout& layout, const std::vector<seek::Root>&) {
+        return seek::boxResult<PlaceRequest>(findPlace(inquiry, search, layout, request.sighting));
+    });
 }
 
 } // namespace stopline::memory

@@ -44,7 +44,7 @@ class Feeder final : public OperationReader {
 
 class NumberQuery {
   public:
-    NumberQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request)
+    NumberQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Parameters& request)
         : m_inquiry(inquiry), m_search(search), m_request(request) {}
 
     Summary summary() {
@@ -111,32 +111,34 @@ class NumberQuery {
     Feeder<Search> feed(Search& search) {
         Feeder reader(m_search.image(), search, m_request.mostOperations);
         replay(reader);
-        STOPLINE_LOG(reader.count(), " operations from event ", m_request.fromEvent, " to ", reader.event(),
-                     " for a request of kind ", m_request.kind);
+        STOPLINE_LOG(reader.count(), " operations from event ", m_request.fromEvent, " to ", reader.event());
         return reader;
     }
 
     seek::Inquiry& m_inquiry;
     const seek::HistorySearch& m_search;
-    const Request& m_request;
+    const Parameters& m_request;
 };
 
 } // namespace
 
-wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+Summary summariseNumbers(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                         const SummaryRequest& request) {
+    return NumberQuery(inquiry, search, request.parameters).summary();
+}
 
-    NumberQuery query(inquiry, search, request);
-    switch (request.kind) {
-    case Request::Kind::Summary:
-        return wire::Box::of(query.summary());
-    case Request::Kind::Root:
-        return wire::Box::of(query.root());
-    case Request::Kind::Counterpart:
-        return wire::Box::of(query.counterparts());
-    case Request::Kind::Stores:
-        return wire::Box::of(query.stores());
-    }
-    throw seek::SearchError("got a request that it cannot read");
+Root findRoot(seek::Inquiry& inquiry, const seek::HistorySearch& search, const RootRequest& request) {
+    return NumberQuery(inquiry, search, request.parameters).root();
+}
+
+std::vector<Counterpart> findCounterparts(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                          const CounterpartsRequest& request) {
+    return NumberQuery(inquiry, search, request.parameters).counterparts();
+}
+
+std::vector<Stores> countStores(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                const StoresRequest& request) {
+    return NumberQuery(inquiry, search, request.parameters).stores();
 }
 
 } // namespace stopline::numbers

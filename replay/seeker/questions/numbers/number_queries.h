@@ -5,8 +5,14 @@
 
 namespace stopline::numbers {
 
-/// Returns the encoded structure that the request's kind names.
-[[nodiscard]] wire::Box answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                      const Request& request);
+[[nodiscard]] Summary summariseNumbers(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                       const SummaryRequest& request);
+[[nodiscard]] Root findRoot(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                            const RootRequest& request);
+[[nodiscard]] std::vector<Counterpart> findCounterparts(seek::Inquiry& inquiry,
+                                                        const seek::HistorySearch& search,
+                                                        const CounterpartsRequest& request);
+[[nodiscard]] std::vector<Stores> countStores(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                              const StoresRequest& request);
 
 } // namespace stopline::numbers

@@ -49,7 +49,7 @@ struct BlockHistory {
 };
 
 BlockFacts describeHeap(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, Address address,
-                        std::uint64_t usableBytes, Answer& answer) {
+                        std::uint64_t usableBytes) {
     BlockHistory history(inquiry, search, moment, address);
     std::uint64_t beyond = 0;
     if (!history.inUse() && usableBytes == 0) { // it may point to the end of a block
@@ -63,24 +63,25 @@ BlockFacts describeHeap(Inquiry& inquiry, const HistorySearch& search, const Mar
         if (usableBytes == 0) {
             throw search.nothingFound("call of malloc, new or allocate that returned that memory");
         }
-        answer.spot.event = search.replays().roots().front().info.event;
-        return {BlockFacts::Kind::OldHeap, usableBytes};
+        return {.kind = BlockFacts::Kind::OldHeap,
+                .bytes = usableBytes,
+                .allocationEvent = search.replays().roots().front().info.event};
     }
     const Allocation& allocation = *history.allocation;
-    answer.spot = authorsSpot(search.image(), allocation.found);
-    answer.stack = returnAddressesOf(allocation.found.stack);
-    return {BlockFacts::Kind::Heap,
-            allocation.block.bytes,
-            allocation.offset() + beyond,
-            allocation.by,
-            history.release ? returnAddressesOf(history.release->stack) : std::vector<Address>(),
-            history.release ? history.release->event : 0};
+    return {.kind = BlockFacts::Kind::Heap,
+            .bytes = allocation.block.bytes,
+            .offset = allocation.offset() + beyond,
+            .function = allocation.by,
+            .release = history.release ? returnAddressesOf(history.release->stack) : std::vector<Address>(),
+            .releaseEvent = history.release ? history.release->event : 0,
+            .allocation = returnAddressesOf(allocation.found.stack),
+            .allocationEvent = authorsSpot(search.image(), allocation.found).event};
 }
 
 } // namespace
 
-void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const BlockRequest& request,
-               Answer& answer) {
+BlockFacts findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment,
+                     const BlockRequest& request) {
     ProgramImage& image = search.image();
     const Address pointer = request.pointer;
     auto probe = search.replays().reach(moment);
@@ -93,17 +94,16 @@ void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment
                    pointer < one.end;
         });
     if (onStack || (frame != nullptr && probe->tracee().followsWorker() && frame->cfa != UINT64_MAX)) {
-        answer.result = wire::Box::of(
-            BlockFacts{BlockFacts::Kind::Frame, 0, 0, frame != nullptr ? frame->function->name() : ""});
-    } else if (image.isFixed(shown, pointer)) {
-        answer.result = wire::Box::of(BlockFacts{BlockFacts::Kind::Static});
-    } else {
-        const Address slot = request.slot;
-        const Address address = pointerInProbe(inquiry, image, *probe, pointer, slot);
-        const std::uint64_t usableBytes = usableSizeOf(probe->memory(), address);
-        probe.reset();
-        answer.result = wire::Box::of(describeHeap(inquiry, search, moment, address, usableBytes, answer));
+        return {.kind = BlockFacts::Kind::Frame, .function = frame != nullptr ? frame->function->name() : ""};
     }
+    if (image.isFixed(shown, pointer)) {
+        return {.kind = BlockFacts::Kind::Static};
+    }
+    const Address slot = request.slot;
+    const Address address = pointerInProbe(inquiry, image, *probe, pointer, slot);
+    const std::uint64_t usableBytes = usableSizeOf(probe->memory(), address);
+    probe.reset();
+    return describeHeap(inquiry, search, moment, address, usableBytes);
 }
 
 } // namespace stopline::seek

@@ -5,7 +5,7 @@
 
 namespace stopline::seek {
 
-void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const BlockRequest& request,
-               Answer& answer);
+[[nodiscard]] BlockFacts findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment,
+                                   const BlockRequest& request);
 
 } // namespace stopline::seek

@@ -124,7 +124,7 @@ Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uin
 }
 
 void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query,
-                        Answer& answer) {
+                        Provenance& answer) {
     const CallLog log(inquiry, search.replays());
     const std::uint64_t event = query.sent.event;
     const Mark moment = event != 0 ? callInstructionOf(search, log, event) : query.mark;

@@ -11,6 +11,6 @@ namespace stopline::seek {
 
 /// Answers a request of the kind Instruction.
 void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query,
-                        Answer& answer);
+                        Provenance& answer);
 
 } // namespace stopline::seek

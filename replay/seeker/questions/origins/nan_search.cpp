@@ -21,7 +21,7 @@ Trigger exceptionTrigger(std::uint32_t exceptions) {
 }
 
 /// After a blow-up, nearly every function raises exceptions.
-bool isFlooded(std::uint64_t repeats, const Answer& found, const NanRange& range) {
+bool isFlooded(std::uint64_t repeats, const NanLinks& found, const NanRange& range) {
     constexpr std::uint64_t kFlood = 1500;
     return repeats > kFlood && !found.links.empty() && !range.toTheEnd;
 }
@@ -55,7 +55,7 @@ std::string describeOperation(ProgramImage& image, const Stack& stack, const flo
                 : "");
 }
 
-NanSearch::NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, Answer& answer)
+NanSearch::NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, NanLinks& answer)
     : m_inquiry(inquiry), m_search(search), m_range(range), m_answer(answer),
       m_lines(range.knownLines.begin(), range.knownLines.end()) {}
 

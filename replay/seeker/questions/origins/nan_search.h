@@ -12,7 +12,7 @@ namespace stopline::seek {
 /// Appends a link to the answer for the first such operation of each source line.
 class NanSearch {
   public:
-    NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, Answer& answer);
+    NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, NanLinks& answer);
 
     /// `present` gives the rank's place in its last segment.
     void run(const std::function<Mark()>& present);
@@ -43,7 +43,7 @@ class NanSearch {
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
     const NanRange& m_range;
-    Answer& m_answer;
+    NanLinks& m_answer;
     CodeMap m_code;
     std::set<std::string> m_lines;
     std::map<std::uint64_t, Spot> m_pythonLines;                         ///< by their hash

@@ -231,7 +231,7 @@ void OriginSearch::followInWindow(const WindowElement& element, const std::strin
 
 void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
     m_answer.address = m_address;
-    m_answer.result = {};
+    m_answer.otherLines = {};
     m_answer.links.push_back({kind, std::move(spot), m_value, std::move(by)});
 }
 
@@ -441,7 +441,7 @@ void OriginSearch::keepOtherBranches(const SharedStore& store, std::vector<int>&
 }
 
 OtherLines OriginSearch::otherLines() const {
-    return m_answer.result.as<OtherLines>().value_or(OtherLines());
+    return m_answer.otherLines;
 }
 
 void OriginSearch::chooseLine(std::vector<int> lines, bool isCertain) {
@@ -450,7 +450,7 @@ void OriginSearch::chooseLine(std::vector<int> lines, bool isCertain) {
         spot.line = lines.front();
     }
     std::erase(lines, spot.line);
-    m_answer.result = wire::Box::of(OtherLines{.lines = lines});
+    m_answer.otherLines = {.lines = lines};
 }
 
 void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
@@ -520,8 +520,7 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
     const std::vector<int> lines = possibleAssignments(store);
     chooseLine(lines, lines.size() == 1);
     if (isOptimised && lines.size() == 1) { // GCC 15 can give a whole branch the line of another
-        m_answer.result = wire::Box::of(
-            OtherLines{.lines = alternativeAssignments(spot.file, spot.line), .areUnlikely = true});
+        m_answer.otherLines = {.lines = alternativeAssignments(spot.file, spot.line), .areUnlikely = true};
     }
     return false;
 }

@@ -14,7 +14,7 @@ class SharedStore;
 /// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
 class OriginSearch {
   public:
-    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0,
+    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Provenance& answer, std::uint64_t term = 0,
                  bool compares = false)
         : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
           m_operands(inquiry, search, term, compares), m_compares(compares) {}
@@ -87,7 +87,7 @@ class OriginSearch {
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
     CallLog m_log;
-    Answer& m_answer;
+    Provenance& m_answer;
     OperandSearch m_operands;
     bool m_compares;
     std::unique_ptr<WriteJournal> m_journal; ///< for the next lastWrite()

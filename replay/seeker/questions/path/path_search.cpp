@@ -41,6 +41,9 @@ bool onlyWaits(std::string_view function) {
     return function.starts_with("MPI_Wait") || function.starts_with("MPI_Test") || function.ends_with("robe");
 }
 
+/// What a replay along a path is for.
+enum class Goal : std::uint8_t { Path, Branch, Counterpart };
+
 class PathSearch {
   public:
     PathSearch(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
@@ -49,63 +52,9 @@ class PathSearch {
           m_log(inquiry, search.replays()), m_places(places),
           m_unpatched(search.replays().roots().back().slot->pid.load()) {}
 
-    void answer(seek::Answer& answer) {
-        switch (m_request.kind) {
-        case PathRequest::Kind::Files:
-            answer.result = wire::Box::of(m_places.files(m_search.replays().roots().back().slot->pid.load()));
-            break;
-        case PathRequest::Kind::Owners: {
-            seek::SourceStack owners;
-            for (const seek::LineRange& lines : m_request.lines) {
-                m_inquiry.tick();
-                owners.push_back({lines.file, lines.first, m_places.ownerOf(lines)});
-            }
-            answer.result = wire::Box::of(owners);
-            break;
-        }
-        case PathRequest::Kind::Calls:
-            answer.result = wire::Box::of(calls());
-            break;
-        case PathRequest::Kind::Place:
-            answer.result = wire::Box::of(placeAt(
-                m_request.call != 0 ? seek::callInstructionOf(m_search, m_log, m_request.call)
-                                    : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark)));
-            break;
-        case PathRequest::Kind::Stop:
-            answer.result =
-                wire::Box::of(m_query.mark.pending().empty()
-                                  ? placeOfLastCall(seek::resolveStop(m_inquiry, m_search, m_query.mark))
-                                  : placeOfPause());
-            break;
-        case PathRequest::Kind::Throw:
-            answer.result = wire::Box::of(placeOfLastCall(lastThrow()));
-            break;
-        case PathRequest::Kind::Path:
-        case PathRequest::Kind::Branch:
-        case PathRequest::Kind::Counterpart:
-            follow(answer);
-            break;
-        }
-    }
-
-  private:
-    [[nodiscard]] std::uint64_t segmentAfter(std::uint64_t event) const {
-        const seek::Root& oldest = m_search.replays().roots().front();
-        if (event < oldest.info.event) {
-            throw m_search.nothingFound("event " + std::to_string(event));
-        }
-        return event == oldest.info.event && oldest.firstSegment == oldest.info.position.calls
-                   ? oldest.firstSegment
-                   : m_log.callOfEvent(event);
-    }
-
-    [[nodiscard]] bool startsRoot(std::uint64_t segment) const {
-        return m_search.replays().rootOf(segment).firstSegment == segment;
-    }
-
-    seek::CallList calls() {
+    seek::CallList calls(std::uint64_t call) {
         constexpr std::uint64_t kMostSegments = 4000;
-        const std::uint64_t last = m_log.callOfEvent(m_request.call) - 1;
+        const std::uint64_t last = m_log.callOfEvent(call) - 1;
         const std::uint64_t first =
             std::max(last - std::min(last, kMostSegments), m_search.replays().roots().front().firstSegment);
         seek::CallList list;
@@ -135,6 +84,62 @@ class PathSearch {
             }
         }
         return list;
+    }
+
+    seek::ExecutedPlace placeOfCallOrMark(std::uint64_t call) {
+        return placeAt(call != 0 ? seek::callInstructionOf(m_search, m_log, call)
+                                 : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark));
+    }
+
+    seek::ExecutedPlace placeOfStop() {
+        return m_query.mark.pending().empty()
+                   ? placeOfLastCall(seek::resolveStop(m_inquiry, m_search, m_query.mark))
+                   : placeOfPause();
+    }
+
+    seek::ExecutedPlace placeOfThrow() { return placeOfLastCall(lastThrow()); }
+
+    seek::Path recordPath() {
+        const ContextSites context(m_places, m_unpatched, m_request);
+        seek::Path path;
+        if (const std::optional<PathRecord> record = follow(context, Goal::Path, path)) {
+            std::ranges::transform(context.sites(), std::back_inserter(path.decisions), &Site::decision);
+            path.sequence = compressed(record->decisions());
+            path.length = record->decisions().size();
+            path.records = record->size();
+        }
+        return path;
+    }
+
+    seek::Spot findOnPath(Goal goal) {
+        const ContextSites context(m_places, m_unpatched, m_request);
+        seek::Path path;
+        const std::optional<PathRecord> record = follow(context, goal, path);
+        if (!record) {
+            return {};
+        }
+        const auto moment = goal == Goal::Branch ? record->decisionAt(m_request.index)
+                                                 : record->targetAt(m_request.index, m_request.ordinal);
+        if (!moment) {
+            return {};
+        }
+        return {
+            .moment = *moment, .event = m_request.stretch.event, .pc = moment->hops.back().trigger.address};
+    }
+
+  private:
+    [[nodiscard]] std::uint64_t segmentAfter(std::uint64_t event) const {
+        const seek::Root& oldest = m_search.replays().roots().front();
+        if (event < oldest.info.event) {
+            throw m_search.nothingFound("event " + std::to_string(event));
+        }
+        return event == oldest.info.event && oldest.firstSegment == oldest.info.position.calls
+                   ? oldest.firstSegment
+                   : m_log.callOfEvent(event);
+    }
+
+    [[nodiscard]] bool startsRoot(std::uint64_t segment) const {
+        return m_search.replays().rootOf(segment).firstSegment == segment;
     }
 
     [[nodiscard]] Mark lastThrow() const {
@@ -249,31 +254,19 @@ class PathSearch {
         return level;
     }
 
-    void follow(seek::Answer& answer) {
-        const ContextSites context(m_places, m_unpatched, m_request);
-        seek::Path path;
+    /// Returns nothing unless all requested lines have code.
+    std::optional<PathRecord> follow(const ContextSites& context, Goal goal, seek::Path& path) {
         path.levelsWithCode = context.levelsWithCode();
         if (path.levelsWithCode < m_request.lines.size()) {
-            answer.result = wire::Box::of(path);
-            return;
+            return std::nullopt;
         }
-        const PathRecord record = replay(context.sites(), path);
+        PathRecord record = replay(context.sites(), goal, path);
         STOPLINE_LOG("path of ", record.decisions().size(), " decisions at ", context.sites().size(),
                      " sites after event ", m_request.stretch.event, "; the mark is at ", path.position);
-        if (m_request.kind == PathRequest::Kind::Path) {
-            std::ranges::transform(context.sites(), std::back_inserter(path.decisions), &Site::decision);
-            path.sequence = compressed(record.decisions());
-            path.length = record.decisions().size();
-            path.records = record.size();
-            answer.result = wire::Box::of(path);
-        } else if (const auto moment = m_request.kind == PathRequest::Kind::Branch
-                                           ? record.decisionAt(m_request.index)
-                                           : record.targetAt(m_request.index, m_request.ordinal)) {
-            answer.spot = {*moment, m_request.stretch.event, moment->hops.back().trigger.address};
-        }
+        return record;
     }
 
-    PathRecord replay(const std::vector<Site>& sites, seek::Path& path) {
+    PathRecord replay(const std::vector<Site>& sites, Goal goal, seek::Path& path) {
         const seek::Stretch& stretch = m_request.stretch;
         const Mark mark = m_request.hasMark ? m_query.mark : Mark{UINT64_MAX};
         std::uint64_t segment = segmentAfter(stretch.event) + stretch.segment;
@@ -304,9 +297,8 @@ class PathSearch {
                 }
                 path.position = record.decisions().size();
                 path.ordinal = record.ordinal();
-                const bool isEnough = m_request.kind == PathRequest::Kind::Path
-                                          ? path.position >= m_request.index
-                                          : path.position > m_request.index;
+                const bool isEnough =
+                    goal == Goal::Path ? path.position >= m_request.index : path.position > m_request.index;
                 if (isEnough) {
                     return record;
                 }
@@ -337,17 +329,62 @@ class PathSearch {
 
 } // namespace
 
-void PathQueries::operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                             const seek::Query& query, seek::Answer& answer) {
-    const auto request = query.as<PathRequest>();
-    if (!request) {
-        throw SearchError("got a request that it cannot read");
-    }
-
+SourcePlaces& PathQueries::placesOf(const seek::HistorySearch& search) {
     if (!m_places) {
         m_places.emplace(search.image());
     }
-    PathSearch(inquiry, search, query, *request, *m_places).answer(answer);
+    return *m_places;
+}
+
+seek::ProgramFiles PathQueries::answer(seek::Inquiry& /*inquiry*/, const seek::HistorySearch& search,
+                                       const seek::Query& /*query*/, const seek::FilesRequest& /*request*/) {
+    return placesOf(search).files(search.replays().roots().back().slot->pid.load());
+}
+
+seek::SourceStack PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                      const seek::Query& /*query*/, const seek::OwnersRequest& request) {
+    seek::SourceStack owners;
+    for (const seek::LineRange& lines : request.lines) {
+        inquiry.tick();
+        owners.push_back({lines.file, lines.first, placesOf(search).ownerOf(lines)});
+    }
+    return owners;
+}
+
+seek::CallList PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                   const seek::Query& query, const seek::CallsRequest& request) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).calls(request.call);
+}
+
+seek::ExecutedPlace PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const seek::Query& query, const seek::PlaceRequest& request) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).placeOfCallOrMark(request.call);
+}
+
+seek::ExecutedPlace PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const seek::Query& query, const seek::StopPlaceRequest& /*request*/) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).placeOfStop();
+}
+
+seek::ExecutedPlace PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const seek::Query& query,
+                                        const seek::ThrowPlaceRequest& /*request*/) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).placeOfThrow();
+}
+
+seek::Path PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                               const seek::Query& query, const seek::PathRequest& request) {
+    return PathSearch(inquiry, search, query, request, placesOf(search)).recordPath();
+}
+
+seek::Spot PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                               const seek::Query& query, const seek::BranchRequest& request) {
+    return PathSearch(inquiry, search, query, request.path, placesOf(search)).findOnPath(Goal::Branch);
+}
+
+seek::Spot PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                               const seek::Query& query, const seek::CounterpartRequest& request) {
+    return PathSearch(inquiry, search, query, request.path, placesOf(search)).findOnPath(Goal::Counterpart);
 }
 
 } // namespace stopline::path

@@ -9,10 +9,29 @@ namespace stopline::path {
 class PathQueries {
   public:
     /// The image must have the program's lines.
-    void operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
-                    seek::Answer& answer);
+    [[nodiscard]] seek::ProgramFiles answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                            const seek::Query& query, const seek::FilesRequest& request);
+    [[nodiscard]] seek::SourceStack answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                           const seek::Query& query, const seek::OwnersRequest& request);
+    [[nodiscard]] seek::CallList answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const seek::Query& query, const seek::CallsRequest& request);
+    [[nodiscard]] seek::ExecutedPlace answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                             const seek::Query& query, const seek::PlaceRequest& request);
+    [[nodiscard]] seek::ExecutedPlace answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                             const seek::Query& query, const seek::StopPlaceRequest& request);
+    [[nodiscard]] seek::ExecutedPlace answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                             const seek::Query& query,
+                                             const seek::ThrowPlaceRequest& request);
+    [[nodiscard]] seek::Path answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                    const seek::Query& query, const seek::PathRequest& request);
+    [[nodiscard]] seek::Spot answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                    const seek::Query& query, const seek::BranchRequest& request);
+    [[nodiscard]] seek::Spot answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                    const seek::Query& query, const seek::CounterpartRequest& request);
 
   private:
+    [[nodiscard]] SourcePlaces& placesOf(const seek::HistorySearch& search);
+
     std::optional<SourcePlaces> m_places;
 };
 

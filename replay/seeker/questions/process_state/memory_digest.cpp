@@ -246,7 +246,7 @@ class DigestMaker {
 
 } // namespace
 
-seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query) {
+Digest takeDigest(const seek::Inquiry& inquiry, const DigestOrder& order) {
     Digest digest;
     try {
         const int pid = inquiry.context.live;
@@ -256,15 +256,12 @@ seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query
         } else if (const std::string collector = process.files.collector(); !collector.empty()) {
             digest.gap = "runs the interpreter of " + collector + ", whose variables get no hashes";
         } else {
-            const DigestOrder order = query.as<DigestOrder>().value_or(DigestOrder());
             digest = DigestMaker(process, inquiry.control.digest.tables, order).run();
         }
     } catch (const std::exception& error) {
         digest.gap = std::string("could not be hashed: ") + error.what();
     }
-    seek::Answer answer;
-    answer.result = wire::Box::of(digest);
-    return answer;
+    return digest;
 }
 
 } // namespace stopline::verify

@@ -131,16 +131,17 @@ void logDifferences(const MemoryDifferences& differences, ProcessView& live) {
 
 } // namespace
 
-Verifier::Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query)
+Verifier::Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                   Request request)
     : m_inquiry(inquiry), m_search(search), m_present(query.mark), m_libraries(query.libraries),
-      m_request(query.as<Request>().value_or(Request())) {}
+      m_request(std::move(request)) {}
 
 seek::Answer Verifier::answer() {
     seek::Answer result;
     try {
         Verdict verdict = run();
         addRacingAccess(verdict);
-        result.result = wire::Box::of(verdict);
+        result.result = seek::boxResult<Request>(verdict);
     } catch (const std::exception& error) {
         result.error = std::string("could not be compared: ") + error.what();
     }

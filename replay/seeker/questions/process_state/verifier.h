@@ -15,7 +15,8 @@ struct RestingProbe;
 
 class Verifier {
   public:
-    Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query);
+    Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+             Request request);
 
     [[nodiscard]] seek::Answer answer();
 

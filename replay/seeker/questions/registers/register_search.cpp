@@ -19,7 +19,8 @@ namespace {
 /// Follows a value that is not in a variable's own memory.
 class HeldValueSearch {
   public:
-    HeldValueSearch(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query, Answer& answer)
+    HeldValueSearch(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query,
+                    Provenance& answer)
         : m_search(search), m_answer(answer), m_origin(inquiry, search, answer, query.term),
           m_operands(inquiry, search, 0) {}
 
@@ -237,7 +238,7 @@ class HeldValueSearch {
     }
 
     const HistorySearch& m_search;
-    Answer& m_answer;
+    Provenance& m_answer;
     OriginSearch m_origin;
     OperandSearch m_operands;
 };
@@ -245,17 +246,9 @@ class HeldValueSearch {
 } // namespace
 
 void followHeldValue(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& request,
-                     Answer& answer) {
+                     Provenance& answer) {
     HeldValueSearch(inquiry, search, request, answer)
         .run(request.held, request.kind == OriginRequest::Kind::HeldCopies);
-}
-
-void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Mark& stop,
-                          const RegisterRequest& request, Answer& answer) {
-    answer.result =
-        request.task == RegisterRequest::Task::Crash
-            ? wire::Box::of(findCrashCause(search, ThreadSearch(inquiry, search).inOwnThread(stop)))
-            : wire::Box::of(findLastValues(inquiry, search, stop, request));
 }
 
 } // namespace stopline::seek

@@ -6,8 +6,6 @@
 namespace stopline::seek {
 
 void followHeldValue(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& request,
-                     Answer& answer);
-void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Mark& stop,
-                          const RegisterRequest& request, Answer& answer);
+                     Provenance& answer);
 
 } // namespace stopline::seek

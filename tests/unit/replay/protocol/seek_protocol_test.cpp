@@ -12,13 +12,14 @@ TEST(SeekProtocol, SurvivesTruncationAndMutation) {
     Answer answer;
     answer.doubts.insert("one");
     answer.doubts.insert(Doubt::Kind::Threads);
-    answer.result = wire::Box::of(Cell{8, "ab"});
-    answer.links = {
+    Provenance provenance;
+    provenance.links = {
         {Link::Kind::Sent, {Mark::endOf(3), 5, 0, "a.c", 12}, std::string("\0\1", 2), "MPI_Send"}};
+    answer.result = boxResult<OriginRequest>(provenance);
     const std::string bytes = wire::encode(answer);
     const Answer read = wire::decode<Answer>(bytes).value();
-    EXPECT_EQ(read.links.at(0).spot.moment, Mark::endOf(3));
-    EXPECT_EQ(read.received.peer, -1);
+    EXPECT_EQ(read.resultOf<OriginRequest>().links.at(0).spot.moment, Mark::endOf(3));
+    EXPECT_EQ(read.resultOf<OriginRequest>().received.peer, -1);
     EXPECT_EQ(wire::encode(read), bytes);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
         EXPECT_FALSE(wire::decode<Answer>(bytes.substr(0, size)));
@@ -29,6 +30,7 @@ TEST(SeekProtocol, SurvivesTruncationAndMutation) {
         damaged[random() % damaged.size()] = static_cast<char>(random());
         if (const auto accepted = wire::decode<Answer>(damaged)) {
             EXPECT_TRUE(wire::decode<Answer>(wire::encode(*accepted)));
+            EXPECT_TRUE(wire::decode<Provenance>(wire::encode(accepted->resultOf<OriginRequest>())));
         }
     }
 }
@@ -40,6 +42,13 @@ TEST(SeekProtocol, GivesAResultOnlyAsItsOwnType) {
     const Answer read = wire::decode<Answer>(wire::encode(answer)).value();
     EXPECT_EQ(read.result.as<LogRange>().value().bytes, 4U);
     EXPECT_FALSE(read.result.as<agent::commands::Regenerate>()); // it has the same encoding
+}
+
+TEST(SeekProtocol, TellsAnEmptyOptionalFromNoResult) {
+    using Found = std::optional<Spot>;
+    EXPECT_FALSE(wire::Box().as<Found>());
+    EXPECT_FALSE(wire::Box::of(Found()).as<Found>().value());
+    EXPECT_EQ(wire::Box::of(Found(Spot{.moment = {}, .event = 4})).as<Found>().value().value().event, 4U);
 }
 
 TEST(SeekProtocol, KeepsTheKindsOfDoubtsAndTellsNothingOfThreads) {

@@ -167,7 +167,7 @@ Task<Destinations> SearchOperation::lastLines(const QVector<RankId>& ranks) cons
     Destinations found;
     for (std::size_t i = 0; i < answers.size(); ++i) {
         const seek::Answer answer = co_await answers[i];
-        found[ranks[qsizetype(i)]] = targetOf(answer.spot, StopWhy::Step);
+        found[ranks[qsizetype(i)]] = targetOf(answer.resultOf<seek::LastLineRequest>(), StopWhy::Step);
     }
     co_return found;
 }

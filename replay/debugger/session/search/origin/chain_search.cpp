@@ -91,7 +91,7 @@ Task<ChainSearch::Outcome> ChainSearch::offer(OriginChain chain, Scalar scalar, 
 
 Task<ChainSearch::Outcome> ChainSearch::follow(Draft draft, OriginChoice choice) const {
     co_await search(draft, choice);
-    const seek::Answer& answer = draft.chain.answer;
+    const OriginAnswer& answer = draft.chain.answer;
     for (bool goesOn = true; goesOn && answer.links.back().kind == LinkKind::Received;) {
         draft.scalar.cell.bytes = answer.links.back().value;
         Task<bool> step = answer.window.window != 0 ? followWindow(draft) : followMessage(draft);
@@ -119,13 +119,13 @@ Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
     draft.chain.verdict.reset();
     // A sender that still runs may be ahead of the timeline.
     co_await m_search.refreshTrace();
-    seek::Answer answer = co_await m_search.ask(choice.rank, query);
+    OriginAnswer answer = co_await m_search.ask(choice.rank, query);
     if (query.kind == seek::OriginRequest::Kind::SentOrigin && !draft.startsAtResult &&
         !answer.links.empty() && answer.links.front().value != draft.scalar.cell.bytes &&
         !seek::combinesWithWindow(answer.links.front().by)) {
         Task<seek::Answer> following =
             followPendingSend(m_search, m_recording.timeline(), draft.last->choice);
-        const seek::Answer changed = co_await following;
+        const OriginAnswer changed = co_await following;
         if (!changed.links.empty()) {
             draft.addNote(tr("link %1 changes the buffer of %2 before that send is complete; the buffer had "
                              "%3 at the call")
@@ -139,7 +139,7 @@ Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
     co_return Unit{};
 }
 
-void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
+void ChainSearch::addLinks(Draft& draft, const OriginAnswer& answer) const {
     const RankId rank = draft.rank();
     draft.chain.answer = answer;
     std::vector<seek::Link>& links = draft.chain.answer.links;
@@ -190,14 +190,13 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
     }
     draft.chain.links.last().cell.address = answer.address;
     // Unlikely lines become a doubt only if gdb cannot rule them out either.
-    if (const auto others = answer.result.as<seek::OtherLines>();
-        others && !others->areUnlikely && links.back().kind == LinkKind::Assigned) {
-        draft.chain.links.last().otherLines = others->lines;
+    if (!answer.otherLines.areUnlikely && links.back().kind == LinkKind::Assigned) {
+        draft.chain.links.last().otherLines = answer.otherLines.lines;
     }
 }
 
 Task<bool> ChainSearch::followMessage(Draft& draft) const {
-    const seek::Answer& answer = draft.chain.answer;
+    const OriginAnswer& answer = draft.chain.answer;
     const seek::Link& link = answer.links.back();
     const auto senders =
         sendersOf(m_recording.timeline(), draft.rank(), EventIndex(link.spot.event), answer.received);
@@ -236,7 +235,7 @@ Task<bool> ChainSearch::followWindow(Draft& draft) const {
             : windowSources(m_recording.timeline(), rank, EventIndex(link.spot.event), element, draft.scalar);
     for (const OriginChoice& source : sources) {
         draft.last = {source, draft.chain.links.size()};
-        const seek::Answer answer = co_await m_search.ask(source.rank, source.query);
+        const OriginAnswer answer = co_await m_search.ask(source.rank, source.query);
         if (!answer.links.empty()) {
             if (source.query.kind == seek::OriginRequest::Kind::WindowOrigin) {
                 draft.addNote(
@@ -267,7 +266,7 @@ Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& s
         }
     }
     for (std::size_t i = 0; i < senders.size(); ++i) {
-        seek::Answer answer;
+        OriginAnswer answer;
         if (stored[i].empty()) {
             answer = co_await replayed.at(i);
         }

@@ -42,7 +42,7 @@ class ChainSearch {
     Task<Outcome> follow(Draft draft, OriginChoice choice) const;
     /// Adds the links in one rank.
     Task<> search(Draft& draft, const OriginChoice& choice) const;
-    void addLinks(Draft& draft, const seek::Answer& answer) const;
+    void addLinks(Draft& draft, const OriginAnswer& answer) const;
     /// These two add the links in the rank that the last link's value came from. False if the chain ends.
     Task<bool> followMessage(Draft& draft) const;
     Task<bool> followWindow(Draft& draft) const;

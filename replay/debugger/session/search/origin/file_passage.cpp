@@ -29,7 +29,7 @@ Task<FilePassage::Outcome> FilePassage::extend(Task<Outcome> search) {
             co_return co_await passing;
         }
         const std::optional<OriginChoice> number = addWrite(outcome.chain, *source, *writer);
-        outcome.chain.links.last().target = m_search.targetOf(writer->answer.spot, StopWhy::Step);
+        outcome.chain.links.last().target = m_search.targetOf(writer->writes.statement, StopWhy::Step);
         outcome.lastQuery.reset();
         if (number) {
             Task<Outcome> extension = m_extension.extend(outcome.chain, *number);
@@ -44,7 +44,7 @@ std::optional<FilePassage::Writer> FilePassage::writerIn(RankId rank, const seek
     if (!answer.error.empty() || !writes || writes->count == 0 || !writes->hasContext) {
         return std::nullopt;
     }
-    return Writer{.rank = rank, .answer = answer, .writes = *writes};
+    return Writer{.rank = rank, .doubts = answer.doubts, .writes = *writes};
 }
 
 Task<std::optional<FilePassage::Writer>> FilePassage::findInThisRun(OriginLink read,
@@ -72,16 +72,16 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
                                                   const Writer& writer) {
     OriginLink& read = chain.links.last();
     read.what = std::exchange(chain.summary, {});
-    const std::vector<seek::Operand>& numbers = writer.answer.computation.operands;
+    const std::optional<seek::Operand>& written = writer.writes.number;
     Scalar number{.expression = tr("the written number"), .kind = chain.kind, .cell = read.cell};
-    if (!numbers.empty()) {
-        number.cell = numbers.front().cell;
+    if (written) {
+        number.cell = written->cell;
     }
-    if (!numbers.empty() && source.number.isText) {
-        number.kind = numbers.front().real ? QStringLiteral("real") : QStringLiteral("signed");
+    if (written && source.number.isText) {
+        number.kind = written->real ? QStringLiteral("real") : QStringLiteral("signed");
     }
     OriginLink write = OriginLink::from(
-        writer.rank, {seek::Link::Kind::Copied, writer.answer.spot, number.cell.bytes}, number);
+        writer.rank, {seek::Link::Kind::Copied, writer.writes.statement, number.cell.bytes}, number);
     write.what = tr("written to %1").arg(QString::fromStdString(source.file));
     chain.links << write;
     chain.choices.clear();
@@ -92,8 +92,8 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
                    .arg(chain.links.size())
                    .arg(writer.writes.count);
     }
-    chain.addDoubts(writer.rank, writer.answer.doubts);
-    if (numbers.empty()) {
+    chain.addDoubts(writer.rank, writer.doubts);
+    if (!written) {
         chain.notes
             << tr("the number was not found among the values that link %1 formats; name one with `origin`")
                    .arg(chain.links.size());
@@ -101,7 +101,7 @@ std::optional<OriginChoice> FilePassage::addWrite(OriginChain& chain, const inpu
     }
     return OriginChoice{.rank = writer.rank,
                         .scalar = number,
-                        .query = {seek::OriginRequest::Kind::Operand, numbers.front().moment, number.cell}};
+                        .query = {seek::OriginRequest::Kind::Operand, written->moment, number.cell}};
 }
 
 } // namespace stopline::replay

@@ -18,7 +18,7 @@ class FilePassage {
     using Continuation = std::function<Task<Outcome>(Outcome, inputs::Source)>;
     struct Writer {
         RankId rank;
-        seek::Answer answer;
+        seek::Doubts doubts;
         experiment::LineWrites writes;
     };
 

@@ -10,9 +10,9 @@ Task<inputs::Source> originalOf(const SearchOperation& search, inputs::Source so
     if (source.kind != inputs::Source::Kind::Text) {
         co_return source;
     }
-    const seek::Query query = inputs::Request{.kind = inputs::Request::Kind::Locate, .text = source.text};
+    const seek::Query query = inputs::LocateRequest{.line = source.text};
     const seek::Answer answer = co_await search.ask(RankId(0), query);
-    inputs::Source original = answer.result.as<inputs::Source>().value_or(inputs::Source());
+    inputs::Source original = answer.resultOf<inputs::LocateRequest>();
     original.isScaled = source.isScaled;
     co_return original.kind != inputs::Source::Kind::None ? original : source;
 }
@@ -30,13 +30,13 @@ Task<> searchInput(const SearchOperation& search, OriginChain& chain, OriginChoi
     request.mayBeScaled = mayBeRead(chain);
     const seek::Query query = request;
     const seek::Answer answer = co_await search.ask(end.rank, query);
-    const inputs::Source found = answer.result.as<inputs::Source>().value_or(inputs::Source());
+    const inputs::Source found = answer.resultOf<inputs::Request>();
     if (found.kind == inputs::Source::Kind::None) {
         co_return Unit{};
     }
     const inputs::Source source = co_await originalOf(search, found);
     chain.summary = (source.isScaled ? u"computed from "_s : u"read from "_s) + inputText(source);
-    chain.answer.result = wire::Box::of(source);
+    chain.answer.input = source;
     // The other operands are the parser's.
     seek::Computation& computation = chain.answer.computation;
     std::erase_if(computation.operands,

@@ -63,8 +63,9 @@ Task<> NanScan::ask(RankId rank, std::map<RankId, std::string>& errors) {
 
 void NanScan::add(RankId rank, const seek::Answer& answer) {
     seek::NanRange& range = m_unfinished.at(rank);
-    range.firstSegment = answer.nextSegment;
-    for (const seek::Link& link : answer.links) {
+    const seek::NanLinks found = answer.resultOf<seek::NanRange>();
+    range.firstSegment = found.nextSegment;
+    for (const seek::Link& link : found.links) {
         range.knownLines.push_back(link.spot.place());
         const OriginLink shown = OriginLink::from(rank, link, {{}, QStringLiteral("real"), {}});
         const NanOperation operation{shown, link.spot.moment, depthOf(rank, shown.event)};
@@ -77,7 +78,7 @@ void NanScan::add(RankId rank, const seek::Answer& answer) {
             ++*m_list.current;
         }
     }
-    if (answer.nextSegment == 0) {
+    if (found.nextSegment == 0) {
         m_unfinished.erase(rank);
     }
     std::vector<std::string> doubts = answer.doubts.texts();

@@ -477,7 +477,7 @@ Task<bool> OriginCommands::followLikelyChoice() {
 
 Task<bool> OriginCommands::completeLastLink() {
     using Kind = seek::Link::Kind;
-    const seek::Answer answer = m_chain.answer;
+    const seek::Provenance answer = m_chain.answer;
     const seek::Link last = answer.links.empty() ? seek::Link() : answer.links.back();
     if (last.kind >= Kind::Assigned && last.kind <= Kind::Computed && last.spot.pc != 0) {
         co_await nameOperands(answer);
@@ -491,7 +491,7 @@ Task<bool> OriginCommands::completeLastLink() {
 }
 
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
-Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
+Task<> OriginCommands::nameOperands(const seek::Provenance& answer) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
     QJsonArray rivals;
@@ -525,7 +525,7 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
         end.what += QStringLiteral(": ") + statement;
     }
-    seek::Answer named = answer;
+    seek::Provenance named = answer;
     if (const int taken = reply[u"taken"].toInt(); taken != 0) {
         end.location.line = taken;
         named.computation.statements.clear();

@@ -94,7 +94,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Task<bool> compareWithGoodRun();
     Task<bool> compareStop(seek::Mark stop, EventIndex call, EventIndex goodCall);
     Task<bool> followLikelyChoice();
-    Task<> nameOperands(const seek::Answer& answer);
+    Task<> nameOperands(const seek::Provenance& answer);
 
     void onFinished(bool ok);
     void onCancelling();

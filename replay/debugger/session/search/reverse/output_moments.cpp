@@ -135,7 +135,7 @@ Task<Destinations> OutputMoments::findStatement(std::size_t index) {
         m_notices.say(Severity::Warning,
                       tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
     }
-    co_return Destinations{{rank, m_search.targetOf(answer.spot, StopWhy::Step)}};
+    co_return Destinations{{rank, m_search.targetOf(answer.resultOf<seek::OutputRequest>(), StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

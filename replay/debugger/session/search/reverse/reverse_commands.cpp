@@ -99,12 +99,15 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
         query = {seek::StepRequest{verb == Verb::ReverseNext ? Way::Over : Way::Out}, from};
     }
     const seek::Answer answer = co_await m_search.require(rank, query);
-    const auto site = std::ranges::find(hit.sites, answer.site, &seek::Site::id);
+    const seek::LastHit found = query.is<seek::LastHitRequest>()
+                                    ? answer.resultOf<seek::LastHitRequest>()
+                                    : seek::LastHit{.spot = answer.resultOf<seek::StepRequest>()};
+    const auto site = std::ranges::find(hit.sites, found.site, &seek::Site::id);
     StopWhy why = StopWhy::Step;
     if (site != hit.sites.end()) {
         why = site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint;
     }
-    co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
+    co_return Found{m_search.targetOf(found.spot, why), answer.doubts};
 }
 
 Task<std::vector<seek::Site>> ReverseCommands::sitesOf(RankProcess* process) const {

@@ -79,7 +79,7 @@ Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& ta
     seek::Answer chosen;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         const seek::Answer answer = co_await answers[std::size_t(i)];
-        const auto writes = answer.result.as<experiment::LineWrites>().value_or(experiment::LineWrites());
+        const auto writes = answer.resultOf<experiment::WrittenLine>();
         if (writes.count != 0 && (writes.hasContext || !best.hasContext)) {
             writers.resize(writes.hasContext == best.hasContext ? writers.size() : 0, RankId(0));
             writers << ranks[i];
@@ -101,7 +101,7 @@ Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& ta
         chosen.doubts.insert("writes such a line " + std::to_string(best.count) +
                              " times, and this is the last time");
     }
-    co_return LineWriter{.rank = writers.first(), .spot = chosen.spot, .doubts = chosen.doubts};
+    co_return LineWriter{.rank = writers.first(), .spot = best.statement, .doubts = chosen.doubts};
 }
 
 Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,

@@ -45,8 +45,9 @@ Task<CallEvaluator::Value> CallEvaluator::evaluateInReplay(RankId rank, const QJ
             ErrorCode::GdbError,
             QObject::tr("calls are made in a replay, but %1").arg(rankSentence(rank, answer.error))};
     }
-    const std::string json = answer.result.as<std::string>().value_or(std::string());
-    const QJsonValue reply = QJsonDocument::fromJson(QByteArray::fromStdString(json)).array().at(0);
+    const seek::Evaluation evaluation = answer.resultOf<seek::EvaluateRequest>();
+    const QJsonValue reply =
+        QJsonDocument::fromJson(QByteArray::fromStdString(evaluation.reply)).array().at(0);
     if (!reply[u"value"].isString()) {
         co_return Error{ErrorCode::GdbError, reply[u"error"].toString()};
     }
@@ -54,7 +55,7 @@ Task<CallEvaluator::Value> CallEvaluator::evaluateInReplay(RankId rank, const QJ
     co_return Value{reply[u"value"].toString(),
                     noCell.isEmpty() ? Result<Scalar>(Scalar::fromJson(reply))
                                      : Error{ErrorCode::GdbError, noCell},
-                    answer.spot.moment};
+                    evaluation.moment};
 }
 
 } // namespace stopline::replay

@@ -24,8 +24,8 @@ Task<PointerTarget> findPointerTarget(const SearchOperation& search, VariableIns
         co_return failure(rankSentence(rank, "sent an answer that cannot be read"));
     }
     target.facts = *facts;
-    target.event = answer.spot.event;
-    target.allocation = answer.stack;
+    target.event = facts->allocationEvent;
+    target.allocation = facts->allocation;
     for (const std::string& doubt : answer.doubts.texts()) {
         target.notes << QObject::tr("this may not be exact: %1").arg(rankSentence(rank, doubt));
     }

@@ -42,7 +42,7 @@ class BreakpointSearch {
         }
     }
 
-    void run(const Mark& from, Answer& answer) {
+    void run(const Mark& from, LastHit& answer) {
         Mark searched = from; // for the hits of other threads
         for (Window window : m_search.windowsBefore(from)) {
             carryInto(window);
@@ -234,13 +234,15 @@ class BreakpointSearch {
 
 } // namespace
 
-void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Mark& from,
-                 const std::vector<Site>& sites, Answer& answer) {
+LastHit findLastHit(Inquiry& inquiry, const HistorySearch& search, const Mark& from,
+                    const std::vector<Site>& sites) {
     BreakpointSearch hits(inquiry, search);
     for (const auto probe = search.replays().reach(from); const Site& site : sites) {
         hits.add(site, *probe);
     }
-    hits.run(from, answer);
+    LastHit hit;
+    hits.run(from, hit);
+    return hit;
 }
 
 } // namespace stopline::seek

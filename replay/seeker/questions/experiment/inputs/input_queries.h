@@ -5,8 +5,10 @@
 
 namespace stopline::inputs {
 
-/// Answers the requests of input_protocol.h.
-[[nodiscard]] wire::Box answerRequest(const experiment::Setup& setup, const Request& request);
+// These three give up after a while.
+[[nodiscard]] Source findSourceInTime(const experiment::Setup& setup, const Request& request);
+[[nodiscard]] Source locateLine(const experiment::Setup& setup, const std::string& line);
+[[nodiscard]] std::string readContents(const experiment::Setup& setup, const std::string& path);
 
 [[nodiscard]] Source findSource(const experiment::Setup& setup, const Request& request);
 [[nodiscard]] LastRead findLastRead(const experiment::Setup& setup);

@@ -85,7 +85,7 @@ class SeekerSearch : public testing::Test {
     }
     /// Kind and line of each link.
     std::vector<std::pair<Link::Kind, std::string>> originOf(std::size_t member, long value) {
-        Answer answer;
+        Provenance answer;
         OriginSearch(m_inquiry, m_search, answer)
             .followOperand(Mark::endOf(2),
                            {addressOf(member), std::string(reinterpret_cast<char*>(&value), sizeof value)});
