@@ -44,12 +44,10 @@ struct Request {
     static constexpr std::string_view kName = "experiment";
     using Result = Trial;
     enum class Kind : std::uint8_t {
-
         ToWitness,
         ToStore,    ///< that gives the witness's cell its bytes
         ToNextCall, ///< that communicates
         ToEnd,
-
     };
     Kind kind = Kind::ToEnd;
     Change change = {};

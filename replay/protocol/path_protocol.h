@@ -44,7 +44,6 @@ struct Stretch {
 struct PathRequest {
     static constexpr std::string_view kName = "path";
     using Result = Path;
-
     std::vector<LineRange> lines = {};
     Stretch stretch = {};
     std::string instruction = {};
@@ -52,7 +51,6 @@ struct PathRequest {
     std::uint64_t index = 0; ///< a path ends at the mark if it has so many decisions by then
     std::uint64_t ordinal = 0;
     std::uint64_t mostRecords = UINT64_MAX; ///< ends a path that may be endless
-
     auto fields() { return std::tie(lines, stretch, instruction, hasMark, index, ordinal, mostRecords); }
 };
 

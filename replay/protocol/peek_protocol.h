@@ -10,6 +10,7 @@ namespace stopline::peek {
 
 inline constexpr const char* kPeekOption = "--peek"; ///< of stopline-seeker
 
+/// A SavedStack stores it in the encoding of positional.h, so its fields() must not change.
 struct Frame {
     std::uint64_t address = 0;
     std::string function = {}; ///< empty: unknown

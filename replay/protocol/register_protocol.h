@@ -33,7 +33,6 @@ struct RegisterRequest {
     enum class Task : std::uint8_t {
         LastValues, ///< there is a LastValue for each of the `parts`
         Starts,     ///< the same, but only with values that can be followed
-
     };
     Task task = Task::LastValues;
     StoppedFrame frame = {};

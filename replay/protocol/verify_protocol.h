@@ -31,6 +31,7 @@ struct CancelRequest {
 };
 
 /// A variable or an array that has other contents in the replay than in the live run.
+/// A Digest stores it in the encoding of positional.h, so its fields() must not change.
 struct Variable {
     std::string name;          ///< of its first differing element: "grid->u[17]"
     std::string root = {};     ///< the variable with which the name begins

@@ -28,6 +28,7 @@ struct VisitRequest {
     }
 };
 
+/// gdb's helper in searches/visits.py writes it in the encoding of positional.h.
 struct VisitValue {
     enum class Kind : std::uint8_t {
         Missing, ///< `text` says why

@@ -13,7 +13,7 @@ namespace stopline::history {
     return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
-/// The Config field `history`. The rank makes the cut of set 1 at the end of MPI_Init.
+/// It travels in messages::DataSettings. The rank makes the cut of set 1 at the end of MPI_Init.
 struct RankSettings {
     HistoryFolder folder = {};
     std::int32_t rank = 0;

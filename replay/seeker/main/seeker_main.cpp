@@ -223,6 +223,10 @@ void serve(trace::DataControl& control, const char* gdb) {
 
 using Arguments = std::span<char*>;
 
+std::vector<std::string> copied(Arguments arguments) {
+    return {arguments.begin(), arguments.end()};
+}
+
 int printText(const std::string& text) {
     return std::cout << text << std::flush ? 0 : 2;
 }
@@ -266,12 +270,12 @@ struct Tool {
 constexpr Tool kTools[] = {
     // description/questions.h has the arguments of these two.
     {"--describe", 5, SIZE_MAX,
-     [](Arguments words) { return printText(description::answerQuestion(words) + '\n'); }},
+     [](Arguments words) { return printText(description::answerQuestion(copied(words)) + '\n'); }},
     {"--reduce", 1, SIZE_MAX,
-     [](Arguments words) { return printText(description::reduceArrays(words, stdin) + '\n'); }},
+     [](Arguments words) { return printText(description::reduceArrays(copied(words), stdin) + '\n'); }},
     // PID FILE LINE ADDRESS...
     {"--line", 3, SIZE_MAX,
-     [](Arguments words) { return printText(description::describeLine(words) + '\n'); }},
+     [](Arguments words) { return printText(description::describeLine(copied(words)) + '\n'); }},
     // compileCondition() has the arguments.
     {"--condition", 5, SIZE_MAX,
      [](Arguments words) { return printText(condition::compileCondition(words)); }},

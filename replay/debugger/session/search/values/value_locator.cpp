@@ -107,7 +107,7 @@ Task<ValueLocator::Start> ValueLocator::atCrash(RankId rank) {
             rankSentence(rank, "does not stand at a SIGSEGV or SIGBUS; name the value to follow"));
     }
     const Mark mark = co_await m_search.currentMark(rank);
-    const seek::Query query(seek::CrashRequest(), mark);
+    const seek::Query query(seek::CrashRequest{}, mark);
     const seek::Answer answer = co_await m_search.require(rank, query);
     const auto cause = answer.result.as<seek::CrashCause>();
     if (!cause) {

@@ -5,7 +5,7 @@
 
 namespace stopline::seek {
 
-/// Sets `spot` and `site` to the last hit of a breakpoint before `from`, or to the line that last changed
+/// Finds the last hit of a breakpoint before `from`, or the line that last changed
 /// watched memory. The program `gdb` evaluates conditions.
 [[nodiscard]] LastHit findLastHit(Inquiry& inquiry, const HistorySearch& search, const Mark& from,
                                   const std::vector<Site>& sites);
