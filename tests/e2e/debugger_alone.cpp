@@ -20,7 +20,11 @@ constexpr RankId kMaster{0};
 // The master's call 0 is MPI_Init, and its sends follow.
 constexpr CallIndex kThirdSend{3};
 constexpr CallIndex kFourthSend{4};
-constexpr std::uint64_t kEventsOfCall = 2;
+
+/// A rank that stands before a call is at that call's first event. Each call has two, and they count from 1.
+constexpr std::uint64_t firstEventOf(CallIndex call) {
+    return (std::uint64_t{call.value()} * 2) + 1;
+}
 
 using Events = std::vector<std::uint64_t>;
 const Events kAtHang{29, 11, 11, 11};
@@ -97,11 +101,11 @@ TEST_F(DebuggerAlone, GoesToACallThenOneMessageBackAndUndoesThat) {
     api.stoplines.setPoint(Point{.call = {kMaster, kFourthSend}, .after = false});
     api.stoplines.setStopline(Frontier::Past);
     ASSERT_EQ(move(&TravelApi::go), "");
-    EXPECT_EQ(events().front(), kFourthSend.value() * kEventsOfCall);
+    EXPECT_EQ(events().front(), firstEventOf(kFourthSend));
     EXPECT_EQ(row(), "3");
 
     ASSERT_EQ(move(&TravelApi::rollback), "");
-    EXPECT_EQ(events().front(), kThirdSend.value() * kEventsOfCall);
+    EXPECT_EQ(events().front(), firstEventOf(kThirdSend));
     EXPECT_EQ(row(), "2");
 
     ASSERT_EQ(move(&TravelApi::undo), "");
@@ -112,8 +116,8 @@ TEST_F(DebuggerAlone, GoesToTheFutureFrontier) {
     api.stoplines.setPoint(Point{.call = {kMaster, kThirdSend}, .after = true});
     api.stoplines.setStopline(Frontier::Future);
     ASSERT_EQ(move(&TravelApi::go), "");
-    // The first worker has received three rows, and the others none.
-    EXPECT_EQ(events(), (Events{8, 8, 2, 2}));
+    // The first worker has received three rows, and the others none. All stand before their next receive.
+    EXPECT_EQ(events(), (Events{8, 9, 3, 3}));
     EXPECT_EQ(row(), "2");
 }
 
