@@ -494,16 +494,16 @@ Task<bool> OriginCommands::completeLastLink() {
 Task<> OriginCommands::nameOperands(const seek::Provenance& answer) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
+    // In a comparison, both runs keep the line of the line table.
+    const bool asksForLine = !m_chain.compares && link.kind == seek::Link::Kind::Assigned;
     QJsonArray rivals;
-    if (!m_chain.compares && link.kind == seek::Link::Kind::Assigned) {
-        for (const seek::Spot& one : answer.computation.statements) {
-            rivals << one.line;
-        }
+    if (asksForLine) {
+        std::ranges::copy(answer.otherLines.lines, std::back_inserter(rivals));
     }
     QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
                          cellsToName(answer)};
     if (!rivals.isEmpty()) {
-        arguments << rivals << link.value << (answer.computation.statements.front().pc == 0);
+        arguments << rivals << link.value << answer.otherLines.areUnlikely;
     }
     const bool isObject = m_chain.kind == kPythonObject;
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
@@ -525,12 +525,13 @@ Task<> OriginCommands::nameOperands(const seek::Provenance& answer) {
     if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
         end.what += QStringLiteral(": ") + statement;
     }
-    seek::Provenance named = answer;
     if (const int taken = reply[u"taken"].toInt(); taken != 0) {
         end.location.line = taken;
-        named.computation.statements.clear();
+        end.otherLines.clear();
+    } else if (asksForLine) {
+        end.otherLines = answer.otherLines.lines;
     }
-    addOperands(m_chain, named, reply[u"names"].toArray(), m_chain.kind);
+    addOperands(m_chain, answer, reply[u"names"].toArray(), m_chain.kind);
     if (isObject) {
         addPythonReads(m_chain, reply[u"reads"].toArray());
     }
