@@ -74,7 +74,7 @@ class Tests(FilesCase):
         self.assertNotEqual(self.value_logs("public.stopline"), b"")
         self.assertEqual((self.mode("run.stopline"), self.mode("public.stopline")), (0o600, 0o644))
         self.assertIn("\n  random bytes that the ranks got", self.stopline("info", "run.stopline"))
-        output = self.script("replay; wait exited; expect state 0 exited; output", "open", "public.stopline")
+        output = self.script("replay; wait exited; expect state 0 exited; output", "open", "--yes", "public.stopline")
         self.assertIn("random bytes and file contents were removed", output)
         self.assertNotIn(key.hex(), output)
 
