@@ -11,7 +11,7 @@ struct BlockRequest {
     static constexpr std::string_view kName = "block";
     using Result = BlockFacts;
     Address pointer = 0;
-    Address slot = 0; ///< the memory that holds the pointer; 0: there is none
+    Address slot = 0; ///< The memory that holds the pointer, or zero if there is none.
     auto fields() { return std::tie(pointer, slot); }
 };
 
@@ -24,9 +24,10 @@ struct BlockFacts {
     };
     Kind kind = Kind::Heap;
     std::uint64_t bytes = 0;
-    std::uint64_t offset = 0;          ///< of the pointer in the block
-    std::string function = {};         ///< the allocator, or the owner of the stack frame
-    std::vector<Address> release = {}; ///< return addresses, innermost first; empty: the block is in use
+    std::uint64_t offset = 0;  ///< of the pointer in the block
+    std::string function = {}; ///< the allocator, or the owner of the stack frame
+    /// The return addresses of the release, innermost first. It is empty if the block is in use.
+    std::vector<Address> release = {};
     std::uint64_t releaseEvent = 0;
     std::vector<Address> allocation = {}; ///< The return addresses of that call, innermost first.
     std::uint64_t allocationEvent = 0;    ///< For OldHeap, it is the first event of the history.

@@ -23,7 +23,7 @@ class Box {
     [[nodiscard]] std::optional<T> as() const {
         return m_type == nameOf<T>() ? decode<T>(m_bytes) : std::nullopt;
     }
-    /// Of the encoded value.
+    /// Returns the size of the encoded value.
     [[nodiscard]] std::size_t size() const { return m_bytes.size(); }
 
   private:

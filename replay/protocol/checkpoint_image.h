@@ -121,7 +121,7 @@ struct ImageThread {
 struct FinalState {
     std::vector<ImageThread> threads; ///< the main one first; none for a checkpoint
     std::uint64_t shown = 0;          ///< index of the one that has failed, or has called MPI last
-    int signal = 0;                   ///< of a crash; 0: none
+    int signal = 0;                   ///< The signal of a crash, or zero.
     std::string signalInfo;
     // As in trace::MappingHeader.
     trace::StopReason reason = trace::StopReason::None;
@@ -150,7 +150,7 @@ struct CheckpointImage {
     trace::CheckpointInfo checkpoint;
     /// Its part of the log goes from the checkpoint to here: the next image of the save, or the log's end.
     trace::LogPosition logEnd;
-    std::uint64_t lastEvent = 0;                      ///< that a replay can reach in this save
+    std::uint64_t lastEvent = 0; ///< The last event that a replay can reach in this save.
     std::vector<std::string> instructions, registers; ///< see processor::Features
     std::uint64_t controlBytes = 0;                   ///< the size of trace::DataControl
     trace::ImageEntry entry;
@@ -169,7 +169,7 @@ struct CheckpointImage {
 
     [[nodiscard]] bool hasImageSum() const { return version >= 4; }
     [[nodiscard]] std::uint64_t dataBytes() const;
-    /// It comes first in its save.
+    /// A final state comes first in its save.
     [[nodiscard]] bool isFinalState() const { return !finalState.threads.empty(); }
     /// A final state, or the checkpoint of a crash, which comes last in its save. No replay starts there, and
     /// no other image depends on its memory.

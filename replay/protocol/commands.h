@@ -133,7 +133,8 @@ struct Poll {
 struct MarkStop {
     static constexpr std::string_view kName = "markstop";
     std::uint64_t number = 0;
-    std::uint64_t worker = 0; ///< the pointer of a past process's stopped thread; 0: the main thread
+    /// The pointer of a past process's stopped thread, or zero for the main thread.
+    std::uint64_t worker = 0;
     auto fields() { return std::tie(number, worker); }
 };
 

@@ -13,11 +13,11 @@ namespace stopline::data_files {
 enum class Extent : std::uint8_t {
     Whole,
     Created,  ///< its zeros and its end can stand for older contents
-    Updated,  ///< the same for a file that existed before the run
+    Updated,  ///< Like Created, for a file that existed before the run.
     Appended, ///< it is the real one's end, and can begin with a hole
 };
 
-/// A file can state how many ranks have written it. 0: unknown.
+/// A file can state how many ranks have written it. A count is zero if it is unknown.
 struct RankCounts {
     int good = 0;
     int bad = 0;
@@ -34,7 +34,7 @@ struct Element {
     std::string name = {};    ///< "temp[3,10,7]"; empty in a raw file
     std::uint64_t offset = 0; ///< in a raw file
     double value = 0;
-    double before = 0; ///< its neighbours
+    double before = 0; ///< This and `after` are the neighbouring values.
     double after = 0;
     std::uint64_t arrayLength = 0;
 
@@ -63,16 +63,18 @@ struct Request {
     enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure };
     Kind kind = Kind::Compare;
     std::string path = {};
-    // Of Compare.
+    // These are for Compare.
     std::string good = {};
-    std::vector<std::string> variants = {}; ///< of the good file, with other clock readings and seeds
+    /// Versions of the good file with other clock readings and seeds.
+    std::vector<std::string> variants = {};
     Extent extent = Extent::Whole;
     bool sameLayout = true;
     double relative = 0;
     double absolute = 0;
     RankCounts ranks = {};
-    bool canVary = true; ///< false: no variant will ever show which values come from clocks
-    // Of Read. The variables of a raw file are `double` and `float`, or `double@BYTE` without indices.
+    bool canVary = true; ///< If it is false, no variant will ever show which values come from clocks.
+    // These are for Read. The variables of a raw file are `double` and `float`, or `double@BYTE` without
+    // indices.
     std::string variable = {};
     std::vector<std::uint64_t> indices = {};
     /// For Compare, in ascending order. The bytes before the first run have no type.
@@ -86,10 +88,10 @@ struct Request {
 struct Answer {
     Element element = {};
     std::string gap = {}; ///< why the file or a part of it was left out
-    // Of Compare.
+    // These answer Compare.
     double goodValue = 0;
     std::string mismatch = {};   ///< a difference of structure: "lacks the variable temp"
-    std::uint64_t firstByte = 0; ///< that differs in a raw file
+    std::uint64_t firstByte = 0; ///< The first byte that differs in a raw file.
     std::uint64_t differing = 0;
     std::uint64_t agreeing = 0;
     std::uint64_t varying = 0;

@@ -13,7 +13,7 @@ struct Request {
     static constexpr std::string_view kName = "debug build";
     using Result = Run;
     std::string path;
-    std::uint64_t lastEvent = 0; ///< 0: up to the rank's failure or exit
+    std::uint64_t lastEvent = 0; ///< Zero means up to the rank's failure or exit.
     auto fields() { return std::tie(path, lastEvent); }
 };
 
@@ -27,7 +27,7 @@ struct CompareRequest {
 struct Report {
     std::string tool = {}; ///< empty for a crash without a message
     std::string text = {};
-    int signal = 0; ///< 0: the program goes on
+    int signal = 0; ///< It is zero if the program goes on.
     seek::Spot spot = {};
     std::vector<seek::Address> stack = {}; ///< return addresses, innermost first
     auto fields() { return std::tie(tool, text, signal, spot, stack); }
@@ -60,7 +60,7 @@ struct Run {
 
 /// A value that the two builds send differently.
 struct SentPair {
-    std::uint64_t event = 0; ///< the end of the call; 0: there is none
+    std::uint64_t event = 0; ///< The end of the call, or zero if there is no such pair.
     std::uint64_t index = 0;
     std::string original = {};
     std::string other = {};
@@ -71,7 +71,7 @@ struct SentPair {
 struct Deviation {
     std::uint64_t messages = 0;
     std::uint64_t differing = 0;
-    std::uint64_t measured = 0; ///< of those, by their numbers
+    std::uint64_t measured = 0; ///< So many of the differing messages were compared by their numbers.
     SentPair largest;
     SentPair jump; ///< the first difference that the rounding before it does not explain
     auto fields() { return std::tie(messages, differing, measured, largest, jump); }

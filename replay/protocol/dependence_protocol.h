@@ -25,7 +25,7 @@ struct Path {
 struct Place {
     seek::Mark moment = {};
     seek::Address address = 0;
-    std::uint64_t size = 0; ///< 0: there is none
+    std::uint64_t size = 0; ///< It is zero if there is no place.
     bool real = false;
     auto fields() { return std::tie(moment, address, size, real); }
 };
@@ -39,7 +39,7 @@ struct Seed {
 
 /// All executions of a source line that the values depend on.
 struct Statement {
-    seek::Spot spot = {}; ///< of the nearest one
+    seek::Spot spot = {}; ///< The spot of the nearest execution.
     Path path = {};
     Place stored = {}; ///< the nearest read of a value that it has stored
     bool computes = false;

@@ -15,7 +15,7 @@ inline constexpr const char* kDigestVariable = "STOPLINE_DIGEST";
 struct DigestOrder {
     static constexpr std::string_view kName = "digest";
     using Result = Digest;
-    std::uint8_t fill = 0; ///< see trace::VerifyOrder, as the next one
+    std::uint8_t fill = 0; ///< This and `fillsHeap` are as in trace::VerifyOrder.
     bool fillsHeap = false;
     std::vector<std::uint64_t> wanted = {}; ///< the keys of the pieces to name, ascending
     auto fields() { return std::tie(fill, fillsHeap, wanted); }

@@ -19,7 +19,7 @@ struct Doubt {
         OtherValue,       ///< the followed value differs in a replay, for an unknown reason
         UnknownIteration, ///< of the stop at which the search has begun
         RestlessThread,   ///< the probes of the query then wait for no thread
-        LacksAssignment,  ///< of the user
+        LacksAssignment,  ///< A replay lacks an assignment that the user has made.
     };
     Kind kind = Kind::Remark;
     std::string text = {}; ///< completes "rank N ..."
@@ -27,7 +27,7 @@ struct Doubt {
     auto fields() { return std::tie(kind, text); }
 };
 
-/// Each text occurs once, and they are sorted.
+/// Each text occurs once, and they are sorted. A set of doubts, which is a plain value.
 class Doubts {
   public:
     /// Adds a remark.
@@ -44,7 +44,7 @@ class Doubts {
     [[nodiscard]] bool contains(Doubt::Kind kind) const;
     [[nodiscard]] bool hasThreads() const { return contains(Doubt::Kind::Threads); }
     [[nodiscard]] const std::vector<Doubt>& all() const { return m_doubts; }
-    /// What the user is told.
+    /// Returns the texts that the user is told.
     [[nodiscard]] std::vector<std::string> texts() const;
 
   private:

@@ -30,7 +30,7 @@ struct Change {
 struct Witness {
     seek::Mark moment = {};
     seek::Cell cell = {};
-    seek::SentElement sent = {}; ///< with an event, in place of the moment and the address
+    seek::SentElement sent = {}; ///< If it has an event, it takes the place of the moment and the address.
     auto fields() { return std::tie(moment, cell, sent); }
 
     /// The value at which an origin query starts.
@@ -45,8 +45,8 @@ struct Request {
     using Result = Trial;
     enum class Kind : std::uint8_t {
         ToWitness,
-        ToStore,    ///< that gives the witness's cell its bytes
-        ToNextCall, ///< that communicates
+        ToStore,    ///< The replay ends at the store that gives the witness's cell its bytes.
+        ToNextCall, ///< The replay ends at the next call that communicates.
         ToEnd,
     };
     Kind kind = Kind::ToEnd;
@@ -66,7 +66,7 @@ struct WrittenElement {
     auto fields() { return std::tie(value, before, after, isSingle, arrayLength); }
 };
 
-/// The best one is the least.
+/// Tells how well a write fits an element. The least value is the best fit.
 struct WriteFit {
     int otherNeighbours = 0;
     bool isIndirect = false;  ///< a library has made the call
@@ -83,8 +83,8 @@ struct Outcome {
     std::vector<std::uint64_t> arguments = {};
     seek::Spot spot = {};        ///< without a moment
     std::vector<int> stack = {}; ///< of ToNextCall: the lines of the program's frames
-                                 // Of ToEnd.
-    bool differs = false;        ///< from the live run, as in the data of a message
+                                 // These are set for ToEnd.
+    bool differs = false;        ///< The replay differs from the live run, as in the data of a message.
     std::uint64_t effects = 0;   ///< a hash of all that it has written, and of its memory at the end
     std::string output = {};     ///< the first megabytes of standard output
     std::uint64_t written = 0;   ///< `effects` without the memory
@@ -109,7 +109,7 @@ struct LoopExit {
 struct Loop {
     bool repeats = false;           ///< the state has returned, and the rank has had no input but messages
     std::uint64_t changedWords = 0; ///< between the two most similar visits
-    std::vector<std::string> changedNames = {}; ///< if they are few
+    std::vector<std::string> changedNames = {}; ///< They are listed only if they are few.
     std::vector<LoopExit> exits = {};           ///< of the outermost running loop
     seek::Spot head = {};
     auto fields() { return std::tie(repeats, changedWords, changedNames, exits, head); }
@@ -214,7 +214,7 @@ struct WrittenRequest {
     auto fields() { return std::tie(element, endEvent, onlyCall, onlyOffset); }
 };
 
-/// Equal but for rounding, as floats or doubles.
+/// Returns true if the bytes, as floats or doubles, are equal but for rounding.
 [[nodiscard]] inline bool areClose(const std::string& one, const std::string& other) {
     const auto within = [&](auto tolerance) {
         decltype(tolerance) a = 0;

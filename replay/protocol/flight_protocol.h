@@ -16,7 +16,7 @@ enum class Stopping : std::uint8_t { None, WithoutHistory, All };
 /// It goes to all ranks. The answer is Kind::Kept.
 struct KeepRequest {
     static constexpr std::string_view kName = "keep";
-    std::uint64_t nearEvent = 0; ///< is to be quick to reach; 0: none
+    std::uint64_t nearEvent = 0; ///< This event should be quick to reach. Zero means none.
     Stopping stopping = Stopping::None;
     bool jobGoesOn = false;  ///< a stopped rank then goes on by itself after some minutes
     bool terminates = false; ///< the job has got SIGTERM, so a rank that handles it is not stopped
@@ -27,11 +27,12 @@ struct KeepRequest {
 struct Kept {
     bool hasFinalState = false;
     std::string whyNoFinalState;   ///< follows "because"; empty if none was wanted
-    std::uint64_t checkpoints = 0; ///< that can be saved
-    std::string whyNoCheckpoint;   ///< empty if the rank's RewindState tells
+    std::uint64_t checkpoints = 0; ///< The number of checkpoints that can be saved.
+    std::string whyNoCheckpoint;   ///< It is empty if the rank's RewindState gives the reason.
     bool handlesTermination = false;
     std::vector<std::uint64_t> registers; ///< of the shown thread of a stopped rank, in DWARF's order
-    std::int64_t mostPauseNs = INT64_MAX; ///< that its timers allow, from the KeepRequest on
+    /// The longest pause that the rank's timers allow, from the KeepRequest on.
+    std::int64_t mostPauseNs = INT64_MAX;
 
     auto fields() {
         return std::tie(hasFinalState, whyNoFinalState, checkpoints, whyNoCheckpoint, handlesTermination,
@@ -43,7 +44,8 @@ struct Kept {
 struct SaveRequest {
     static constexpr std::string_view kName = "save";
     bool finalState = false;
-    std::uint64_t checkpoint = 0; ///< otherwise; 0 is the newest
+    /// Unless the final state is wanted, this selects a checkpoint. The newest is 0.
+    std::uint64_t checkpoint = 0;
     // As in agent::CheckpointImage.
     std::uint64_t save = 0;
     std::uint64_t order = 0;
@@ -59,7 +61,7 @@ struct SaveRequest {
 /// ImageData if it cannot reach the file. ImageEnd, NoImage or ImageUnwritten comes last.
 struct WriteRequest {
     static constexpr std::string_view kName = "write";
-    std::string path = {};    ///< of the recording; empty: the agent sends the data
+    std::string path = {};    ///< The path of the recording. If it is empty, the agent sends the data.
     std::uint64_t offset = 0; ///< of the space for the data
     /// Bytes at `markOffset` that tell the recording from another file of that name on the agent's host.
     std::string mark = {};
@@ -80,7 +82,7 @@ struct UnstopRequest {
 struct ResumeRequest {
     static constexpr std::string_view kName = "resume";
     bool releasesFailures = false; ///< failing ranks go on, since no further save follows
-    bool releasesNans = false;     ///< the same for those that hold at a NaN
+    bool releasesNans = false;     ///< Ranks that hold at a NaN go on, since no further save follows.
 
     auto fields() { return std::tie(releasesFailures, releasesNans); }
 };
@@ -90,10 +92,11 @@ struct ResumeRequest {
 struct FinalStop {
     std::uint64_t thread = 1; ///< counts the process's threads from 1
     std::uint64_t pc = 0;
-    int signal = 0;         ///< of a crash; 0: none
+    int signal = 0;         ///< The signal of a crash, or zero.
     std::string signalInfo; ///< its siginfo_t
     bool beforeEnd = false; ///< MappingHeader::stopReason says why the library had stopped it
-    std::string whyStill;   ///< why it cannot run on; follows "because". Empty if it can
+    /// Why the process cannot run on. The text follows "because", and is empty if it can.
+    std::string whyStill;
 
     auto fields() { return std::tie(thread, pc, signal, signalInfo, beforeEnd, whyStill); }
 };

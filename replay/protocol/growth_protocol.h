@@ -13,8 +13,8 @@ namespace stopline::growth {
 /// Memory with floating-point numbers. Heap addresses differ between checkpoints, so a block is known by its
 /// size.
 struct Array {
-    seek::Address begin = 0; ///< 0: on the heap
-    std::uint64_t bytes = 0; ///< 0: the data of a message
+    seek::Address begin = 0; ///< It is zero for a block on the heap.
+    std::uint64_t bytes = 0; ///< It is zero for the data of a message.
     bool isSingle = false;
     std::uint64_t ordinal = 0; ///< among the blocks of that size
     std::uint64_t rows = 1;    ///< many blocks of one size count as one array
@@ -27,12 +27,12 @@ struct Array {
 struct Sample {
     std::uint64_t index = 0; ///< in SurveyRequest::events
     double size = 0;         ///< the largest magnitude
-    double change = 0;       ///< the largest one, which the next three describe
+    double change = 0;       ///< The largest change. The next three members describe its cell.
     double before = 0;
     double value = 0;
     std::uint64_t offset = 0;
     bool reverses = false;   ///< the cell of the last sample has changed in the other direction
-    std::uint64_t call = 0;  ///< before which it was taken, or which has delivered it
+    std::uint64_t call = 0;  ///< The call before which the sample was taken, or which has delivered its data.
     std::uint64_t piece = 0; ///< among the buffers that this call has filled
     auto fields() { return std::tie(index, size, change, before, value, offset, reverses, call, piece); }
 };
@@ -46,14 +46,14 @@ struct Series {
 
 struct Survey {
     std::vector<Series> series = {};       ///< in the order of the request
-    std::vector<std::uint64_t> calls = {}; ///< for each event; 0: it lies before the history
+    std::vector<std::uint64_t> calls = {}; ///< The call of each event, or zero if it lies before the history.
     auto fields() { return std::tie(series, calls); }
 };
 
 struct Element {
     numbers::Held held = {};
     std::string name = {};     ///< empty if it is unknown
-    std::string function = {}; ///< in whose frame the name holds
+    std::string function = {}; ///< The function in whose frame the name is valid.
     auto fields() { return std::tie(held, name, function); }
 };
 

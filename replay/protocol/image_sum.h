@@ -1,5 +1,3 @@
-// The checksum of an image's data. It is GMAC with AES-256, which processors without SHA instructions compute
-// many times faster than SHA-256.
 #pragma once
 
 #include <memory>
@@ -10,6 +8,8 @@ struct evp_cipher_ctx_st;
 
 namespace stopline::agent {
 
+/// The checksum of an image's data. It is GMAC with AES-256, which processors without SHA instructions
+/// compute many times faster than SHA-256. One object computes one sum.
 class ImageSum {
   public:
     static constexpr std::size_t kKeyBytes = 32;

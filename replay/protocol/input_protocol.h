@@ -48,8 +48,8 @@ struct LastRead {
     Source source = {}; ///< at the end of a file, its position is the number of bytes
     seek::Spot spot = {};
     bool isAtEnd = false;          ///< the line is the last one, and the rank has tried to read on
-    std::uint64_t wantedBytes = 0; ///< 0: unknown
-    std::uint64_t soughtByte = 0;  ///< by the last seek
+    std::uint64_t wantedBytes = 0; ///< It is zero if the size is unknown.
+    std::uint64_t soughtByte = 0;  ///< The target of the last seek.
     auto fields() { return std::tie(kind, source, spot, isAtEnd, wantedBytes, soughtByte); }
 };
 
@@ -72,7 +72,7 @@ struct KeptBlocks {
     std::vector<seek::Spot> stack = {}; ///< innermost first
     std::uint64_t bytes = 0;
     std::uint64_t count = 0;
-    double share = 1; ///< of that part in the rank's calls
+    double share = 1; ///< The share of that part in the rank's calls.
     auto fields() { return std::tie(stack, bytes, count, share); }
 };
 
@@ -100,13 +100,13 @@ struct ContentsRequest {
     auto fields() { return std::tie(path); }
 };
 
-/// For a rank that has failed.
+/// Finds the last read of a rank that has failed.
 struct LastReadRequest {
     static constexpr std::string_view kName = "last read";
     using Result = LastRead;
 };
 
-/// For a rank that has failed.
+/// Finds the failed allocation of a rank that has failed.
 struct AllocationRequest {
     static constexpr std::string_view kName = "failed allocation";
     using Result = FailedAllocation;

@@ -17,10 +17,10 @@ struct KeptHistory {
     std::int64_t shortestNs = 0; ///< kept just afterwards
     std::uint64_t rankBytes = 0;
     std::uint64_t logBytesPerSecond = 0;
-    std::uint64_t logShare = 0; ///< of this rank, as the next one
+    std::uint64_t logShare = 0; ///< This and `memoryShare` are the shares of this rank.
     std::uint64_t memoryShare = 0;
-    // The bytes per host that would keep the wanted time, or for TooLarge one checkpoint. 0: there are
-    // enough.
+    // The bytes per host that would keep the wanted time, or for TooLarge one checkpoint. They are zero if
+    // there are enough.
     std::uint64_t neededLog = 0;
     std::uint64_t neededCheckpointMemory = 0;
     std::uint64_t missingMemory = 0; ///< beyond the job's limit

@@ -39,8 +39,10 @@ struct Trigger {
     Kind kind = Kind::Code;
     Address address = 0;
     std::uint64_t size = 0;
-    std::uint64_t lineage = 0; ///< a heap address holds only in replays from one checkpoint; 0: in all
-    Address instruction = 0;   ///< of Store; 0: unknown, so the thread stays just after it
+    /// A heap address is valid only in replays from one checkpoint. Zero means that it is valid in all.
+    std::uint64_t lineage = 0;
+    /// This is for Store. If it is zero, it is unknown, and the thread stays just after it.
+    Address instruction = 0;
 
     [[nodiscard]] static Trigger code(Address at) { return {Kind::Code, at, 0, 0}; }
     friend auto operator<=>(const Trigger&, const Trigger&) = default;
@@ -66,8 +68,9 @@ struct Cell {
 struct ThreadId {
     static constexpr Address kUnknown = UINT64_MAX;
 
-    Address pointer = 0; ///< holds in all processes of one job; 0: the main thread
-    int number = 1;      ///< gdb's, which holds in the live processes of all jobs; 0: unknown
+    Address pointer = 0; ///< It is valid in all processes of one job. Zero means the main thread.
+    /// gdb's number, which is valid in the live processes of all jobs. It is zero if unknown.
+    int number = 1;
 
     [[nodiscard]] bool matches(const ThreadId& found, bool live) const {
         // The seeker can name the main thread by its real pointer.
@@ -101,8 +104,8 @@ struct PythonLine {
 using FrameVariable = std::pair<int, std::string>;
 using FrameValues = std::map<FrameVariable, std::string>;
 
-/// What tells a visit of an address from the others, if nobody has counted them. Cells have whole words of
-/// four bytes.
+/// The state that tells one visit of an address from the others, if nobody has counted them. Cells have whole
+/// words of four bytes.
 struct StopState {
     std::vector<std::uint64_t> registers = {}; ///< in DWARF's order
     Cell frame = {};                           ///< the top of the stack
@@ -130,13 +133,15 @@ struct Stop {
     StopState state = {};           ///< of a worker, and of the last stop in a query; otherwise empty
 
     // For gdb. They hold in every job, and are not sent to the seeker.
-    std::string condition = {}; ///< of the user's breakpoint
-    int ordinal = 1; ///< at least so many of the thread's visits since the event met the condition; 0: sought
+    std::string condition = {}; ///< The condition of the user's breakpoint.
+    /// At least so many of the thread's visits since the event have met the condition. It is zero for a stop
+    /// that the seeker has found.
+    int ordinal = 1;
     bool counted = false;    ///< `ordinal` is exact
-    int depth = 0;           ///< of the stack; 0: unknown
-    FrameValues values = {}; ///< empty: unknown or not needed
+    int depth = 0;           ///< The depth of the stack, or zero if it is unknown.
+    FrameValues values = {}; ///< It is empty if the values are unknown or not needed.
     int line = 0;
-    int assignment = 0;      ///< the number of the last one that re-executions repeat here; 0: none
+    int assignment = 0;      ///< The number of the last assignment that re-executions repeat here, or zero.
     bool anyThread = false;  ///< `thread` has not come here in a replay, so another one will do
     bool besideCall = false; ///< a worker stands in the program, while another thread is inside a call
     bool inCall = false;     ///< at an event or inside a call, so no breakpoint leads here
@@ -192,13 +197,16 @@ struct Mark {
         Start, ///< somewhere before its first event, for which the start of main stands
     };
 
-    std::uint64_t calls = 0; ///< completed before the segment
+    std::uint64_t calls = 0; ///< The number of logged calls that are complete before the segment.
     std::vector<Hop> hops = {};
-    StopList stops = {};       ///< all since the last event
-    std::uint64_t covered = 0; ///< so many of them lie no later than the end of the hops
+    StopList stops = {};       ///< All stops since the last event.
+    std::uint64_t covered = 0; ///< So many of the stops lie no later than the end of the hops.
     Kind kind = Kind::Event;
-    int job = 0; ///< in whose replays `calls` and `hops` hold; 0: they are unknown, or the seeker's own
-    int build = searchedBuild; ///< the number of the debug build whose addresses it has; 0: the job's program
+    /// The job in whose replays `calls` and `hops` are valid. It is zero if they are unknown, or the seeker's
+    /// own.
+    int job = 0;
+    /// The number of the debug build whose addresses the mark has, or zero for the job's program.
+    int build = searchedBuild;
 
     /// The stops after the hops.
     [[nodiscard]] std::span<const Stop> pending() const;
@@ -215,12 +223,12 @@ struct Mark {
     /// The thread that is followed at the end of the hops.
     [[nodiscard]] ThreadId threadOfHops() const;
 
-    // The others are for marks without pending stops.
+    // The remaining functions are for marks without pending stops.
     [[nodiscard]] static Mark endOf(std::uint64_t segment) {
         return Mark{segment}.then({Trigger::Kind::End, 0, 0, 0});
     }
     [[nodiscard]] Mark then(const Trigger& trigger, std::uint64_t count = 1) const;
-    /// Without the last occurrences, but not earlier than the start of the segment.
+    /// Returns the mark without its last occurrences, but not earlier than the start of the segment.
     [[nodiscard]] Mark back(std::uint64_t occurrences) const;
     [[nodiscard]] std::uint64_t length() const; ///< in occurrences
     [[nodiscard]] bool endsWith(Trigger::Kind trigger) const {

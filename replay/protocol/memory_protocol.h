@@ -16,7 +16,7 @@ using Stack = std::vector<Address>;
 /// Unset bytes that a rank has only copied into a message. They matter if its receiver uses them.
 struct Carried {
     std::uint64_t event = 0; ///< the end of the sending call; in a request, that of the receiving one
-    std::uint64_t hash = 0;  ///< of the message in the live run; 0: any data of that call
+    std::uint64_t hash = 0;  ///< The message's hash in the live run. Zero matches any data of that call.
     std::uint64_t bytes = 0;
     std::vector<std::uint64_t> bounds = {}; ///< the begin and the end of each run of them
     auto fields() { return std::tie(event, hash, bytes, bounds); }
@@ -45,8 +45,9 @@ struct PlaceRequest {
 
 struct Block {
     std::uint64_t bytes = 0;
-    std::string variable = {}; ///< an expression that points to it; empty: none was found
-    Stack allocation = {};     ///< empty: it is older than the searched history, and `bytes` is rounded up
+    std::string variable = {}; ///< An expression that points to the block. It is empty if none was found.
+    /// If it is empty, the block is older than the searched history, and `bytes` is rounded up.
+    Stack allocation = {};
     Stack release = {};
     auto fields() { return std::tie(bytes, variable, allocation, release); }
 };
@@ -55,7 +56,7 @@ struct Block {
 struct Effect {
     enum class Kind : std::uint8_t { Message, Output, File, Calls, Crash, Hang };
     Kind kind = Kind::Message;
-    std::uint64_t event = 0; ///< the rank's last one before it
+    std::uint64_t event = 0; ///< The rank's last event before the effect.
     Stack stack = {};
     auto fields() { return std::tie(kind, event, stack); }
 };
@@ -71,11 +72,11 @@ struct Sample {
 /// One of the two accesses of a data race.
 struct RacingAccess {
     Stack stack = {};
-    std::uint64_t event = 0;  ///< the rank's last one before it; 0: unknown
+    std::uint64_t event = 0;  ///< The rank's last event before the access, or zero if it is unknown.
     std::uint32_t thread = 0; ///< in the order of creation; the main thread is 0
     bool writes = false;
     bool isAtomic = false;
-    std::string function = {}; ///< of a library that has made it for the program
+    std::string function = {}; ///< The library function that has made the access for the program.
     std::string sighting = {};
     auto fields() { return std::tie(stack, event, thread, writes, isAtomic, function, sighting); }
 };
@@ -85,17 +86,18 @@ struct Race {
         Other,
         Temporary,   ///< each thread writes the variable, and then reads it
         Accumulator, ///< each thread updates it
-        EqualStores, ///< this one and the next may be harmless
+        EqualStores, ///< This pattern and Flag may be harmless.
         Flag,
     };
-    std::vector<RacingAccess> accesses = {}; ///< two, and a write first
+    std::vector<RacingAccess> accesses = {}; ///< There are two, and the first is a write.
     Pattern pattern = Pattern::Other;
     bool inTask = false; ///< if one thread has made both accesses: in tasks, and not in sections or chunks
     Stack region = {};   ///< the entry of the parallel region's code, plus 1; empty outside a region
     std::vector<RacingAccess> further = {}; ///< in other lines, to the same memory
     std::string expression =
         {}; ///< the written element as the source has it, if its subscripts are not known
-    /// Of a scalar that optimised code keeps in a register, and stores at another line; 0: none.
+    /// These lines are set for a scalar that optimised code keeps in a register, and stores at another line.
+    /// Otherwise they are zero.
     int assignmentLine = 0;
     int readLine = 0;
     /// From 1, it numbers the interim results of a search. Each replaces those before it.
@@ -120,20 +122,21 @@ struct Problem {
         ArrayOverrun, ///< at `element`; `block.variable` has the declared shape
     };
     Kind kind = Kind::Overrun;
-    Stack access = {};       ///< or the call of free, or the first read of an unset value; empty: not found
-    std::uint64_t event = 0; ///< the rank's last one before the access
+    /// The access, the call of free, or the first read of an unset value. It is empty if that was not found.
+    Stack access = {};
+    std::uint64_t event = 0; ///< The rank's last event before the access.
     bool inWorker = false;   ///< another thread than the main one has made it
     bool writes = false;
     std::uint64_t bytes = 0; ///< of the access
     std::int64_t offset = 0; ///< of the first wrong or unset byte, from the start of the block
     Block block = {};
-    std::string element = {}; ///< the unset variable, member or element; empty: it has no known name
-    std::string file = {};    ///< of the declaration of an array or a stack variable, as the next one
+    std::string element = {}; ///< The unset variable, member or element. It is empty if no name is known.
+    std::string file = {};    ///< This and `line` locate the declaration of an array or a stack variable.
     int line = 0;
-    std::string function = {}; ///< whose frame has that variable
+    std::string function = {}; ///< The function whose frame has that variable.
     Effect effect = {};
     std::vector<Sample> samples = {}; ///< of growth, evenly spread over the searched calls
-    std::string sighting = {};        ///< empty: there is no place to go to
+    std::string sighting = {};        ///< It is empty if there is no place to go to.
     std::uint64_t received = 0;       ///< the index of that message in the request
     Race race = {};
 
@@ -147,7 +150,7 @@ struct Problem {
 };
 
 struct Summary {
-    std::uint64_t firstEvent = 0; ///< 0: the search has started with the program
+    std::uint64_t firstEvent = 0; ///< It is zero if the search has started with the program.
     std::uint64_t lastEvent = 0;
     bool complete = false;         ///< it has reached the end of the rank's history
     std::vector<std::string> gaps; ///< what it has not covered, and why; they complete "rank N ..."

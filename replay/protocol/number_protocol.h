@@ -27,7 +27,7 @@ struct Pattern {
 /// A number at which an origin query can start.
 struct Held {
     seek::Mark moment = {};
-    seek::Cell cell = {}; ///< without bytes, there is none
+    seek::Cell cell = {}; ///< If it has no bytes, there is no such number.
     auto fields() { return std::tie(moment, cell); }
 };
 
@@ -40,10 +40,12 @@ struct Execution {
 
 /// The part of a run that the requests below examine, and what they compare it with.
 struct Parameters {
-    std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint
-    std::uint64_t toEvent = 0;   ///< the code before its call; 0: before the last logged call
+    /// The part begins after this event's call. Zero means at the oldest checkpoint.
+    std::uint64_t fromEvent = 0;
+    /// The part ends before this event's call. Zero means before the last logged call.
+    std::uint64_t toEvent = 0;
     std::uint64_t mostOperations = UINT64_MAX;
-    std::uint64_t mostNumbers = UINT64_MAX; ///< distinct ones in a summary
+    std::uint64_t mostNumbers = UINT64_MAX; ///< The limit for the distinct numbers in a summary.
     bool isCoarse = false;                  ///< numbers count as equal with fewer equal digits
     std::string known = {};                 ///< the union of the summaries' numbers
     double wanted = 0;
@@ -56,7 +58,8 @@ struct Parameters {
 struct Summary {
     std::string numbers = {}; ///< a NumberSet
     std::uint64_t operations = 0;
-    std::uint64_t cutAt = 0; ///< the event after which it has reached a limit; 0: it is complete
+    /// The event after which a limit was reached, or zero if the summary is complete.
+    std::uint64_t cutAt = 0;
     auto fields() { return std::tie(numbers, operations, cutAt); }
 };
 
@@ -87,7 +90,7 @@ struct Counterpart {
     auto fields() { return std::tie(score, execution); }
 };
 
-/// Of one source line in one function.
+/// The stores of one source line in one function.
 struct Stores {
     seek::Spot spot = {};
     std::uint64_t functionBytes = 0; ///< tells most versions of the function apart
@@ -96,7 +99,7 @@ struct Stores {
     auto fields() { return std::tie(spot, functionBytes, bytes, isExact); }
 };
 
-/// For the good run.
+/// Summarises the numbers of the good run.
 struct SummaryRequest {
     static constexpr std::string_view kName = "number summary";
     using Result = Summary;

@@ -33,9 +33,9 @@ struct LineRange {
 
 /// The part of a run between two events, in terms that another run shares.
 struct Stretch {
-    std::uint64_t event = 0;   ///< after which it begins
-    std::uint64_t thread = 0;  ///< its number in the thread log; 0: the main thread
-    std::uint64_t segment = 0; ///< of another thread: the only one that counts, from 0
+    std::uint64_t event = 0;   ///< The event after which the stretch begins.
+    std::uint64_t thread = 0;  ///< The thread's number in the thread log. The main thread is 0.
+    std::uint64_t segment = 0; ///< For another thread, only this segment counts. The first is 0.
     friend bool operator==(const Stretch&, const Stretch&) = default;
     auto fields() { return std::tie(event, thread, segment); }
 };
@@ -56,7 +56,7 @@ struct PathRequest {
 
 struct ProgramFiles {
     std::vector<std::string> sources;
-    std::int64_t builtAt = 0; ///< of the newest file with such code, in seconds since the epoch
+    std::int64_t builtAt = 0; ///< The time of the newest file with such code, in seconds since the epoch.
     auto fields() { return std::tie(sources, builtAt); }
 };
 
@@ -82,20 +82,21 @@ struct ExecutedPlace {
 struct Decision {
     SourceFrame branch;
     int way = 0;      ///< equal in two builds, even if they test opposite conditions
-    int nextLine = 0; ///< at which the program goes on
+    int nextLine = 0; ///< The line at which the program goes on.
     auto fields() { return std::tie(branch, way, nextLine); }
 };
 
 /// The branches that have decided whether a statement runs in one calling context.
 struct Path {
-    std::uint64_t levelsWithCode = 0; ///< of the requested lines; nothing else is set unless all have code
-    SourceStack start;                ///< the call after which the stretch begins
+    /// So many of the requested lines have code. Nothing else is set unless all have.
+    std::uint64_t levelsWithCode = 0;
+    SourceStack start; ///< the call after which the stretch begins
     std::vector<Decision> decisions;
     std::string sequence;       ///< 16-bit indices of decisions, compressed by zlib
-    std::uint64_t length = 0;   ///< of that
+    std::uint64_t length = 0;   ///< The number of decisions in the sequence.
     std::uint64_t position = 0; ///< the number of decisions before the mark
     std::uint64_t ordinal = 0;  ///< the executions of the instruction between the last of them and the mark
-    std::uint64_t records = 0;  ///< of all sites, also under other callers
+    std::uint64_t records = 0;  ///< It counts the records of all sites, also under other callers.
     auto fields() {
         return std::tie(levelsWithCode, start, decisions, sequence, length, position, ordinal, records);
     }
@@ -109,7 +110,7 @@ struct BranchRequest {
     auto fields() { return std::tie(path); }
 };
 
-/// The same for the `ordinal`-th `instruction` after `index` decisions.
+/// Like BranchRequest, but it finds the `ordinal`-th `instruction` after `index` decisions.
 struct CounterpartRequest {
     static constexpr std::string_view kName = "counterpart";
     using Result = Spot;
@@ -146,7 +147,7 @@ struct PlaceRequest {
     auto fields() { return std::tie(call); }
 };
 
-/// For a live rank that has failed or is paused at the query's mark.
+/// Describes the place of a live rank that has failed or is paused at the query's mark.
 struct StopPlaceRequest {
     static constexpr std::string_view kName = "place of stop";
     using Result = ExecutedPlace;

@@ -8,12 +8,12 @@
 
 namespace stopline::peek {
 
-inline constexpr const char* kPeekOption = "--peek"; ///< of stopline-seeker
+inline constexpr const char* kPeekOption = "--peek"; ///< This is an option of stopline-seeker.
 
 /// A SavedStack stores it in the encoding of positional.h, so its fields() must not change.
 struct Frame {
     std::uint64_t address = 0;
-    std::string function = {}; ///< empty: unknown
+    std::string function = {}; ///< It is empty if the function is unknown.
     std::string file = {};
     int line = 0;
     std::string library = {}; ///< empty for the program itself
@@ -22,10 +22,11 @@ struct Frame {
 };
 
 struct Request {
-    int pid = 0;                    ///< 0: the rank that the agent traces
-    std::uint64_t firstAddress = 0; ///< the frames before the one at this address are left out; 0: none
-    std::string expression = {};    ///< empty: the stack is wanted
-    std::uint64_t frame = 0;        ///< for the expression, as an index into Answer::frames
+    int pid = 0; ///< Zero means the rank that the agent traces.
+    /// Unless it is zero, the frames before the one at this address are left out.
+    std::uint64_t firstAddress = 0;
+    std::string expression = {}; ///< If it is empty, the stack is wanted.
+    std::uint64_t frame = 0;     ///< for the expression, as an index into Answer::frames
     /// As in debuginfo::ThreadState. The agent adds them unless the process has a gdb.
     std::vector<std::uint64_t> registers = {};
     /// The memory from the stack pointer on, for a process that goes on waiting in the library meanwhile.

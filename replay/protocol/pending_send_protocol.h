@@ -10,9 +10,9 @@ struct PendingSendRequest {
     static constexpr std::string_view kName = "pending send";
     using Result = Provenance;
     SentElement sent;
-    std::uint64_t completion = 0; ///< the begin of the call that completes the send; 0: none has
+    std::uint64_t completion = 0; ///< The begin of the call that completes the send, or zero if none has.
     std::string received = {};
-    std::uint64_t term = 0; ///< as in OriginRequest, like the next one
+    std::uint64_t term = 0; ///< This and `compares` are as in OriginRequest.
     bool compares = false;
     auto fields() { return std::tie(sent, completion, received, term, compares); }
 };

@@ -15,14 +15,15 @@ struct CountRequest {
     static constexpr std::string_view kName = "counts";
     using Result = std::vector<FileCounts>;
     ScanRange range;
-    std::string subject; ///< a function, or the end of a path; empty: all lines that have run
+    /// A function, or the end of a path. If it is empty, all lines that have run are counted.
+    std::string subject;
     auto fields() { return std::tie(range, subject); }
 };
 
 struct LineCount {
     int line = 0;
     std::uint64_t count = 0;
-    bool isBlurred = false; ///< by optimisation
+    bool isBlurred = false; ///< Optimisation has blurred the count.
     auto fields() { return std::tie(line, count, isBlurred); }
 };
 
@@ -57,7 +58,7 @@ struct BranchOutcome {
 };
 
 struct LineReasons {
-    int line = 0; ///< the next one with code
+    int line = 0; ///< The first line with code from the requested one on.
     std::uint64_t runs = 0;
     bool isBlurred = false;
     std::vector<std::string> uncalled = {}; ///< the functions on the way to the line that were never entered
@@ -87,7 +88,7 @@ struct WriteRequest {
     ScanRange range;
     Cell cell;
     bool isInReplay = false;     ///< the address is not that of the shown process
-    std::string expression = {}; ///< that names the cell, perhaps through a pointer or as a bit field
+    std::string expression = {}; ///< It names the cell, perhaps through a pointer or as a bit field.
     auto fields() { return std::tie(range, cell, isInReplay, expression); }
 };
 
@@ -102,7 +103,7 @@ struct Write {
 struct WriteList {
     enum class Begin : std::uint8_t { Program, Range, Call, Allocation, Lost, Limit };
     std::vector<Write> writes = {}; ///< earliest first
-    Begin begin = Begin::Program;   ///< of the time that they cover
+    Begin begin = Begin::Program;   ///< Where the time that the writes cover begins.
     Spot birth = {};                ///< of the call or the allocation
     auto fields() { return std::tie(writes, begin, birth); }
 };
@@ -111,8 +112,8 @@ struct WalkRequest {
     static constexpr std::string_view kName = "walk";
     using Result = WalkedCall;
     ScanRange range;
-    std::string function;     ///< empty: the call at the query's mark, up to there
-    std::uint64_t number = 0; ///< from 1; 0: the last call
+    std::string function;     ///< If it is empty, the call at the query's mark is walked up to that mark.
+    std::uint64_t number = 0; ///< Calls count from 1. Zero means the last call.
     auto fields() { return std::tie(range, function, number); }
 };
 
@@ -135,7 +136,7 @@ struct WalkedLine {
 
 struct WalkedCall {
     std::string function = {};
-    std::uint64_t number = 0; ///< 0: unknown, as the next one
+    std::uint64_t number = 0; ///< This and `calls` are zero if they are unknown.
     std::uint64_t calls = 0;
     std::vector<NamedValue> arguments = {};
     std::vector<WalkedLine> lines = {}; ///< ascending

@@ -8,7 +8,7 @@ namespace stopline::seek {
 struct CallReading;
 
 struct FrameChoice {
-    Address pc = 0; ///< 0: the name decides
+    Address pc = 0; ///< If it is zero, the name decides.
     std::string function = {};
     std::uint64_t skipped = 0; ///< inner frames that match too
     bool isPython = false;
@@ -19,7 +19,7 @@ struct ReadLoop {
     int head = 0;
     int body = 0; ///< the first line after the head
     int last = 0;
-    std::uint64_t shown = 0; ///< from 1; 0 in a request: the latest iteration
+    std::uint64_t shown = 0; ///< Iterations count from 1. In a request, zero means the latest one.
     std::uint64_t count = 0; ///< within the shown iterations of the outer loops
     [[nodiscard]] bool holds(int line) const { return head <= line && line <= last; }
     auto fields() { return std::tie(head, body, last, shown, count); }
@@ -27,7 +27,7 @@ struct ReadLoop {
 
 /// A place in the shown iterations: the start of a line's last visit, or of the visit that assigns `target`.
 struct WantedPlace {
-    int line = 0; ///< 0: none is wanted
+    int line = 0; ///< It is zero if no place is wanted.
     std::string target = {};
     bool isAfter = false; ///< the first statement after that assignment instead
     auto fields() { return std::tie(line, target, isAfter); }
@@ -63,14 +63,14 @@ struct ReadLine {
 
 struct CallReading {
     FrameChoice frame = {}; ///< by name, so that it holds in another build
-    int entryLine = 0;      ///< 0: unknown
+    int entryLine = 0;      ///< It is zero if the line is unknown.
     std::vector<NamedValue> arguments = {};
     std::vector<NamedValue> operands = {}; ///< of the current line
     std::vector<ReadLine> lines = {};      ///< ascending; Python has only those that ran in some iteration
     std::vector<ReadLoop> loops = {};
     bool isBlurred = false;
     bool isPartial = false; ///< the loops that were under way at the start have no count
-    /// The wanted one. A place without a line is the end of the replay, at which the rank stands.
+    /// The wanted place. A place without a line is the end of the replay, at which the rank stands.
     std::vector<Spot> place = {};
     auto fields() {
         return std::tie(frame, entryLine, arguments, operands, lines, loops, isBlurred, isPartial, place);

@@ -10,10 +10,11 @@ struct LastValue;
 
 /// A frame as gdb shows it.
 struct StoppedFrame {
-    Address pc = 0; ///< of the machine's frame, as the next one
+    Address pc = 0; ///< This and `sp` are those of the machine's frame.
     Address sp = 0;
-    int inlineDepth = 0; ///< 0: the function that owns the machine's frame
-    int line = 0;        ///< that is about to begin; 0: the state after all statements that begin at `pc`
+    int inlineDepth = 0; ///< Zero means the function that owns the machine's frame.
+    /// The line that is about to begin. Zero means the state after all statements that begin at `pc`.
+    int line = 0;
     auto fields() { return std::tie(pc, sp, inlineDepth, line); }
 };
 
@@ -32,7 +33,7 @@ struct RegisterRequest {
     using Result = std::vector<LastValue>;
     enum class Task : std::uint8_t {
         LastValues, ///< there is a LastValue for each of the `parts`
-        Starts,     ///< the same, but only with values that can be followed
+        Starts,     ///< Like LastValues, but only with values that can be followed.
     };
     Task task = Task::LastValues;
     StoppedFrame frame = {};
@@ -41,10 +42,10 @@ struct RegisterRequest {
     auto fields() { return std::tie(task, frame, parts); }
 };
 
-/// In the source file of the frame's function.
+/// A place in the source file of the frame's function.
 struct SourcePoint {
     int line = 0;
-    int column = 0; ///< 0: unknown
+    int column = 0; ///< It is zero if the column is unknown.
     friend auto operator<=>(const SourcePoint&, const SourcePoint&) = default;
     auto fields() { return std::tie(line, column); }
 };
@@ -68,7 +69,7 @@ struct CrashCause {
     auto fields() { return std::tie(role, pointer, held); }
 };
 
-/// For a rank that has crashed at the query's mark.
+/// Finds the cause for a rank that has crashed at the query's mark.
 struct CrashRequest {
     static constexpr std::string_view kName = "crash";
     using Result = CrashCause;

@@ -41,11 +41,12 @@ struct RelayControl {
     return RelayControl{.ends = true}.encode();
 }
 
-/// Collects frames for the connection, and keeps equal ones once. Each agent's frames stay in order.
+/// Collects frames for the connection, and keeps equal ones once. Each agent's frames stay in order. The
+/// relay and the debugger's HostLink each own one for the frames that they send.
 class FrameMerger {
   public:
     void add(std::uint32_t agent, Channel channel, std::string_view body);
-    /// Of the distinct frames.
+    /// Returns the size of the distinct frames.
     [[nodiscard]] std::size_t bytes() const { return m_bytes; }
     /// Returns the pairs, and begins anew.
     [[nodiscard]] std::string take();
@@ -62,7 +63,8 @@ class FrameMerger {
     std::size_t m_bytes = 0;
 };
 
-/// Reads the pairs of a FrameMerger.
+/// Reads the pairs of a FrameMerger. The relay and the debugger's HostLink each own one. It must get every
+/// frame, in order.
 class FrameSplitter {
   public:
     /// Returns the agents of this frame. There are none if it is itself a list.
@@ -93,7 +95,7 @@ class ResendLog {
     std::string m_unconfirmed;
     std::uint64_t m_confirmed = 0;
     std::uint64_t m_received = 0;
-    std::uint64_t m_reported = 0; ///< of m_received
+    std::uint64_t m_reported = 0; ///< The other end has been told of this much of m_received.
 };
 
 [[nodiscard]] inline bool isRelayEnd(const Frame& frame) {

@@ -18,7 +18,7 @@ namespace stopline::agent {
 enum class DataUse : std::uint8_t {
     Off,
     Rewind,   ///< log and checkpoints stay with the agent
-    Domino,   ///< the same, and the debugger drops messages that can be regenerated
+    Domino,   ///< Like Rewind, and the debugger drops messages that can be regenerated.
     Store,    ///< no checkpoints; each Pull is preceded by the new part of the log
     Alone,    ///< the rank replays a stored log
     Recent,   ///< only recent checkpoints and their log stay with the agent, until a flight recorder asks
@@ -66,7 +66,7 @@ struct DataHeader {
         ImageProgress,  ///< `value` bytes of it are in the file
         ImageUnwritten, ///< `value` is the errno of a write to the file
         FinalStop,
-        // Of DataUse::Recent.
+        // These belong to DataUse::Recent.
         KeptHistory,   ///< agent: see kept_history.h
         Contributions, ///< agent: trace::Contribution entries, in answer to the command keep
         History,       ///< agent: see history_protocol.h
@@ -87,6 +87,9 @@ struct LoggedMessage {
     std::uint64_t hash;
     ContentRange contents; ///< position kSent for a send
 };
+
+static_assert(sizeof(DataHeader) == 16 && sizeof(ContentRange) == 16 && sizeof(LoggedMessage) == 32,
+              "these structures travel as raw bytes, so their layout is part of the protocol");
 
 /// Larger messages are not regenerated, because they travel in one frame.
 inline constexpr std::uint64_t kMostRegeneratedBytes = std::uint64_t{32} << 20;

@@ -70,7 +70,7 @@ struct OutputRequest {
     using Result = Spot;
     std::string text = {};
     int stream = 1;
-    std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
+    std::uint64_t occurrence = 0; ///< Equal lines count from 1. Zero means that the line is unique.
     std::uint64_t nearEvent = 0;  ///< where to look first
     auto fields() { return std::tie(text, stream, occurrence, nearEvent); }
 };
@@ -103,7 +103,7 @@ struct LogBytes {
     auto fields() { return std::tie(firstKept, bytes); }
 };
 
-/// The agent answers it without a seeker.
+/// Reads bytes of the data log. The agent answers it without a seeker.
 struct LogRequest {
     static constexpr std::string_view kName = "log";
     using Result = LogBytes;

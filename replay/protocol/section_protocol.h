@@ -11,7 +11,7 @@ namespace stopline::seek {
 struct SectionRequest {
     enum class Form : std::uint8_t { None, Digests, Values };
     Form form = Form::None;
-    std::uint64_t relative = 0; ///< the bits of a tolerance, as the next one
+    std::uint64_t relative = 0; ///< This and `absolute` are the bits of the tolerances.
     std::uint64_t absolute = 0;
     /// For Values: moments in ascending segments. One without hops stands for all visits of its segment.
     std::vector<Mark> wanted = {};
@@ -41,7 +41,8 @@ struct SectionRow {
     std::vector<std::int64_t> counters; ///< at its first element, the outermost first
     std::int64_t step = 1;
     std::uint64_t count = 0;
-    /// One for each element, or only the first if `stride` leads to the others. 0: not in memory.
+    /// There is one for each element, or only the first if `stride` leads to the others. An address is zero
+    /// if the element is not in memory.
     std::vector<Address> addresses = {};
     std::int64_t stride = 0;
     auto fields() { return std::tie(counters, step, count, addresses, stride); }

@@ -23,7 +23,7 @@ inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
 struct QueryContext {
     std::uint64_t number = 0;
     trace::LogPosition end;
-    std::int32_t live = 0; ///< pid; 0: none, as the next one
+    std::int32_t live = 0; ///< This and `past` are pids. They are zero if there is no such process.
     std::int32_t past = 0;
     std::int64_t samples = 0; ///< the agent's descriptor of the trace::SendSamples of a debug build
 };
@@ -32,8 +32,8 @@ struct QueryContext {
 struct Site {
     int id = 0;
     Address address = 0;
-    std::uint64_t size = 0;     ///< 0: code
-    std::string rule;           ///< JSON for reverse.last_hit; empty: unconditional
+    std::uint64_t size = 0;     ///< It is zero for a breakpoint.
+    std::string rule;           ///< The JSON for reverse.last_hit. It is empty if the site is unconditional.
     std::string condition = {}; ///< if the rule is no more than that, and the seeker may evaluate it
     auto fields() { return std::tie(id, address, size, rule, condition); }
 };
@@ -43,7 +43,7 @@ struct SentElement {
     std::uint64_t event = 0;      ///< the call's begin
     std::uint64_t offset = 0;     ///< in the packed block
     std::uint64_t blockBytes = 0; ///< of a collective
-    int sender = 0;               ///< rank in the communicator, as the next one
+    int sender = 0;               ///< This and `receiver` are ranks in the communicator.
     int receiver = 0;
     int edge = 0; ///< which message of an MPI_Startall, or which edge between two neighbours
     auto fields() { return std::tie(event, offset, blockBytes, sender, receiver, edge); }
@@ -53,7 +53,7 @@ struct SentElement {
 struct ReceivedElement {
     trace::Movement movement = trace::Movement::None;
     std::uint64_t postEvent = 0; ///< the end of the call that named the buffer
-    int peer = -1;               ///< -1: `bytes` has equal blocks of all peers, or there is one peer
+    int peer = -1; ///< It is -1 if `bytes` has equal blocks of all peers, or if there is one peer.
     int edge = 0;
     std::uint64_t offset = 0;
     std::uint64_t bytes = 0;
@@ -67,14 +67,14 @@ struct WindowElement {
         Written, ///< by a one-sided call
         Shared,  ///< by that, or by a store
     };
-    std::uint64_t window = 0; ///< as in trace::WindowRegion, as the next one; 0: none
+    std::uint64_t window = 0; ///< This and `createdAt` are as in trace::WindowRegion. Zero means no window.
     std::uint64_t createdAt = 0;
-    int member = 0;                 ///< whose memory it is
+    int member = 0;                 ///< The member that owns the memory.
     std::uint64_t displacement = 0; ///< in that member's units
     std::uint64_t offset = 0;       ///< in bytes from there
     std::uint64_t unit = 0;         ///< unknown if it was fetched
     Way way = Way::Fetched;
-    int writer = -1; ///< the member whose call is `sent`; -1: unknown
+    int writer = -1; ///< The member whose call is `sent`, or -1 if it is unknown.
     SentElement sent = {};
     std::uint64_t event = 0; ///< in a query: the searched rank's event at the time when the value was seen
     auto fields() {
@@ -122,16 +122,16 @@ struct OriginRequest {
     /// Where the value is.
     enum class Kind : std::uint8_t {
         Origin,       ///< in `cell` of the process that the user sees
-        Operand,      ///< the same for an address in the replays of `mark`
+        Operand,      ///< Like Origin, for an address in the replays of `mark`.
         SentOrigin,   ///< in the `sent` element, which has the size of `cell`
-        SentValue,    ///< only the first link of that
+        SentValue,    ///< Like SentOrigin, but only the first link is wanted.
         Operation,    ///< the operation at `mark` makes it, as a NaN or an infinity
         WindowOrigin, ///< `cell` has its bytes in `window`; no links if this rank is not its source
         /// The inputs of the instruction at `mark`: the condition of a branch, the arguments of a call, or
         /// the address of an access. With an event in `sent`, those of that call.
         Instruction,
         Held,
-        HeldCopies, ///< the same, also through assignments that only copy it
+        HeldCopies, ///< Like Held, but also through assignments that only copy the value.
     };
     Kind kind = Kind::Origin;
     Mark mark = {}; ///< travels as the query's mark
@@ -140,7 +140,9 @@ struct OriginRequest {
     WindowElement window = {};
     HeldValue held = {};
     std::string outcome = {}; ///< of an instruction, for its link
-    std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
+    /// If the value is a sum, the operands of this term are listed. Terms count from 1, and zero means the
+    /// largest.
+    std::uint64_t term = 0;
     /// The operands are for a comparison with another run, so they must not depend on the values.
     bool compares = false;
     auto fields() { return std::tie(kind, cell, sent, window, held, outcome, term, compares); }
@@ -166,11 +168,11 @@ class Query {
     [[nodiscard]] std::optional<Request> as() const {
         return is<Request>() ? wire::decode<Request>(m_request) : std::nullopt;
     }
-    /// The same, with its mark.
+    /// Returns the OriginRequest with its mark, or nothing if the query carries another type.
     [[nodiscard]] std::optional<OriginRequest> origin() const;
 
     Mark mark;
-    std::vector<std::string> libraries; ///< the program's own
+    std::vector<std::string> libraries; ///< The program's own libraries.
 
   private:
     std::string m_name;
@@ -184,7 +186,7 @@ class Query {
 struct Spot {
     Mark moment;
     std::uint64_t event = 0;
-    Address pc = 0; ///< 0: only the event is known
+    Address pc = 0; ///< It is zero if only the event is known.
     std::string file = {};
     int line = 0;
     std::string function = {};
@@ -271,8 +273,10 @@ struct Computation {
     /// first.
     std::vector<Spot> statements = {};
     std::vector<double> compared = {}; ///< the two numbers whose comparison has given a branch or a flag
-    std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
-    std::uint64_t terms = 0;    ///< of that sum. Outside a comparison, only the first have partial sums.
+    /// An overflow of 32-bit integers on the way, such as "70000 * 70000 in line 7".
+    std::string overflow = {};
+    /// The number of terms in that sum. Outside a comparison, only the first have partial sums.
+    std::uint64_t terms = 0;
     std::string exception = {}; ///< the operation on the way that has made a NaN or an infinity
     bool isSelection = false;   ///< the operands are those of some terms only
     auto fields() {
@@ -293,7 +297,7 @@ struct PayloadPart {
     trace::TypeSignature signature = {};
     std::uint64_t size = 0; ///< `bytes` can be shorter
     std::string bytes = {};
-    bool differs = false; ///< from the data that the live rank sent
+    bool differs = false; ///< The data differs from that which the live rank sent.
     auto fields() { return std::tie(sent, signature, size, bytes, differs); }
 };
 

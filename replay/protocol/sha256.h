@@ -8,11 +8,12 @@ struct evp_md_ctx_st;
 
 namespace stopline::agent {
 
+/// Computes one SHA-256 digest from data that comes in pieces.
 class Sha256 {
   public:
     Sha256();
     void add(std::string_view bytes);
-    /// In hexadecimal. Nothing may be added afterwards.
+    /// Returns the digest in hexadecimal. Nothing may be added afterwards.
     [[nodiscard]] std::string finish();
 
   private:

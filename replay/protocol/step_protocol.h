@@ -15,7 +15,7 @@ inline constexpr const char* kStepOption = "--step";
 
 struct StepRank {
     int pid = 0;
-    int size = 0; ///< of the world; 0: unknown
+    int size = 0; ///< The size of the world, or zero if it is unknown.
     std::string host = {};
     std::string program = {};
 
@@ -41,7 +41,8 @@ struct StepMessage {
 /// srun keeps only short lines of different tasks apart, so a long message becomes several.
 [[nodiscard]] std::string encodeStepMessage(const StepMessage& message);
 
-/// Skips other lines, such as those of a task prolog.
+/// Reassembles the messages of one stream, and skips other lines, such as those of a task prolog. Each end of
+/// the stream owns one.
 class StepReader {
   public:
     [[nodiscard]] std::vector<StepMessage> take(std::string_view bytes);

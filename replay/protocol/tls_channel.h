@@ -9,7 +9,7 @@ struct ssl_st;
 
 namespace stopline::agent {
 
-/// Transforms bytes only; the owner moves them to and from its socket.
+/// One end of a TLS connection. It only transforms bytes, which the owner of the socket moves.
 class TlsChannel {
   public:
     enum class Side { Agent, Debugger };

@@ -29,10 +29,11 @@ struct TracerReport {
     };
     Kind kind = Kind::Paused;
     int thread = 1;       ///< the number that gdb would give it by attaching now
-    std::uint64_t pc = 0; ///< 0: the rank is not stopped
+    std::uint64_t pc = 0; ///< It is zero if the rank is not stopped.
     std::uint64_t sp = 0;
-    std::string program = {};                ///< of Exec
-    std::vector<std::string> libraries = {}; ///< as the loader names them; empty: unchanged
+    std::string program = {}; ///< of Exec
+    /// The names are the loader's. The list is empty if nothing has changed.
+    std::vector<std::string> libraries = {};
 
     auto fields() { return std::tie(kind, thread, pc, sp, program, libraries); }
 };

@@ -11,13 +11,13 @@
 
 namespace stopline::trust {
 
-/// From the best to the worst.
+/// The states are ordered from the best to the worst.
 enum class State : std::uint8_t { Verified, Unchecked, Incomplete, Different };
 
-/// A later one tells the user more than an earlier one.
+/// A later sign tells the user more than an earlier one.
 enum class Sign : std::uint8_t {
     None,
-    Omission,     ///< of the log
+    Omission,     ///< The log has an omission.
     OtherData,    ///< the replay has gone on with it
     Operator,     ///< the question concerns a reduction operator
     Diverged,     ///< the replay could not follow its log
@@ -29,7 +29,7 @@ struct Doubt {
     Sign sign = Sign::None;
     std::string reason = {}; ///< completes "rank N ..."
     std::uint64_t event = 0;
-    std::uint64_t site = 0; ///< a return address; 0: unknown
+    std::uint64_t site = 0; ///< A return address, or zero if it is unknown.
 
     auto fields() { return std::tie(sign, reason, event, site); }
 };
@@ -45,7 +45,7 @@ struct Report {
     Doubt doubt = {};
     std::uint32_t signs = 0; ///< a bit for each one that was seen
     bool hasThreads = false;
-    // Of all replays together.
+    // These cover all replays together.
     std::uint64_t firstSegment = UINT64_MAX;
     std::uint64_t lastSegment = 0;
     std::uint64_t lastEvent = 0;

@@ -18,8 +18,9 @@ struct Request {
     static constexpr std::string_view kName = "verify";
     using Result = Verdict;
     std::uint64_t segment = 0;
-    bool awaited = false;                      ///< the user waits, so it runs at normal priority
-    std::string noPresent = {};                ///< why the live rank is no truth; completes "rank N ..."
+    bool awaited = false; ///< the user waits, so it runs at normal priority
+    /// Why the live rank cannot serve as the reference. It completes "rank N ...".
+    std::string noPresent = {};
     std::vector<std::uint64_t> registers = {}; ///< of its stopped thread, in DWARF's order
     auto fields() { return std::tie(segment, awaited, noPresent, registers); }
 };
@@ -33,12 +34,12 @@ struct CancelRequest {
 /// A variable or an array that has other contents in the replay than in the live run.
 /// A Digest stores it in the encoding of positional.h, so its fields() must not change.
 struct Variable {
-    std::string name;          ///< of its first differing element: "grid->u[17]"
+    std::string name;          ///< The name of the first differing element, such as "grid->u[17]".
     std::string root = {};     ///< the variable with which the name begins
-    std::string function = {}; ///< that has `root` in its frame
+    std::string function = {}; ///< The function that has `root` in its frame.
     std::string live = {};     ///< the element's values; empty if they are unknown
     std::string replayed = {};
-    std::uint64_t begin = 0; ///< the replay's addresses of the array or heap block, as the next one
+    std::uint64_t begin = 0; ///< This and `end` are the replay's addresses of the array or heap block.
     std::uint64_t end = 0;
     auto fields() { return std::tie(name, root, function, live, replayed, begin, end); }
 };
@@ -51,13 +52,14 @@ struct Verdict {
         Impossible,
         Differs,
     };
-    State state = State::Pending; ///< of several intervals, the greatest
-    std::string reason = {};      ///< completes "rank N ..."; of Verified, a harmless difference
+    State state = State::Pending; ///< For several intervals, it is the greatest of their states.
+    /// It completes "rank N ...". With Verified, it describes a harmless difference.
+    std::string reason = {};
     std::uint64_t firstSegment = 0;
     std::uint64_t lastSegment = UINT64_MAX;
     std::uint64_t firstEvent = 0;
     std::uint64_t lastEvent = 0;
-    bool toPresent = false; ///< the truth was the stopped live rank
+    bool toPresent = false; ///< The replay was compared with the stopped live rank.
     bool transient = false; ///< a later attempt may come to another result
     std::uint64_t comparedBytes = 0;
     std::vector<Variable> variables = {};

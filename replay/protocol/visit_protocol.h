@@ -34,7 +34,7 @@ struct VisitValue {
         Missing, ///< `text` says why
         Signed,
         Unsigned,
-        Float, ///< `bits` is a double, as for the next one
+        Float, ///< For Float and Double, `bits` holds a double.
         Double,
         Text, ///< no number
     };
@@ -55,7 +55,7 @@ struct Visit {
     auto fields() { return std::tie(number, event, pc, thread, moment, value, further); }
 };
 
-/// The numbers of one expression. The visits that it names are among the listed ones; 0 is none.
+/// The numbers of one expression. The visits that it names are among the listed ones, and zero means none.
 struct ValueStatistics {
     std::uint64_t numbers = 0; ///< without the NaNs
     double sum = 0;

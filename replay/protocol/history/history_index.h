@@ -12,7 +12,7 @@ inline constexpr std::uint64_t kHistoryVersion = 2;
 
 struct ImageSet {
     std::uint64_t number = 0;     ///< from 1
-    std::int64_t timeNs = 0;      ///< since the job's start. No rank has made its cut later
+    std::int64_t timeNs = 0;      ///< The time since the job's start. No rank has made its cut later.
     bool isComplete = false;      ///< a replay can start here. Otherwise only the set's log counts
     std::uint64_t imageBytes = 0; ///< on the disk
     std::uint64_t logBytes = 0;
@@ -55,7 +55,7 @@ void writeIndex(const HistoryFolder& folder, const std::string& keyName, const H
 
 void removeImages(const HistoryFolder& folder, const HistoryIndex& index, std::uint64_t set);
 void removeSet(const HistoryFolder& folder, const HistoryIndex& index, std::uint64_t set);
-/// Also the index and the folders, unless those have other files.
+/// Removes the sets, the index and the folders. A folder that has other files stays.
 void removeHistory(const HistoryFolder& folder, const HistoryIndex& index);
 
 } // namespace stopline::history

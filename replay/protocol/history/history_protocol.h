@@ -21,7 +21,7 @@ struct RankSettings {
     std::uint64_t host = 0;
     std::int64_t startedNs = 0;
     std::int64_t longestPauseNs = 0;
-    std::uint64_t mostImageBytes = 0; ///< in set 1
+    std::uint64_t mostImageBytes = 0; ///< The limit for the image of set 1.
     bool hashesAll = false;
     bool ignoresTimers = false;
 
@@ -38,9 +38,10 @@ struct Order {
     /// Ask precedes Cut, and has a TimerRoom for its answer. After Close no rank pauses for the set any more.
     enum class Kind : std::uint8_t { Cut, Abandon, End, Discard, Ask, Close };
     Kind kind = Kind::End;
-    std::uint64_t set = 0; ///< of Ask: the number of the question
+    std::uint64_t set = 0; ///< For Ask, it is the number of the question.
     std::uint64_t mostImageBytes = 0;
-    std::int64_t mostPauseNs = INT64_MAX; ///< that the timers of all ranks allow, from now on
+    /// The longest pause that the timers of all ranks allow, from now on.
+    std::int64_t mostPauseNs = INT64_MAX;
 
     auto fields() { return std::tie(kind, set, mostImageBytes, mostPauseNs); }
 };
@@ -69,13 +70,14 @@ struct RankReport {
     Cut cut = Cut::Awaited;
     std::uint64_t imageBytes = 0;
     std::int64_t pauseNs = 0;
-    std::uint64_t logSet = 0;       ///< whose file takes its log
+    std::uint64_t logSet = 0;       ///< The set whose file takes the rank's log.
     std::uint64_t logBytes = 0;     ///< in all sets so far
     std::int64_t activeNs = 0;      ///< the time of its latest event
     std::uint64_t roomRequests = 0; ///< how often the program or a writer has found the disk full
     bool lacksAtomicOrder = false;
-    bool hasEnded = false; ///< its log has
-    /// Of a failed cut or an ended log; follows "because". Empty if the rank's RewindState tells.
+    bool hasEnded = false; ///< The rank's log has ended.
+    /// The reason for a failed cut or an ended log. It follows "because", and is empty if the rank's
+    /// RewindState gives the reason.
     std::string why = {};
     std::uint64_t storedBytes = 0; ///< of its image, without the pieces that another rank has written
     TimerRoom room = {};
@@ -103,15 +105,15 @@ struct ReplayPlan {
     std::int64_t toNs = 0;
     std::int64_t unpackNs = 0;  ///< the saved ranks end before it, so they need no later message
     bool isSnapshot = false;    ///< the set's image is all that is wanted
-    std::uint64_t endSet = 0;   ///< not 0: a saved rank ends with its image of this set
+    std::uint64_t endSet = 0;   ///< Unless it is zero, a saved rank ends with its image of this set.
     std::string exchange = {};  ///< a path
-    std::string libraries = {}; ///< this and the next as in agent::ImagePlaces
+    std::string libraries = {}; ///< This and `program` are as in agent::ImagePlaces.
     std::string program = {};
     std::string logDirectory = {};
     std::string scratch = {}; ///< an empty directory
 
-    // Of a rank that is saved.
-    std::string output = {};            ///< gets the data of its images; empty: it is not saved
+    // These are for a rank that is saved.
+    std::string output = {}; ///< It gets the data of the images. It is empty if the rank is not saved.
     std::vector<std::string> keys = {}; ///< for two images
     bool hasFinalState = false;
     LogMark end = {}; ///< of the final state
@@ -124,9 +126,9 @@ struct ReplayPlan {
 
 /// Where a replay has first done something else than the live rank.
 struct Departure {
-    std::string text = {}; ///< completes "rank N ..."; empty: it has not
+    std::string text = {}; ///< The text completes "rank N ...". It is empty if the replay has not departed.
     std::uint64_t event = 0;
-    std::uint64_t site = 0; ///< a return address; 0: unknown
+    std::uint64_t site = 0; ///< A return address, or zero if it is unknown.
 
     auto fields() { return std::tie(text, event, site); }
 };
@@ -134,13 +136,13 @@ struct Departure {
 struct ReplayResult {
     std::string error = {};   ///< why the rank cannot be replayed or saved; follows "because"
     Departure failure = {};   ///< the replay has ended there
-    Departure reduction = {}; ///< it has contributed other data to one
+    Departure reduction = {}; ///< The replay has contributed other data to a reduction.
     Departure doubt = {};
     std::uint64_t comparedMessages = 0;
     std::int64_t logEndNs = 0;  ///< the time of the last mark that was unpacked
     std::string logDamage = {}; ///< why the log ends there, if it should go on; follows "because"
 
-    // Of a saved rank.
+    // These are set for a saved rank.
     std::vector<std::string> images =
         {}; ///< descriptions, newest first. Their data follow each other in the output
     bool reachesFinalState = false;

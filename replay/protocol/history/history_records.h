@@ -90,7 +90,7 @@ struct LogBlock {
     std::uint64_t callBytes = 0;
     std::uint64_t contentsBegin = 0;
     std::uint64_t contentBytes = 0;
-    std::string marks = {}; ///< this and the next two are compressed; see log_packer.h
+    std::string marks = {}; ///< The marks, the calls and the contents are compressed; see log_packer.h.
     std::string calls = {};
     std::string contents = {};
 

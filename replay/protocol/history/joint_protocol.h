@@ -32,7 +32,7 @@ struct JointPlan {
     std::vector<SavedRankPlan> saved = {};
     std::uint64_t imageBytes = 0; ///< of an average rank
     std::string agent = {};       ///< its path
-    std::string mpiLibrary = {};  ///< empty: no launcher is used, and one group has all ranks
+    std::string mpiLibrary = {};  ///< If it is empty, no launcher is used, and one group has all ranks.
 
     auto fields() { return std::tie(common, hostOfRank, programs, saved, imageBytes, agent, mpiLibrary); }
 };
@@ -41,7 +41,7 @@ struct GroupResult {
     std::string error = {}; ///< why the group has not started its ranks; a sentence without its full stop
     std::int32_t firstRank = 0;
     std::vector<ReplayResult> ranks = {};
-    /// A saved rank that has waited for a message when no rank could go on. -1: none.
+    /// A saved rank that has waited for a message when no rank could go on, or -1.
     std::int32_t starvedRank = -1;
     StoredChannel awaited = {};
 

@@ -1,6 +1,3 @@
-// Packs a rank's data log into blocks. A program makes the same calls again and again, so a record is stored
-// as its differences from an earlier one. Serial numbers and positions become differences too, checksums are
-// left out, and zstd then removes the repetitions.
 #pragma once
 
 #include "replay/protocol/history/history_records.h"
@@ -9,6 +6,10 @@
 
 namespace stopline::history {
 
+/// Packs a rank's data log into blocks. A program makes the same calls again and again, so a record is stored
+/// as its differences from an earlier one. Serial numbers and positions become differences too, checksums are
+/// left out, and zstd then removes the repetitions. The rank's LogWriter owns it. Records must be added in
+/// the order of the log.
 class LogPacker {
   public:
     /// The first block begins at this position.
@@ -17,7 +18,7 @@ class LogPacker {
     /// The record must be valid.
     void add(const trace::CallRecord& record);
     void addContents(std::string_view bytes) { m_contents += bytes; }
-    /// All that it names must have been added.
+    /// All records and contents up to the mark must have been added.
     void addMark(const LogMark& mark) { m_marks.push_back(mark); }
 
     [[nodiscard]] bool isEmpty() const {

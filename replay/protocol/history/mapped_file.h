@@ -8,12 +8,12 @@
 
 namespace stopline::history {
 
-/// A shared mapping of a whole file.
+/// Owns a shared mapping of a whole file. The views that it returns are valid as long as it lives.
 class MappedFile {
   public:
     enum class Access : std::uint8_t { Read, Write };
 
-    /// Throws HistoryError, which has this name of the file.
+    /// Throws HistoryError, whose text calls the file `name`.
     MappedFile(int file, Access access, const std::string& name);
     ~MappedFile();
     MappedFile(const MappedFile&) = delete;

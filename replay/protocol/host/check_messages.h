@@ -21,7 +21,8 @@ struct CheckMessage {
 /// In the order of the output, whose other lines are skipped.
 [[nodiscard]] std::vector<CheckMessage> parseCheckMessages(std::string_view output);
 
-/// Follows the memory file that a past process of a debug build has as its standard error.
+/// Follows the memory file that a past process of a debug build has as its standard error. The owner of that
+/// replay keeps one for it.
 class ErrorOutput {
   public:
     /// The new complete lines. It frees the memory of older output.

@@ -17,7 +17,8 @@ struct RetentionLimits {
     std::size_t processes = SIZE_MAX;
     /// The newest stop of a replay is the destination of the user's move, which may exceed the budget.
     bool sparesDestination = false;
-    TimeNs recentNs = 0; ///< not 0: only so much of the history before the newest checkpoint is wanted
+    /// Unless it is zero, only so much of the history before the newest checkpoint is wanted.
+    TimeNs recentNs = 0;
     std::uint64_t currentEvent = UINT64_MAX; ///< of the live rank
     bool replaysAlone = false; ///< there is no live rank, so the replays' checkpoints are the history
 };

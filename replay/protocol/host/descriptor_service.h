@@ -11,7 +11,7 @@
 namespace stopline::agent {
 
 /// Serves only this user's descendants of this process, and only files without a name that belong to
-/// Stopline.
+/// Stopline. The agent's Session owns it.
 class DescriptorService {
   public:
     DescriptorService();

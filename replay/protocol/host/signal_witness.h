@@ -8,7 +8,8 @@
 namespace stopline::agent {
 
 /// Tells a signal to this process alone from one to its whole process group or job. The kernel reports both
-/// alike, so an idle child in the same group serves for comparison.
+/// alike, so an idle child in the same group serves for comparison. The agent's Session and the recorder's
+/// SignalRelay each own one, and it owns its child.
 class SignalWitness {
   public:
     SignalWitness();
