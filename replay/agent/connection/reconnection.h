@@ -1,4 +1,3 @@
-// Restores the connection of a recording agent. See resources/docs/internals/outages.md.
 #pragma once
 
 #include "replay/agent/connection/remote_dial.h"
@@ -8,6 +7,8 @@
 
 namespace stopline::agent {
 
+/// Restores the connection of a recording agent. The agent's Session owns it. The connection must outlive it.
+/// See resources/docs/internals/outages.md.
 class Reconnection {
   public:
     enum class State : std::uint8_t {
@@ -24,7 +25,7 @@ class Reconnection {
 
     /// Never blocks.
     State update();
-    /// Ready when update() has news.
+    /// The descriptor becomes ready when update() has news.
     [[nodiscard]] pollfd wait() const;
 
   private:

@@ -8,7 +8,7 @@
 namespace stopline::containment {
 
 /// Decides which files a contained job may change: those in its private folders, and the temporary files and
-/// shared-memory segments that it has created itself.
+/// shared-memory segments that it has created itself. The supervisor owns it.
 class FileRules {
   public:
     /// The paths have no symbolic links.
@@ -18,7 +18,7 @@ class FileRules {
     [[nodiscard]] Objection checkOpen(const FileTarget& file, int flags);
     /// For a call that fails if the file exists.
     [[nodiscard]] Objection checkCreation(const FileTarget& file);
-    /// For a call that fails unless it exists. `action` is a verb, such as "remove".
+    /// Checks a call that fails unless the file exists. `action` is a verb, such as "remove".
     [[nodiscard]] Objection checkChange(const FileTarget& file, const std::string& action) const;
     /// For a rename or a hard link, through which the job could change the old file later.
     [[nodiscard]] Objection checkNewName(const FileTarget& from, const FileTarget& to);

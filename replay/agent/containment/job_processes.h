@@ -6,7 +6,8 @@
 
 namespace stopline::containment {
 
-/// The threads of a contained job, and the rules for calls that act on other processes.
+/// The threads of a contained job, and the rules for calls that act on other processes. The supervisor owns
+/// it.
 class JobProcesses {
   public:
     void add(pid_t thread);

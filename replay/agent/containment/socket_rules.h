@@ -5,7 +5,7 @@
 namespace stopline::containment {
 
 /// Decides whom a contained job may talk to: its own processes, the debugger, and the services that look up
-/// the names of users and hosts.
+/// the names of users and hosts. The supervisor owns it, and the FileRules must outlive it.
 class SocketRules {
   public:
     SocketRules(FileRules& files, unsigned debuggerPort) : m_files(files), m_debuggerPort(debuggerPort) {}

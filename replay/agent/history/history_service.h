@@ -1,5 +1,3 @@
-// The agent's part of a long history: it makes the cuts that the recorder orders, and feeds the log writer.
-// It never touches the history's disk itself. See resources/docs/internals/history.md.
 #pragma once
 
 #include "gdbmi/base/process/shared_block.h"
@@ -13,12 +11,15 @@
 
 namespace stopline::agent {
 
+/// The agent's part of a long history: it makes the cuts that the recorder orders, and feeds the log writer.
+/// It never touches the history's disk itself. RecorderService owns it. The objects that the constructor gets
+/// must outlive it. See resources/docs/internals/history.md.
 class HistoryService {
   public:
     /// Call it before the rank starts.
     HistoryService(history::RankSettings settings, Connection& recorder, Mapping& mapping,
                    trace::DataControl& control, DataLogFiles& files, const OwnLibraries& libraries);
-    /// Has the rest of the log stored.
+    /// Has the writer store the rest of the log.
     ~HistoryService();
     HistoryService(const HistoryService&) = delete;
     HistoryService& operator=(const HistoryService&) = delete;
@@ -29,7 +30,7 @@ class HistoryService {
     [[nodiscard]] bool watchesPause() const { return m_pauseWatch.isOpen(); }
     /// The job may be about to end, so the log must go to the disk now.
     void storeLog();
-    /// The local log may take so many bytes while the writer falls behind.
+    /// The local log may grow to `mostBacklogBytes` while the writer falls behind.
     void update(std::uint64_t mostBacklogBytes);
     void reaped(pid_t pid, int status);
 
@@ -71,7 +72,7 @@ class HistoryService {
     std::uint64_t m_seenEvent = 0;
     std::int64_t m_reportTime = 0;
     std::int64_t m_diskLookTime = 0;
-    std::int64_t m_forkTime = 0; ///< at which the rank was seen to have forked; 0: it has not
+    std::int64_t m_forkTime = 0; ///< When the rank was seen to have forked, or zero if it has not.
 };
 
 } // namespace stopline::agent

@@ -1,5 +1,3 @@
-// Runs in a WriterProcess. It packs the rank's log into the history, counts its messages, and tells the rank
-// which of them cross a cut. See resources/docs/internals/history.md.
 #pragma once
 
 #include "replay/agent/history/writer_process.h"
@@ -29,6 +27,11 @@ struct LogWriterControl {
     WriterFailure failure;
 };
 
+static_assert(std::atomic<std::uint64_t>::is_always_lock_free, "two processes share these atomics");
+
+/// Runs in a WriterProcess. It packs the rank's log into the history, counts its messages, and tells the rank
+/// which of them cross a cut. It lives in the writer's process. The control blocks and the files must outlive
+/// it. See resources/docs/internals/history.md.
 class LogWriter {
   public:
     LogWriter(history::RankSettings settings, LogWriterControl& control, trace::HistoryControl& library,
@@ -53,9 +56,9 @@ class LogWriter {
     LogWriterControl& m_control;
     trace::HistoryControl& m_library;
     const DataLogFiles& m_files;
-    std::optional<history::LogPacker> m_packer; ///< from the first cut on
+    std::optional<history::LogPacker> m_packer; ///< It exists from the first cut on.
     history::MessageAccounts m_accounts;
-    history::LogMark m_read; ///< without a time
+    history::LogMark m_read; ///< The end of the part that has been read. Its time is not set.
     history::LogMark m_marked;
     CommonTicks m_storeTicks{std::chrono::seconds(5)};
     std::uint32_t m_storeRequests = 0;

@@ -14,6 +14,7 @@
 
 namespace stopline::agent {
 
+/// The relay of one group. The main function of the group owns it. `mpi` and the memory must outlive it.
 class MessageRelay {
   public:
     /// `memory` has the group's exchange.
@@ -26,9 +27,9 @@ class MessageRelay {
 
     /// All groups take part in each round.
     void beginRound(GroupCounts own);
-    /// The sums, once the round is over.
+    /// Returns the sums once the round is over.
     [[nodiscard]] std::optional<GroupCounts> endRound();
-    /// When the replay is over, and no batch is in flight.
+    /// Call it when the replay is over and no batch is in flight.
     void finish();
 
   private:
@@ -78,7 +79,7 @@ class MessageRelay {
     std::vector<std::uint64_t> m_ownWords;
     std::vector<std::uint64_t> m_sums;
     SiteMpi::Handle m_roundRequest = 0;
-    /// By rank: what it has sent to other groups, and they have not consumed.
+    /// For each rank, the bytes that it has sent to other groups and that they have not consumed.
     std::vector<std::uint64_t> m_bytesElsewhere;
 };
 

@@ -1,5 +1,3 @@
-// Decides for one rank when the pauses of a set must end. That concerns a rank that does not pause too,
-// because it may be waiting for one that does. See resources/docs/internals/pauses.md.
 #pragma once
 
 #include "replay/protocol/history/history_protocol.h"
@@ -8,6 +6,9 @@
 
 namespace stopline::agent {
 
+/// Decides for one rank when the pauses of a set must end. That concerns a rank that does not pause too,
+/// because it may be waiting for one that does. HistoryService owns it. See
+/// resources/docs/internals/pauses.md.
 class PauseWatch {
   public:
     PauseWatch(trace::DataControl& control, Mapping& mapping);
@@ -33,7 +34,7 @@ class PauseWatch {
     std::int64_t m_jobLimitNs = 0;
     std::uint32_t m_signalsAtAnswer = 0;
     std::uint32_t m_signalsAtBegin = 0;
-    bool m_getsManySignals = false; ///< so one of them is no warning
+    bool m_getsManySignals = false; ///< If this is set, a single signal is no warning.
 };
 
 } // namespace stopline::agent

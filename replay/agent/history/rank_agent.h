@@ -6,7 +6,7 @@
 
 namespace stopline::agent {
 
-/// A child process that runs replayRankOfHistory(). Destroying it kills that.
+/// Owns a child process that runs replayRankOfHistory(). The destructor kills the child.
 class RankAgent {
   public:
     /// Throws HistoryError.
@@ -15,7 +15,7 @@ class RankAgent {
     RankAgent(const RankAgent&) = delete;
     RankAgent& operator=(const RankAgent&) = delete;
 
-    /// Nothing while it runs.
+    /// The result is empty while the child runs.
     [[nodiscard]] const std::optional<history::ReplayResult>& result();
 
   private:

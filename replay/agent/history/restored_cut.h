@@ -8,7 +8,7 @@
 namespace stopline::agent {
 
 /// A rank's image in one set, as the first checkpoint of a control block of its own. All members throw
-/// HistoryError.
+/// HistoryError. The replay of that rank owns it, and the plan must outlive it.
 class RestoredCut {
   public:
     RestoredCut(const history::ReplayPlan& plan, std::uint64_t set);

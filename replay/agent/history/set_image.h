@@ -1,4 +1,3 @@
-// A rank's image on its way into a set, while the rank waits.
 #pragma once
 
 #include "gdbmi/base/process/shared_block.h"
@@ -10,12 +9,14 @@
 
 namespace stopline::agent {
 
+/// A rank's image on its way into a set, while the rank waits. HistoryService owns it, and must pass ended
+/// children to reaped().
 class SetImage {
   public:
     struct Source {
         const history::RankSettings& settings;
         const trace::MappingHeader& header;
-        trace::CheckpointSlot& checkpoint; ///< is ready
+        trace::CheckpointSlot& checkpoint; ///< It must be ready.
         trace::PauseControl& pause;
         const OwnLibraries& libraries;
         const DataLogFiles& log;
@@ -25,15 +26,15 @@ class SetImage {
     SetImage(const Source& source, const history::Order& order);
 
     void reaped(pid_t pid, int status);
-    /// Writing, Written, TooLarge or Failed. A writer that makes no progress fails.
+    /// Returns Writing, Written, TooLarge or Failed. A writer that makes no progress fails.
     [[nodiscard]] history::RankReport::Cut state();
     /// 0 until the writer has looked at the memory.
     [[nodiscard]] std::uint64_t bytes() const { return m_shared.valid() ? m_shared->imageBytes.load() : 0; }
-    /// Without the pieces that another rank has written.
+    /// Returns the size without the pieces that another rank has written.
     [[nodiscard]] std::uint64_t storedBytes() const {
         return m_shared.valid() ? m_shared->storedBytes.load() : 0;
     }
-    /// Follows "because".
+    /// The text follows "because".
     [[nodiscard]] const std::string& whyFailed() const { return m_whyFailed; }
     [[nodiscard]] bool lackedRoom() const { return m_writer && m_writer->isOver() && m_writer->lackedRoom(); }
 

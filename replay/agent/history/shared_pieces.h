@@ -9,7 +9,8 @@
 
 namespace stopline::agent {
 
-/// All members throw HistoryError.
+/// All members throw HistoryError. It lives in the process that writes a SetImage. The settings must outlive
+/// it.
 class SharedPieces {
   public:
     /// Appends a piece to the host's file of images, and returns its place.
@@ -23,7 +24,7 @@ class SharedPieces {
     [[nodiscard]] const std::string& source() const { return m_written.source; }
     /// Returns the place of an equal piece, which it appends if there is none.
     ImageRange store(std::string_view bytes, const Append& append);
-    /// After the mapping's last piece. The waiting writers go on.
+    /// Call it after the mapping's last piece. The waiting writers then go on.
     void publish();
 
   private:

@@ -7,7 +7,7 @@
 
 namespace stopline::agent {
 
-/// MPI ends the job if a call fails.
+/// The process of a replay group owns it. MPI ends the job if a call fails.
 class SiteMpi {
   public:
     /// An int in MPICH and a pointer in Open MPI. As an argument, both take one register.

@@ -7,7 +7,8 @@
 
 namespace stopline::agent {
 
-/// All members throw HistoryError.
+/// All members throw HistoryError. The replay of that rank owns it. The plan, the control block and the files
+/// must outlive it.
 class UnpackedLog {
   public:
     /// Unpacks the log from the set's checkpoint to a little after the plan's end, or as far as it is intact.
@@ -32,7 +33,7 @@ class UnpackedLog {
     /// the messages that are sent after their sender's cut, and were received before this rank's.
     void nameMessages(const history::ReceiveState& received, const Window& window,
                       const trace::Exchange& exchange);
-    /// Of the content stream, with those places.
+    /// Returns the end of the content stream, including the places that nameMessages() has added.
     [[nodiscard]] std::uint64_t contentsEnd() const { return m_contentsEnd; }
     /// After the replay, it puts the positions and hashes of the window's messages into their records.
     void completeWindow(std::span<const trace::SentHash> sent);

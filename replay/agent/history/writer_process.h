@@ -1,4 +1,3 @@
-// The processes that write a history. A stalled disk then stops neither the agent nor the rank.
 #pragma once
 
 #include <atomic>
@@ -11,27 +10,30 @@ namespace stopline::agent {
 
 /// Lies in memory that the writer shares with the agent, who reads it after the writer's end.
 struct WriterFailure {
-    char why[400]; ///< follows "because"; empty: none
+    char why[400]; ///< The reason follows "because". It is empty if nothing has failed.
     bool isLackOfRoom;
 
     void set(const char* text, bool lacksRoom);
 };
 
+/// The processes that write a history. A stalled disk then stops neither the agent nor the rank. Owns one
+/// such child. HistoryService has one for the log, and SetImage one for its image. The WriterFailure must lie
+/// in shared memory, and outlive this object.
 class WriterProcess {
   public:
     /// Forks a child that runs `work`, stores what that throws in `failure`, and exits. It dies with the
     /// agent.
     WriterProcess(const char* name, WriterFailure& failure, const std::function<void()>& work);
-    /// Kills it.
+    /// Kills the child.
     ~WriterProcess();
     WriterProcess(const WriterProcess&) = delete;
     WriterProcess& operator=(const WriterProcess&) = delete;
 
     void reaped(pid_t pid, int status);
-    /// Reaps it, but waits at most so long.
+    /// Reaps the child, but waits for at most `patienceNs`.
     void awaitEnd(std::int64_t patienceNs);
     [[nodiscard]] bool isOver() const { return m_pid <= 0; }
-    /// Once it is over. Follows "because", and is empty after a success.
+    /// Call it once the child has ended. The text follows "because", and is empty after a success.
     [[nodiscard]] std::string whyFailed() const { return m_failure.why; }
     [[nodiscard]] bool lackedRoom() const { return m_failure.isLackOfRoom; }
 

@@ -11,8 +11,8 @@
 
 namespace stopline::agent {
 
-/// The child has executed the image's program without running an instruction of it, so /proc/PID/exe is
-/// right for gdb and no privilege is needed. All members throw ImageError.
+/// The child has executed the image's program without running an instruction of it, so /proc/PID/exe is right
+/// for gdb and no privilege is needed. All members throw ImageError. The code that restores an image owns it.
 class BlankProcess {
   public:
     using Word = processor::Word;
@@ -61,7 +61,7 @@ class BlankProcess {
     void end();
 
     pid_t m_pid = 0;
-    std::vector<pid_t> m_threads; ///< the further ones
+    std::vector<pid_t> m_threads; ///< The threads other than the main one.
     processor::Registers m_registers;
     Word m_instruction = 0;
     Word m_scratch = 0; ///< a page for that instruction, and one for pass(). The room for keep() follows them

@@ -1,5 +1,3 @@
-// Finds the pages that a file in memory has. Reading one of its holes through a mapping would allocate a
-// page, and the process's page table lacks the pages that only other processes have used.
 #pragma once
 
 #include "gdbmi/base/process/mapping_details.h"
@@ -14,6 +12,9 @@ namespace stopline::agent {
 /// Throws ImageError.
 [[nodiscard]] std::vector<process::DetailedMapping> readDetailedMaps(pid_t process);
 
+/// Finds the pages that a file in memory has. Reading one of its holes through a mapping would allocate a
+/// page, and the process's page table lacks the pages that only other processes have used. MemorySaver uses
+/// one while it describes a process.
 class ExistingPages {
   public:
     /// The process does not run. `stopped` is null, or holds it. The image tells where its DataControl lies.
@@ -30,7 +31,8 @@ class ExistingPages {
 
     pid_t m_process;
     StoppedRank* m_stopped;
-    std::uint64_t m_residencyAddress = 0; ///< of the process's ResidencyControl; 0 if it has none
+    /// The address of the process's ResidencyControl, or zero if it has none.
+    std::uint64_t m_residencyAddress = 0;
     std::set<dev_t> m_memoryDevices;
 };
 

@@ -1,5 +1,3 @@
-// The agent's part of the flight recorder and of `save`: it writes images of the rank's final state, and
-// of its checkpoints with their logs.
 #pragma once
 
 #include "replay/agent/connection/agent_connection.h"
@@ -14,6 +12,9 @@
 
 namespace stopline::agent {
 
+/// The agent's part of the flight recorder and of `save`: it writes images of the rank's final state, and of
+/// its checkpoints with their logs. RecorderService owns it. The objects that the constructor gets must
+/// outlive it.
 class FlightService {
   public:
     /// `holds` are bits of recorder_holds.h. They are 0 under a debugger, which stops the rank itself.
@@ -26,7 +27,7 @@ class FlightService {
     /// Call it whenever the rank may have advanced.
     void update();
     void reaped(pid_t pid, int status);
-    /// The log must not be discarded meanwhile.
+    /// Returns true while checkpoints are kept for a save. The log must not be discarded meanwhile.
     [[nodiscard]] bool keeps() const { return !m_kept.empty(); }
     /// A job that goes on afterwards is being saved.
     [[nodiscard]] bool watchesPause() const { return m_pauseBegin != 0; }
@@ -64,7 +65,7 @@ class FlightService {
     std::vector<ImageRing> m_rings;
     LiveEnd m_live;
     FinalState m_finalState;
-    std::string m_whyReleased; ///< before its final state was written
+    std::string m_whyReleased; ///< Why the rank was released before its final state was written.
     std::unique_ptr<ImageWriter> m_writer;
     std::int64_t m_progressTime = 0;
     std::int64_t m_pauseBegin = 0; ///< 0 unless the program's timers limit the present save

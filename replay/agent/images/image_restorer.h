@@ -8,11 +8,11 @@
 
 namespace stopline::agent {
 
-/// Of a fault that has cost only the image of the rank's end.
+/// The code of a fault that has cost only the image of the rank's end.
 inline constexpr const char* kCrashImageCode = "crash-image";
 
 struct RestoredRank {
-    pid_t pid = -1;                             ///< of its live process, if there is one
+    pid_t pid = -1;                             ///< The rank's live process, if there is one.
     std::optional<flight::FinalStop> finalStop; ///< that process is its final state, and no replay
     std::optional<FaultText> fault;             ///< its text completes "Rank N ..."
 };

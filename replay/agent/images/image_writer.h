@@ -1,4 +1,3 @@
-// Writes the data of one image.
 #pragma once
 
 #include "replay/agent/connection/agent_connection.h"
@@ -11,6 +10,8 @@
 
 namespace stopline::agent {
 
+/// Writes the data of one image. FlightService owns one during a save, and the writers of a long history make
+/// their own. `libraries` and `log` must outlive it.
 class ImageWriter {
   public:
     /// Completes the description from the process, which must not run until the writer is over. Throws
@@ -35,7 +36,7 @@ class ImageWriter {
     void cancel(const std::string& why);
     [[nodiscard]] bool isOver() const { return m_isOver; }
     [[nodiscard]] std::uint64_t writtenBytes() const { return m_written; }
-    /// Once it is over: the frame for Channel::Data that ends the image.
+    /// Returns the frame for Channel::Data that ends the image. Call it once the writer is over.
     [[nodiscard]] std::string result();
 
   private:
@@ -49,7 +50,7 @@ class ImageWriter {
     const DataLogFiles& m_log;
     std::string m_sourceOfPiece;
     std::string m_cancelReason;
-    std::string m_failure; ///< the thread's until it is over, as the next one
+    std::string m_failure; ///< This and m_writeError belong to the thread until it is over.
     int m_writeError = 0;
     std::atomic<std::uint64_t> m_written{0};
     std::atomic<bool> m_isCancelled{false};

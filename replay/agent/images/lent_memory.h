@@ -1,5 +1,3 @@
-// The shared memory and the mapped files of a rank that waits for its image. Its fork has no copy of them,
-// and other processes can change them while they are read. See resources/docs/internals/pauses.md.
 #pragma once
 
 #include "replay/protocol/checkpoint_image.h"
@@ -10,6 +8,9 @@
 
 namespace stopline::agent {
 
+/// The shared memory and the mapped files of a rank that waits for its image. Its fork has no copy of them,
+/// and other processes can change them while they are read. The writer of a SetImage owns it. See
+/// resources/docs/internals/pauses.md.
 class LentMemory {
   public:
     /// The image's data begins a new piece at each such block of a mapping, so the ranks have equal pieces.
@@ -28,7 +29,7 @@ class LentMemory {
     /// Reads the rank's list. Throws ImageError.
     LentMemory(pid_t rank, const trace::PauseControl& control);
 
-    /// Ascending, and without overlaps.
+    /// The parts ascend and do not overlap.
     [[nodiscard]] const std::vector<Part>& parts() const { return m_parts; }
     /// Null if the address is not lent.
     [[nodiscard]] const Part* partAt(std::uint64_t address) const;

@@ -8,7 +8,7 @@
 
 namespace stopline::agent {
 
-/// Stops the rank for its final state, and decides when it has to go on.
+/// Stops the rank for its final state, and decides when it has to go on. FlightService owns it.
 class LiveEnd {
   public:
     LiveEnd(Mapping& mapping, trace::DataControl& control) : m_mapping(mapping), m_control(control) {}
@@ -18,12 +18,12 @@ class LiveEnd {
     void release() { m_stopped.reset(); }
     /// Null while the rank runs.
     [[nodiscard]] StoppedRank* stopped() const { return m_stopped.get(); }
-    /// Of the stopped rank. Throws ImageError.
+    /// Describes the rank, which must be stopped. Throws ImageError.
     [[nodiscard]] FinalState describe() const;
-    /// It waits for the recorder, and will end afterwards.
+    /// Returns true if the rank waits for the recorder, and will end afterwards.
     [[nodiscard]] bool isAtEnd() const;
     [[nodiscard]] bool holdsAtNan() const;
-    /// It may write a restart file on SIGTERM, and needs all the time that is left for that.
+    /// Such a rank may write a restart file on SIGTERM, and needs all the remaining time for that.
     [[nodiscard]] bool handlesTermination() const;
     /// Why the stopped rank has to go on now, to follow "because". Empty if it can wait.
     [[nodiscard]] std::string whyRelease() const;
@@ -37,8 +37,8 @@ class LiveEnd {
     trace::DataControl& m_control;
     std::unique_ptr<StoppedRank> m_stopped;
     std::vector<pid_t> m_lateThreads;
-    std::int64_t m_deadline = 0;     ///< of the stop; 0: none
-    std::int64_t m_blockedSince = 0; ///< 0: no handler of a crash is blocked
+    std::int64_t m_deadline = 0;     ///< The time limit of the stop, or zero if it has none.
+    std::int64_t m_blockedSince = 0; ///< It is zero unless the handler of a crash is blocked.
 };
 
 } // namespace stopline::agent

@@ -21,7 +21,7 @@ class MemorySaver {
         /// 0, or the process from which this one was forked, and which has not run since. The mappings that
         /// it has excluded from forks then count too.
         pid_t parent = 0;
-        LentMemory* lent = nullptr; ///< of that parent
+        LentMemory* lent = nullptr; ///< The memory that the parent has lent.
         /// Is called often during long work that blocks the agent, and may throw to end it.
         std::function<void()> checkTime = [] {};
     };
@@ -30,7 +30,7 @@ class MemorySaver {
 
     /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
     void describe(const OwnLibraries& own, CheckpointImage& image);
-    /// A part of those runs.
+    /// Copies a part of the runs that describe() has found.
     void copy(std::uint64_t address, std::span<char> bytes) const;
 
     /// Returns how many bytes it has read before the memory ends.
@@ -45,7 +45,7 @@ class MemorySaver {
     Source m_source;
     process::ProcessMemory m_memory;
     ImageRange m_vdso;
-    std::string m_portableVdso; ///< takes its place
+    std::string m_portableVdso; ///< The image has this in place of the vDSO.
     std::unique_ptr<MemorySaver> m_parent;
     std::vector<ImageRange> m_excluded; ///< ascending
 };

@@ -11,7 +11,8 @@
 
 namespace stopline::agent {
 
-/// Keeps the files open, since Stopline may be upgraded or removed while the job runs.
+/// Keeps the files open, since Stopline may be upgraded or removed while the job runs. FlightService owns
+/// those of a live rank.
 class OwnLibraries {
   public:
     /// Call it before the rank starts. A missing file is ignored.

@@ -8,7 +8,8 @@ namespace stopline::agent {
 
 /// Reads from /proc what an image needs besides the memory. Throws ImageError.
 [[nodiscard]] ImageProcess describeProcess(pid_t process);
-/// The same, with the descriptors that a checkpoint would have. The others have no path.
+/// Works like describeProcess(), but keeps only the descriptors that a checkpoint would have. The others get
+/// no path.
 [[nodiscard]] ImageProcess describeLiveProcess(pid_t process);
 
 } // namespace stopline::agent

@@ -14,6 +14,8 @@
 
 namespace stopline::history {
 
+/// Counts the messages of one rank by channel. MessageAccounts owns the ledger of a running rank, and
+/// UnpackedLog makes one for a replay. The labels must come in the order of the log.
 class MessageLedger {
   public:
     struct Numbered {
@@ -30,7 +32,8 @@ class MessageLedger {
 
     /// Returns the ordinal of a Sent label.
     std::uint64_t countSend(const trace::MessageLabel& label);
-    /// For the other labels. `place` is not 0, and tells OnNumbered which one it is. Throws HistoryError.
+    /// Takes any label but Sent. `place` must not be 0, and identifies the receive for OnNumbered. Throws
+    /// HistoryError.
     void noteReceive(const trace::MessageLabel& label, std::uint64_t place);
     /// At the end of a log. An open receive without a wildcard has then taken a message, and the others none.
     void settleAll();
@@ -60,7 +63,7 @@ class MessageLedger {
     std::map<std::uint32_t, Counts> m_sent; ///< By receiver.
     Counts m_received;                      ///< No count is 0.
     std::deque<UnsettledReceive> m_unsettled;
-    std::size_t m_blocked = 0; ///< the complete ones among them
+    std::size_t m_blocked = 0; ///< The number of complete receives in m_unsettled.
     OnNumbered m_onReceive;
 };
 

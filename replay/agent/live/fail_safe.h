@@ -24,7 +24,8 @@ struct FailSafe {
 /// Call it once, on the main thread.
 void installFailSafe(FailSafe failSafe);
 
-/// The launcher is to see the rank's own end: a signal as a signal. Does not return then. Async-signal-safe.
+/// Lets the launcher see the rank's own end. If a signal has ended the rank, the agent dies of it too, and
+/// this does not return. It is async-signal-safe.
 [[nodiscard]] int endAsRank(int status);
 
 } // namespace stopline::agent

@@ -1,3 +1,4 @@
+// Cleans up the code of a process whose gdb has died.
 #pragma once
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 
 namespace stopline::agent {
 
-/// Both functions are async-signal-safe.
+/// The agent's Session owns it. Both functions are async-signal-safe.
 class RankHolds {
   public:
     /// While `lifted` is set, the rank does not wait at a failure or a NaN.

@@ -11,7 +11,7 @@
 namespace stopline::agent {
 
 /// Traces a live rank until it gets its gdb. Like gdb, it stops all threads or none. Its only breakpoint is
-/// the library's stop function.
+/// the library's stop function. The agent's Session owns it, and passes it the results of waitpid.
 class RankTracer {
   public:
     using Reporter = std::function<void(TracerReport)>;
@@ -32,7 +32,7 @@ class RankTracer {
 
     /// 0 before seize() and after the release.
     [[nodiscard]] pid_t process() const { return m_process; }
-    /// Of the thread in the last report. Nothing while the rank runs.
+    /// Returns the registers of the thread in the last report, or nothing while the rank runs.
     [[nodiscard]] std::optional<processor::Registers> registers() const;
 
   private:
@@ -40,7 +40,7 @@ class RankTracer {
     enum class State : std::uint8_t { Running, Stopping, Stopped };
     struct Thread {
         bool stopped = false;
-        int signal = 0; ///< to deliver when it goes on
+        int signal = 0; ///< The signal to deliver when the thread goes on.
     };
 
     void onStop(pid_t thread, process::WaitStatus stop);
@@ -61,8 +61,8 @@ class RankTracer {
     State m_state = State::Running;
     Kind m_reason = Kind::Paused;
     pid_t m_reported = 0;
-    std::uint64_t m_breakpoint = 0; ///< 0: none
-    std::string m_original;         ///< the code under it
+    std::uint64_t m_breakpoint = 0; ///< The address is zero if there is no breakpoint.
+    std::string m_original;         ///< The code under the breakpoint.
     std::vector<std::string> m_libraries;
 };
 

@@ -7,12 +7,12 @@ namespace stopline::agent {
 
 /// Kills a gdb that owes an answer, so that a new one can take its process over. It does so only if that
 /// process has stood still between two checks. Otherwise gdb may be waiting for a function that the user has
-/// called, which could not return without it.
+/// called, which could not return without it. Session and PastSession each own one.
 class StuckGdb {
   public:
-    /// `isFirst`: gdb has just missed its deadline.
+    /// `isFirst` is true if gdb has just missed its deadline.
     void check(pid_t gdb, pid_t debuggee, bool isFirst);
-    /// For the user, after "ended with": how that gdb has ended.
+    /// Returns how that gdb has ended, as the words after "ended with".
     [[nodiscard]] std::string takeEndText(int waitStatus);
 
   private:

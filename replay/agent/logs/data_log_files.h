@@ -12,7 +12,8 @@
 
 namespace stopline::agent {
 
-/// A file error ends the log, see DataControl::limit.
+/// A LoggedRank or a RestoredCut owns it, and the control block must outlive it. A file error ends the log;
+/// see DataControl::limit.
 class DataLogFiles {
   public:
     explicit DataLogFiles(trace::DataControl& control) : m_control(control) {}
@@ -71,7 +72,7 @@ class DataLogFiles {
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.
     trace::LogPosition m_flushed;
     std::uint64_t m_listed = 0;
-    std::uint64_t m_leftBytes = 0; ///< on the disk after discardAll()
+    std::uint64_t m_leftBytes = 0; ///< The bytes that remained on the disk after discardAll().
 };
 
 } // namespace stopline::agent

@@ -1,4 +1,3 @@
-// A rank's share of the file system that holds the data logs of its host. The program may need that space.
 #pragma once
 
 #include "tracelib/files/disk_flag.h"
@@ -9,9 +8,11 @@
 
 namespace stopline::agent {
 
+/// A rank's share of the file system that holds the data logs of its host. The program may need that space.
+/// LogBudget owns it. The share and the shortage are those of the last measurement.
 class LogSpace {
   public:
-    /// `hostBytes` is the user's budget for the host; 0: the default.
+    /// `hostBytes` is the user's budget for the host, or zero for the default.
     LogSpace(std::string directory, std::uint64_t hostBytes, std::uint64_t localRanks);
 
     [[nodiscard]] const std::string& directory() const { return m_directory; }

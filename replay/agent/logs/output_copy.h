@@ -1,4 +1,3 @@
-// Keeps the live rank's output, with which replays compare their own.
 #pragma once
 
 #include "replay/agent/live/agent_spawn.h"
@@ -6,6 +5,7 @@
 
 namespace stopline::agent {
 
+/// Keeps the live rank's output, with which replays compare their own. RewindService owns it.
 class OutputCopy {
   public:
     explicit OutputCopy(trace::DataControl& control) : m_control(control) {}

@@ -1,4 +1,3 @@
-// The agent's end of a rank's latest contributions to small reductions.
 #pragma once
 
 #include "gdbmi/base/process/shared_block.h"
@@ -8,9 +7,10 @@
 
 namespace stopline::agent {
 
+/// The agent's end of a rank's latest contributions to small reductions. RecorderService owns it.
 class RecentContributions {
   public:
-    /// For RecentControl; 0 if memory is short.
+    /// Returns the descriptor for RecentControl, or 0 if memory is short.
     [[nodiscard]] int descriptor() const { return m_rings.valid() ? m_rings.descriptor() : 0; }
 
     /// The rank may be running.

@@ -1,4 +1,3 @@
-// The messages of a domino log that have been dropped, and that replays of their senders have made again.
 #pragma once
 
 #include "replay/agent/logs/data_log_files.h"
@@ -7,6 +6,8 @@
 
 namespace stopline::agent {
 
+/// The messages of a domino log that have been dropped, and that replays of their senders have made again.
+/// DominoService owns it.
 class RegeneratedContents {
   public:
     RegeneratedContents(trace::DataControl& control, DataLogFiles& files)

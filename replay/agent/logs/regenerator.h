@@ -1,4 +1,3 @@
-// A replay without gdb whose sends restore messages that domino logging has dropped.
 #pragma once
 
 #include "replay/agent/connection/agent_connection.h"
@@ -8,6 +7,8 @@
 
 namespace stopline::agent {
 
+/// A replay without gdb whose sends restore messages that domino logging has dropped. DominoService owns it,
+/// and it owns its process.
 class Regenerator {
   public:
     /// `process` has not started yet.

@@ -1,4 +1,3 @@
-// Starts a second build of the program with the arguments and the environment of the rank.
 #pragma once
 
 #include <csignal>
@@ -9,6 +8,8 @@
 
 namespace stopline::agent {
 
+/// Starts a second build of the program with the arguments and the environment of the rank. DebugBuild makes
+/// one for the start of its first process.
 class BuildLaunch {
   public:
     /// `rank` is a process of the job's program.

@@ -7,7 +7,7 @@
 
 namespace stopline::agent {
 
-/// Tells when the threads of a past process have got as far as they can.
+/// Tells when the threads of a past process have got as far as they can. PastSession owns it.
 class BusyWorkers {
   public:
     /// False for good once all threads sleep, or have worked for a few seconds since the first call. A thread

@@ -1,4 +1,3 @@
-// The checkpoints of one rank, and the stops that the debugger may want to return to.
 #pragma once
 
 #include "replay/agent/past/replay_process.h"
@@ -10,6 +9,8 @@
 
 namespace stopline::agent {
 
+/// The checkpoints of one rank, and the stops that the debugger may want to return to. LoggedRank owns the
+/// set of the job's program, and a DebugBuild has its own. The control block must outlive it.
 class CheckpointSet {
   public:
     explicit CheckpointSet(trace::DataControl& control) : m_control(control) {}

@@ -1,4 +1,3 @@
-// A second build of the program on the rank's data log, with checkpoints and a seeker of its own.
 #pragma once
 
 #include "gdbmi/base/process/shared_block.h"
@@ -12,6 +11,8 @@ namespace stopline::agent {
 
 class BuildLaunch;
 
+/// A second build of the program on the rank's data log, with checkpoints and a seeker of its own.
+/// DebugBuildSlot owns it.
 class DebugBuild {
   public:
     /// The job's program, whose blocks outlive this object.
@@ -65,11 +66,12 @@ class DebugBuild {
     SeekerProcess m_seeker;
     std::string m_layer; ///< its directory in the file store
 
-    FileDescriptor m_errors; ///< of the first process, as the next three
+    FileDescriptor m_errors; ///< This and the next three members describe the first process.
     pid_t m_first = 0;
     int m_firstStatus = 0;
     std::int64_t m_deadline = 0;
-    std::vector<std::pair<seek::QueryContext, seek::Query>> m_waiting; ///< for the first checkpoint
+    /// These queries wait for the first checkpoint.
+    std::vector<std::pair<seek::QueryContext, seek::Query>> m_waiting;
     std::string m_failure;
 };
 

@@ -1,4 +1,3 @@
-// Measures how much of its past a rank under the flight recorder really keeps.
 #pragma once
 
 #include "replay/protocol/kept_history.h"
@@ -9,6 +8,8 @@
 
 namespace stopline::agent {
 
+/// Measures how much of its past a rank under the flight recorder really keeps. BudgetKeeper owns it. Its
+/// times are in nanoseconds.
 class HistoryWatch {
   public:
     /// All sizes are the shares of one rank.
@@ -22,10 +23,10 @@ class HistoryWatch {
         bool logWraps = false;
         std::uint64_t rankBytes = 0;
         bool needsShadow = false;
-        std::uint64_t memoryShare = 0;  ///< by --checkpoint-memory
+        std::uint64_t memoryShare = 0;  ///< The share that --checkpoint-memory allows.
         std::uint64_t usableMemory = 0; ///< the part of it that the free memory allows
         std::uint64_t freeMemory = 0;
-        std::uint64_t memoryMargin = 0; ///< that stays free
+        std::uint64_t memoryMargin = 0; ///< This much memory must stay free.
     };
 
     HistoryWatch(TimeNs wantedNs, std::uint64_t localRanks)
@@ -51,8 +52,8 @@ class HistoryWatch {
     std::uint64_t m_localRanks;
     std::optional<trace::CheckpointInfo> m_oldest;
     std::map<TimeNs, TimeNs> m_seenAt; ///< by CheckpointInfo::time, which in a shadow counts only its work
-    Growth m_growth;                   ///< the latest
-    std::uint64_t m_toldRankBytes = 0; ///< that were too large
+    Growth m_growth;                   ///< The latest growth of the rank.
+    std::uint64_t m_toldRankBytes = 0; ///< The size at which the rank was last reported as too large.
     bool m_hasToldLoss = false;
     bool m_hasToldGap = false;
 };

@@ -1,4 +1,3 @@
-// Runs the replays of a ShadowPlan one after another, at a low priority.
 #pragma once
 
 #include "replay/agent/past/checkpoint_set.h"
@@ -8,6 +7,8 @@
 
 namespace stopline::agent {
 
+/// Runs the replays of a ShadowPlan one after another, at a low priority. RankReplays owns it. At most one of
+/// its replays runs at a time.
 class IdleShadow {
   public:
     IdleShadow(const trace::DataControl& control, CheckpointSet& checkpoints)

@@ -15,6 +15,7 @@
 namespace stopline::agent {
 
 /// It has a thread, because the job can fill its memory while the agent waits for a disk or a recorder.
+/// BudgetKeeper owns it.
 class MemoryGuard {
   public:
     MemoryGuard(trace::DataControl& control, std::uint64_t localRanks)
@@ -25,8 +26,8 @@ class MemoryGuard {
 
     /// The part of a host's memory that copies leave free for the job's growth.
     [[nodiscard]] static std::uint64_t margin(const process::HostMemory& host) { return host.total / 8; }
-    /// For the copies of all ranks of the host. Each counts in full, because copy on write may still need
-    /// that.
+    /// Returns the memory for the copies of all ranks of the host. Each copy counts in full, because copy on
+    /// write may still need that much.
     [[nodiscard]] static std::uint64_t allowance(const process::HostMemory& host);
 
     /// Call it after each change of the checkpoints. `replays` are the rank's other copies.

@@ -1,4 +1,3 @@
-// The gdb of a rank's past processes. It stays warm between them, but looks new to the debugger each time.
 #pragma once
 
 #include "gdbmi/debuginfo/elf_file.h"
@@ -9,6 +8,8 @@
 
 namespace stopline::agent {
 
+/// The gdb of a rank's past processes. It stays warm between them, but looks new to the debugger each time.
+/// ShownPast owns it. The destructor stops gdb.
 class PastGdb {
   public:
     PastGdb(std::string program, const sigset_t& signalMask)
@@ -26,7 +27,7 @@ class PastGdb {
     /// Forgets the old process and its breakpoints. The output that follows starts with a prompt.
     void reset();
     void stop();
-    /// True if that was this gdb.
+    /// Returns true if the ended process was this gdb.
     bool reaped(pid_t pid);
 
     void send(std::string_view bytes);

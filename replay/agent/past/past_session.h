@@ -1,4 +1,3 @@
-// Serves the past process that the user looks at, in the way Session serves the live rank.
 #pragma once
 
 #include "replay/agent/connection/agent_connection.h"
@@ -15,6 +14,8 @@
 
 namespace stopline::agent {
 
+/// Serves the past process that the user looks at, in the way Session serves the live rank. ShownPast owns
+/// it, and the gdb, which outlives it. The session owns its process.
 class PastSession {
   public:
     /// `number` addresses its frames.
@@ -56,7 +57,7 @@ class PastSession {
     LineSplitter m_output;
     bool m_isResumed = false;
     bool m_hasArrived = false;
-    bool m_attachAsked = false; ///< of the present gdb
+    bool m_attachAsked = false; ///< It refers to the present gdb.
     std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches
     StuckGdb m_stuckGdb;
 };

@@ -18,7 +18,8 @@ class RankReplays {
     [[nodiscard]] std::vector<pid_t> tools() const;
     /// The user looks at the past, or waits for a search.
     [[nodiscard]] bool areInUse() const { return past.session() != nullptr || seeker.busy(); }
-    /// The same, or a search has just left a checkpoint from which a past process is about to start.
+    /// Returns true if areInUse(), or if a search has just left a checkpoint from which a past process is
+    /// about to start.
     [[nodiscard]] bool needDestination() const;
     void releaseDestination() { m_destinationUntil = 0; }
 

@@ -1,4 +1,3 @@
-// One past process: its control block and its life.
 #pragma once
 
 #include "gdbmi/base/process/shared_block.h"
@@ -10,6 +9,8 @@
 
 namespace stopline::agent {
 
+/// One past process and its control block. The part of the agent that needs the replay owns it, such as a
+/// PastSession or an IdleShadow. The process exists from start() on.
 class ReplayProcess {
   public:
     /// `live` is the header of the live rank, and `end` the end of its log.
@@ -57,7 +58,7 @@ class ReplayProcess {
 
 /// The reason in a control block, which the program may have overwritten.
 [[nodiscard]] std::string reasonOf(const trace::ReplayControl& replay);
-/// In nanoseconds; 0 for a process that has gone.
+/// Returns nanoseconds, or 0 for a process that has gone.
 [[nodiscard]] std::int64_t processorTime(pid_t pid);
 
 } // namespace stopline::agent

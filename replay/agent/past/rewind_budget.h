@@ -10,7 +10,7 @@
 namespace stopline::agent {
 
 /// Every copy of the rank counts with all its private memory. It comes to occupy that much once its pages
-/// have been written, and Slurm's accounting counts it so from the start.
+/// have been written, and Slurm's accounting counts it so from the start. BudgetKeeper owns it.
 class RewindBudget {
   public:
     static constexpr std::uint64_t kGdbBytes = std::uint64_t{48} << 20;
@@ -24,7 +24,7 @@ class RewindBudget {
         bool onlyRuns = false;    ///< the rank logs calls, and no replay is about to start
     };
 
-    /// `hostBytes` is the user's budget for the host; 0: the default.
+    /// `hostBytes` is the user's budget for the host, or zero for the default.
     RewindBudget(std::uint64_t hostBytes, std::uint64_t localRanks);
 
     [[nodiscard]] bool measurementIsDue() const;
@@ -32,16 +32,17 @@ class RewindBudget {
 
     [[nodiscard]] std::uint64_t share() const { return m_share; }
     [[nodiscard]] const process::HostMemory& host() const { return m_host; }
-    /// Of the host, within the limits of the cgroup and of Slurm.
+    /// Returns the host's available memory, within the limits of the cgroup and of Slurm.
     [[nodiscard]] std::uint64_t available() const;
-    /// For checkpoints, shadows and idle snapshots. It shrinks below the share as the job grows.
+    /// Returns the memory for checkpoints, shadows and idle snapshots. It shrinks below the share as the job
+    /// grows.
     [[nodiscard]] std::uint64_t backgroundBytes() const;
     [[nodiscard]] std::uint64_t backgroundProcesses() const;
-    /// False: no process is started just to save time later.
+    /// If this is false, no process is started just to save time later.
     [[nodiscard]] bool hasAmpleProcesses() const { return backgroundProcesses() >= 16; }
     /// A companion shares the memory of its replay, but Slurm counts that twice.
     [[nodiscard]] bool allowsCompanions() const;
-    /// What the host can still give to the user's moves, whatever the budget is.
+    /// Returns the memory that the host can still give to the user's moves, whatever the budget is.
     [[nodiscard]] std::uint64_t roomBytes() const;
     /// Whether each rank of the host can copy so many bytes at once.
     [[nodiscard]] bool allowsCopying(std::uint64_t bytes) const {

@@ -1,5 +1,3 @@
-// Takes the periodic checkpoints of a rank that must not fork (Maruyama et al.). The shadow starts from the
-// last safe checkpoint, usually the one before MPI_Init, and follows the live rank's log.
 #pragma once
 
 #include "replay/agent/logs/data_log_files.h"
@@ -9,6 +7,9 @@
 
 namespace stopline::agent {
 
+/// Takes the periodic checkpoints of a rank that must not fork (Maruyama et al.). The shadow starts from the
+/// last safe checkpoint, usually the one before MPI_Init, and follows the live rank's log. RankReplays owns
+/// it, and ShadowService decides when it runs.
 class ShadowFollower {
   public:
     ShadowFollower(trace::DataControl& control, DataLogFiles& files) : m_control(control), m_files(files) {}
@@ -16,7 +17,7 @@ class ShadowFollower {
     [[nodiscard]] bool isWanted() const;
     /// `process` has not started yet.
     ReplayProcess& adopt(std::unique_ptr<ReplayProcess> process);
-    /// It can be started again later.
+    /// Ends the shadow, which can be started again later.
     void stop();
     /// Passes the new part of the log on. The live rank waits once it is `lead` bytes ahead.
     void update(std::uint64_t lead);

@@ -25,7 +25,7 @@ class ShownPast {
     void makeWayFor(int build, pid_t live);
     /// Returns false if gdb cannot start.
     [[nodiscard]] bool warmUpGdb(pid_t live);
-    /// The same, but a past process that has waited without a gdb then gets its first prompt.
+    /// Works like warmUpGdb(). A past process that has waited without a gdb then gets its first prompt.
     bool startGdb(pid_t live);
     /// Starts the process from a checkpoint, after makeWayFor(). `number` addresses its frames.
     void open(std::uint32_t number, std::unique_ptr<ReplayProcess> process,

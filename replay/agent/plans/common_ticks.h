@@ -13,6 +13,7 @@ namespace stopline::agent {
     return std::chrono::ceil<std::chrono::milliseconds>(period - now % period);
 }
 
+/// Tells its owner when such a period has begun.
 class CommonTicks {
   public:
     explicit CommonTicks(std::chrono::milliseconds period) : m_period(period) {}

@@ -8,7 +8,7 @@
 namespace stopline::agent {
 
 /// The preloaded library lists the files, so their names do not matter and the program's own files are never
-/// touched.
+/// touched. The agent's Session owns it.
 class MpiSegments {
   public:
     MpiSegments();

@@ -20,6 +20,7 @@ struct ShadowTask {
     friend bool operator==(const ShadowTask&, const ShadowTask&) = default;
 };
 
+/// Gives out the tasks of a shadow, one at a time. IdleShadow owns it, and makes a new one for each place.
 class ShadowPlan {
   public:
     /// A checkpoint this close to a place does not help with the next steps back.
@@ -35,7 +36,7 @@ class ShadowPlan {
         std::size_t freeSlots = 0; ///< for checkpoints that fill gaps
     };
 
-    /// `place` is the event from which the user may step back; 0: none.
+    /// `place` is the event from which the user may step back, or zero if there is none.
     explicit ShadowPlan(std::uint64_t place) : m_place(place > kNearEvents ? place : 0) {}
 
     /// First the gaps on the way to the place, then the place, then the other gaps. No task is given twice,

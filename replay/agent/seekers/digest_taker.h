@@ -8,6 +8,7 @@ namespace stopline::agent {
 
 /// Has a seeker hash the memory of a rank that waits in MPI_Finalize, and then lets the rank go on. The
 /// hashes of a recorded rank go to the recorder as an answer on Channel::Data. See digest_protocol.h.
+/// RewindService owns it.
 class DigestTaker {
   public:
     /// Call it before the rank starts.
@@ -21,7 +22,7 @@ class DigestTaker {
   private:
     trace::DataControl& m_control;
     SeekerProcess m_seeker;
-    std::string m_file; ///< of a rank that runs alone
+    std::string m_file; ///< Only a rank that runs alone has this file.
     std::string m_order;
 };
 

@@ -7,13 +7,14 @@
 namespace stopline::agent {
 
 /// Answers each peek by a short-lived stopline-seeker, so that no process keeps debug information for a rank.
+/// The agent's Session owns it.
 class PeekService {
   public:
     PeekService(Connection& window, const RankTracer& tracer) : m_window(window), m_tracer(tracer) {}
 
     /// `bytes` are a peek::Request. Every request gets an answer, which is empty after a failure.
     void ask(std::uint64_t number, std::string_view bytes);
-    /// True if that was one of its processes.
+    /// Returns true if the ended process was one of its seekers.
     bool reaped(pid_t pid);
 
   private:

@@ -1,4 +1,3 @@
-// The agent's end of stopline-seeker, which searches the rank's past. It starts at the first query.
 #pragma once
 
 #include "replay/protocol/agent_frames.h"
@@ -11,6 +10,8 @@
 
 namespace stopline::agent {
 
+/// The agent's end of stopline-seeker, which searches the rank's past. It starts at the first query. The
+/// service that asks the queries owns it. `published` must outlive it.
 class SeekerProcess {
   public:
     /// `published` gets its pid, for the checkpoints.
@@ -23,7 +24,7 @@ class SeekerProcess {
     void ask(const seek::QueryContext& context, std::string_view query);
     [[nodiscard]] bool busy() const { return !m_unanswered.empty(); }
     [[nodiscard]] pid_t pid() const { return m_pid; }
-    /// Bodies for Channel::Data. Every query gets an answer, also if the seeker dies.
+    /// Returns bodies for Channel::Data. Every query gets an answer, even if the seeker dies.
     [[nodiscard]] std::vector<std::string> receive();
     void reaped(pid_t pid);
     /// Kills it without waiting. The agent reaps it later.
@@ -40,7 +41,7 @@ class SeekerProcess {
     int m_startError = 0;
     int m_socket = -1;
     std::string m_queue;
-    std::size_t m_sent = 0; ///< of its bytes
+    std::size_t m_sent = 0; ///< So many bytes of m_queue have been sent.
     FrameReader m_reader;
     std::set<std::uint64_t> m_unanswered;
 };

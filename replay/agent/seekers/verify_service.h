@@ -8,7 +8,7 @@
 namespace stopline::agent {
 
 /// Runs a second seeker that verifies one interval at a time, so that no search or move waits for it. It also
-/// keeps the checkpoints at the end of the run, which serve only for that.
+/// keeps the checkpoints at the end of the run, which serve only for that. RankReplays owns it.
 class VerifyService {
   public:
     VerifyService(trace::DataControl& control, int controlDescriptor)
