@@ -14,7 +14,7 @@ using Address = std::uint64_t;
 struct Site {
     Address address = 0;
     std::map<Address, std::string> function; ///< its parts by their addresses
-    /// Shorter where the memory ends.
+    /// Reads memory. The result is shorter where the memory ends.
     std::function<std::string(Address address, std::uint64_t size)> read;
 };
 
@@ -44,7 +44,7 @@ struct Stub {
 /// Unsupported.
 [[nodiscard]] Stub writeStub(const Site& site, const expression::Term& condition, Address origin,
                              Address counter);
-/// For a probe. Throws Unsupported.
+/// Writes the stub of a probe's filter. Throws Unsupported.
 [[nodiscard]] seek::FilterStub writeFilterStub(const Site& site, const seek::FilterRequest& request);
 
 } // namespace stopline::condition

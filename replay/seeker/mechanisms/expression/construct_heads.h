@@ -14,7 +14,7 @@ namespace stopline::expression {
 /// The addresses of such code among `rows`, which are the lines of one file in unoptimised code.
 [[nodiscard]] std::set<std::uint64_t> rowsOfConstructHeads(const debuginfo::FortranSource& source,
                                                            const std::map<std::uint64_t, int>& rows);
-/// Those that choose the branch of a SELECT CASE, each with the line of that statement.
+/// Returns the rows that choose the branch of a SELECT CASE, each with the line of that statement.
 [[nodiscard]] std::map<std::uint64_t, int> rowsOfSelections(const debuginfo::FortranSource& source,
                                                             const std::map<std::uint64_t, int>& rows);
 

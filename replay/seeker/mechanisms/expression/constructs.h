@@ -18,11 +18,12 @@ struct Construct {
     std::set<std::string> counters = {};
     std::vector<int> partings = {}; ///< the lines at which further branches begin
 
-    /// From 0.
+    /// Branches count from 0.
     [[nodiscard]] int branchOf(int line) const;
 };
 
-/// Those that contain a line, which can be that of their head. The innermost one comes first.
+/// Returns the constructs that contain a line, which can be that of their head. The innermost one comes
+/// first.
 [[nodiscard]] std::vector<Construct> constructsAround(const std::vector<source::Statement>& statements,
                                                       int line);
 

@@ -9,7 +9,7 @@ namespace stopline::expression {
 /// iteration of the machine code may not be one of the source. The result overrules the counter's location,
 /// which can be stale or one step ahead.
 [[nodiscard]] std::map<std::string, Term> deriveCounters(Scope scope, const StatementOrder& order);
-/// Gives them to the scope of a breakpoint's condition.
+/// Adds the derived counters to the scope of a breakpoint's condition.
 [[nodiscard]] Scope withDerivedCounters(Scope scope);
 
 } // namespace stopline::expression

@@ -10,7 +10,8 @@
 
 namespace stopline::expression {
 
-/// The branches and loops of a function's machine code.
+/// The branches and loops of a function's machine code. The constructor does the whole analysis, and the
+/// graph does not change afterwards.
 class FlowGraph {
   public:
     struct Loop {
@@ -32,11 +33,11 @@ class FlowGraph {
               const JumpTables& tables);
 
     [[nodiscard]] bool hasReturn() const { return m_hasReturn; }
-    /// Each comes before those inside it.
+    /// Each loop comes before those inside it.
     [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
     /// The start of the instruction that has the address. The next functions take such starts.
     [[nodiscard]] std::uint64_t instructionAt(std::uint64_t address) const;
-    /// The innermost one, apart from `skipped`. Null if there is none.
+    /// Returns the innermost loop apart from `skipped`, or null if there is none.
     [[nodiscard]] const Loop* loopAround(std::uint64_t instruction, const Loop* skipped = nullptr) const;
     /// The number of loops around it.
     [[nodiscard]] int depthOf(std::uint64_t instruction) const {
@@ -81,9 +82,10 @@ class FlowGraph {
         std::uint64_t address = 0;
         std::vector<std::size_t> successors = {};
         std::vector<std::size_t> predecessors = {};
-        std::size_t order = SIZE_MAX; ///< in reverse postorder; SIZE_MAX: unreachable
+        /// The position in reverse postorder, or SIZE_MAX if the node is unreachable.
+        std::size_t order = SIZE_MAX;
         std::size_t dominator = SIZE_MAX;
-        int depth = 0; ///< of loops
+        int depth = 0; ///< The number of loops around the node.
     };
 
     void decode(const std::map<std::uint64_t, std::string>& code, const std::set<std::uint64_t>& starts,

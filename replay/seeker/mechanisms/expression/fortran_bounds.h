@@ -8,10 +8,10 @@ namespace stopline::expression {
 
 using Tokens = std::span<const source::Token>;
 
-/// At each separator outside of parentheses.
+/// Splits at each separator outside of parentheses.
 [[nodiscard]] std::vector<Tokens> splitTokens(Tokens tokens, std::string_view separator);
 [[nodiscard]] std::string textOfTokens(Tokens tokens);
-/// By an assignment, as a loop's counter, by an allocation or by a READ. Calls do not count.
+/// A definition is an assignment, a use as a loop's counter, an allocation or a READ. Calls do not count.
 [[nodiscard]] bool mayDefine(const source::Statement& statement, const std::string& name);
 
 /// For an explicit-shape array of the scope's procedure. Nothing if the procedure can change a variable in

@@ -1,4 +1,3 @@
-// What DWARF and the machine code tell about one call, which may be inlined, and about its variables.
 #pragma once
 
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
@@ -30,13 +29,15 @@ struct FrameVariable {
     /// The instructions at which it has a location, and from which it can live until the stop.
     std::set<std::uint64_t> visible = {};
     bool visibleAtStop = false;
-    StatementStart declaration = {}; ///< line 0: no row marks it
+    StatementStart declaration = {}; ///< Its line is zero if no row marks the declaration.
 
     [[nodiscard]] bool isVisibleIn(const FlowGraph::Loop& loop) const;
     /// Null where it has no location.
     [[nodiscard]] const LocationRange* rangeAt(LocationRange::Point point) const;
 };
 
+/// What DWARF and the machine code tell about one call, which may be inlined, and about its variables.
+/// Analyses the function of one stopped frame. The search for last values owns it.
 class FrameCode {
   public:
     using CodeReader = std::function<std::string(std::uint64_t address, std::uint64_t size)>;
@@ -56,9 +57,9 @@ class FrameCode {
     [[nodiscard]] bool marksStatements() const { return m_marksStatements; }
     /// As FrameVariable::declaration. Each call begins there.
     [[nodiscard]] StatementStart declaration() const { return declarationOf(m_blocks.front()); }
-    /// Of an instruction; 0 if it is in another file than the frame's function.
+    /// Returns the line of an instruction, or 0 if that is in another file than the frame's function.
     [[nodiscard]] int lineAt(std::uint64_t address) const;
-    /// That of the statement with the next lower address.
+    /// Returns the line of the statement with the next lower address.
     [[nodiscard]] int lineBefore(std::uint64_t address) const;
 
     /// `line` is that of its declaration. It has no ranges if the compiler has removed it.

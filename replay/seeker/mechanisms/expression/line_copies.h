@@ -14,7 +14,7 @@ namespace stopline::expression {
 /// GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
 [[nodiscard]] bool marksStatements(Dwarf_Die unit);
 
-/// For one line in one copy of its function.
+/// Finds the copies of one line in one copy of its function. A FunctionCopy usually owns it.
 class LineCopies {
   public:
     struct Copy {
@@ -26,7 +26,7 @@ class LineCopies {
     /// `order` must outlive it.
     LineCopies(const StatementOrder& order, const Scope& scope);
 
-    /// Ascending. Empty if the line has a loop of its own, or no code.
+    /// The copies ascend. There are none if the line has a loop of its own, or no code.
     [[nodiscard]] const std::vector<Copy>& copies() const { return m_copies; }
     /// Why the stops may differ from the executions in the source: "is vectorised". Usually empty.
     [[nodiscard]] const std::string& doubt() const { return m_doubt; }

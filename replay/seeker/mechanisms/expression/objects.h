@@ -17,16 +17,16 @@ struct Object {
     [[nodiscard]] bool isPointer() const;
     /// The target of a pointer or reference.
     [[nodiscard]] Object target() const;
-    /// Also of a base class. Nothing if there is no such member.
+    /// Also finds a member of a base class. Returns nothing if there is no such member.
     [[nodiscard]] std::optional<Object> member(std::string_view name) const;
-    /// Of a pointer, a C array, a std::vector or a std::array.
+    /// The object must be a pointer, a C array, a std::vector or a std::array.
     [[nodiscard]] Object element(const Term& index, const CodePoint& point) const;
     [[nodiscard]] FortranArray fortranArray(const CodePoint& point) const;
-    /// Of a std::vector.
+    /// The object must be a std::vector.
     [[nodiscard]] Term size() const;
     /// The number of subscripts that it takes; 0 for a pointer.
     [[nodiscard]] std::size_t dimensions() const;
-    /// Of a C array, a std::vector or a std::array.
+    /// The object must be a C array, a std::vector or a std::array.
     [[nodiscard]] Term length(const CodePoint& point) const;
 };
 
@@ -36,17 +36,17 @@ struct Dimension {
     Term stride = {}; ///< in bytes
 
     [[nodiscard]] Term extent() const;
-    /// From the first element, in bytes. It fails outside the bounds.
+    /// Returns the distance from the first element, in bytes. The term fails outside the bounds.
     [[nodiscard]] Term offsetOf(const Term& subscript) const;
 };
 
 struct FortranArray {
-    Object first; ///< element
+    Object first; ///< The first element.
     std::vector<Dimension> dimensions;
     Term exists = Term::word(1); ///< it is allocated or associated
 };
 
-/// A word. It fails for a real number.
+/// Converts a number to a word. The term fails for a real number.
 [[nodiscard]] Term asSubscript(const Term& number);
 
 } // namespace stopline::expression

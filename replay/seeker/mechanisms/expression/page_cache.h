@@ -6,7 +6,8 @@
 
 namespace stopline::expression {
 
-/// Serves many small reads of a stopped thread's memory.
+/// Serves many small reads of a stopped thread's memory. The view must outlive it, and the thread must not
+/// run meanwhile, because the pages are not read again.
 class PageCache {
   public:
     explicit PageCache(const ThreadView& thread) : m_thread(thread) {}

@@ -4,7 +4,8 @@
 
 namespace stopline::expression {
 
-/// Scope::at() for many addresses. It remembers the searches that are slow in a unit of C++.
+/// Does the work of Scope::at() for many addresses, and remembers the searches that are slow in a unit of
+/// C++. Each unit of a LineTable owns one.
 class ScopeFinder {
   public:
     struct InlinedCall {
@@ -21,7 +22,7 @@ class ScopeFinder {
   private:
     /// The entries whose code has an address of the linker, innermost first. Empty outside of functions.
     [[nodiscard]] names::Entries entriesAround(Dwarf_Die unit, std::uint64_t address);
-    /// At any depth; each comes before those inside it.
+    /// Returns the calls at any depth. Each comes before those inside it.
     [[nodiscard]] const std::vector<InlinedCall>& callsIn(Dwarf_Die function);
 
     std::vector<names::Entries> m_functions; ///< each with the entries around it, from its unit inwards

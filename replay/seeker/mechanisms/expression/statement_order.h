@@ -10,7 +10,7 @@
 
 namespace stopline::expression {
 
-/// For one line in one copy of its function.
+/// Describes one line in one copy of its function. A FunctionCopy usually owns it.
 class StatementOrder {
   public:
     /// The lines of the inlined calls around an instruction, and then its own.
@@ -18,7 +18,7 @@ class StatementOrder {
     struct Row {
         std::string_view file;
         int line = 0;
-        bool begins = false; ///< a statement
+        bool begins = false; ///< The row begins a statement.
     };
     struct Step {
         Row row = {};
@@ -59,11 +59,11 @@ class StatementOrder {
     using Addresses = std::set<std::uint64_t>;
     /// The instructions around a stop, up to the nearest calls.
     struct Surroundings {
-        Addresses ahead;            ///< in this iteration
-        Addresses behind;           ///< likewise
+        Addresses ahead;            ///< These come later in this iteration.
+        Addresses behind;           ///< These come earlier in this iteration.
         Addresses earlier;          ///< as `behind`, with the previous iteration
-        Addresses loop;             ///< all of the innermost one
-        bool isInStatement = false; ///< none begins at the stop
+        Addresses loop;             ///< All instructions of the innermost loop.
+        bool isInStatement = false; ///< No statement begins at the stop.
     };
 
     struct Listing;

@@ -5,7 +5,7 @@
 
 namespace stopline::expression {
 
-/// At one moment.
+/// The place of an object at one moment.
 struct Storage {
     std::optional<std::uint64_t> address;
     std::vector<std::optional<char>> bytes =

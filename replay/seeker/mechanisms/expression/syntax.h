@@ -18,7 +18,7 @@ struct Syntax {
         Integer,
         Real,
         Name,  ///< with its scopes, as in a::b
-        Unary, ///< `text` is the operator in its C spelling, as for the next one
+        Unary, ///< For Unary and Binary, `text` is the operator in its C spelling.
         Binary,
         Member,  ///< `text` of the only operand, which may be a pointer
         Index,   ///< a[i]

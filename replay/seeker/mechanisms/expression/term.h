@@ -11,8 +11,9 @@
 
 namespace stopline::expression {
 
-/// A term has the value of its expression, or else it fails. It is *missing* if that cannot be
-/// guaranteed, and so is every term that is made from it. Making a term never throws.
+/// A term has the value of its expression, or else it fails. It is *missing* if that cannot be guaranteed,
+/// and so is every term that is made from it. Making a term never throws. Terms are immutable values whose
+/// copies share their nodes.
 class Term {
   public:
     enum class Kind : std::uint8_t {
@@ -66,13 +67,13 @@ class Term {
 
     /// Interprets it. This does not use libdw, so it may run on any thread. Throws NoValue.
     [[nodiscard]] Number operator()(const ThreadView& thread) const;
-    /// The same term, or a missing one if there is no machine code for it.
+    /// Returns this term, or a missing one if there is no machine code for it.
     [[nodiscard]] Term forMachineCode() const;
 
     [[nodiscard]] Term load(NumberType type) const;
     [[nodiscard]] Term bitsAs(NumberType type) const;
     [[nodiscard]] Term convertedTo(NumberType type) const;
-    /// 0 or 1.
+    /// The result has the value 0 or 1.
     [[nodiscard]] Term truth() const;
     [[nodiscard]] Term negated() const;
     [[nodiscard]] Term absolute() const;

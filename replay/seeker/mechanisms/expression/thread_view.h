@@ -17,7 +17,7 @@ struct NoValue : std::runtime_error {
 struct ThreadView {
     std::vector<std::uint64_t> registers; ///< the general ones in DWARF's order, and the pc
     std::function<std::string(unsigned number)> vectorRegister;
-    /// Shorter where the memory ends.
+    /// Reads memory. The result is shorter where the memory ends.
     std::function<std::string(std::uint64_t address, std::uint64_t size)> read;
     const ThreadView* entry = nullptr; ///< the registers when its function was entered, if they are known
     std::vector<std::int64_t> counters = {}; ///< of the array section that is being read

@@ -17,9 +17,9 @@ using names::textOf;
 
 /// The entry's type without typedefs and qualifiers.
 [[nodiscard]] Dwarf_Die typeOf(Dwarf_Die die);
-/// Of a number, an enumeration or a pointer.
+/// The type must be that of a number, an enumeration or a pointer.
 [[nodiscard]] NumberType numberTypeOf(Dwarf_Die type);
-/// Of a type with a constant size.
+/// The type must have a constant size.
 [[nodiscard]] std::uint64_t sizeOfType(Dwarf_Die type);
 
 } // namespace stopline::expression

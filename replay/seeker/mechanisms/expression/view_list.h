@@ -7,11 +7,12 @@
 namespace stopline::expression {
 
 /// GCC's companion to a location list. For each of its entries it has two numbers: the views at which the
-/// entry begins and ends. libdw does not read them.
+/// entry begins and ends. libdw does not read them. It points into the debug information, which must outlive
+/// it.
 class ViewList {
   public:
     [[nodiscard]] static std::optional<ViewList> of(Dwarf_Die variable);
-    /// 0 beyond the end of the section.
+    /// Returns 0 beyond the end of the section.
     std::uint64_t next();
 
   private:

@@ -11,9 +11,9 @@ inline constexpr std::uint32_t kDivisionByZero = 4;
 inline constexpr std::uint32_t kOverflow = 8;
 inline constexpr std::uint32_t kFloatExceptions = kInvalid | kDivisionByZero | kOverflow;
 
-/// Of the bytes of a float or a double; 0 for any other size.
+/// Decodes the bytes of a float or a double. Returns 0 for any other size.
 [[nodiscard]] double realOf(std::string_view bytes);
-/// Of the bytes of a signed integer.
+/// Decodes the bytes of a signed integer.
 [[nodiscard]] double integerOf(std::string_view bytes);
 
 /// The bytes that the flow stores, when rounding to nearest. Empty unless it is floating-point arithmetic.
@@ -22,7 +22,7 @@ inline constexpr std::uint32_t kFloatExceptions = kInvalid | kDivisionByZero | k
 [[nodiscard]] std::size_t chosenSource(const Flow& flow);
 /// The exception by which the flow makes a new NaN or infinity; 0 if it makes none, or only passes one on.
 [[nodiscard]] std::uint32_t exceptionOf(const Flow& flow);
-/// "0 / 0", "sqrt(-6)"
+/// Returns a text such as "0 / 0" or "sqrt(-6)".
 [[nodiscard]] std::string formulaOf(const Flow& flow);
 /// The two numbers of a scalar comparison; empty for any other flow.
 [[nodiscard]] std::vector<double> comparedBy(const Flow& flow);

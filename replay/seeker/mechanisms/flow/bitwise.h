@@ -5,7 +5,7 @@
 
 namespace stopline::flow {
 
-/// The same flow for some bytes of its destination. It must be bytewise or `byLanes`.
+/// Restricts a flow to some bytes of its destination. The flow must be bytewise or `byLanes`.
 [[nodiscard]] Flow narrowed(Flow flow, const Part& bytes);
 /// The other sources decide the result alone, as a mask of zeros does in an `and`.
 [[nodiscard]] bool isMaskedOut(const Flow& flow, std::size_t source);

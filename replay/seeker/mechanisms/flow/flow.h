@@ -9,7 +9,7 @@ namespace stopline::flow {
 struct Part {
     Location at = 0;
     std::uint64_t size = 0;
-    // The registers that form the address; 0: none.
+    // The registers that form the address. Zero means none.
     Location base = 0;
     Location index = 0;
     std::string value = {};       ///< before the instruction; empty for a destination and for a long block
@@ -47,11 +47,11 @@ struct Flow {
     bool real = false; ///< the sources are floating-point numbers
     bool negatesProduct = false;
     bool negatesAddend = false;
-    Part condition = {};       ///< of a copy: it has chosen the source
-    std::int64_t constant = 0; ///< of integer arithmetic with one source: its second operand
-    Part position = {};        ///< of a permutation: it holds the number of the source's lane
-    std::uint8_t truthTable =
-        0; ///< of bitwise vectors; the first source is the highest bit of a row's number
+    Part condition = {};       ///< In a copy, this part has chosen the source.
+    std::int64_t constant = 0; ///< The second operand of integer arithmetic with one source.
+    Part position = {};        ///< In a permutation, this part holds the number of the source's lane.
+    /// The function of a bitwise vector operation. The first source is the highest bit of a row's number.
+    std::uint8_t truthTable = 0;
     bool byLanes =
         false; ///< each number, of any size, depends only on the sources' numbers at the same offset
 };
@@ -59,9 +59,9 @@ struct Flow {
 /// All flows happen at once. Unless all are copies, their number and order do not depend on the machine's
 /// state.
 [[nodiscard]] std::vector<Flow> flowsOf(const Instruction& instruction, const Machine& machine);
-/// The same for a BlankMachine.
+/// Returns the flows on a BlankMachine.
 [[nodiscard]] std::vector<Flow> flowsOf(const Instruction& instruction);
-/// Of an argument in memory, without an index that is a vector.
+/// The argument must be in memory, and its index must not be a vector.
 [[nodiscard]] Location addressOf(const Argument& argument, const Machine& machine);
 /// The memory of each of Instruction::lanes; an empty part for one that is not selected.
 [[nodiscard]] std::vector<Part> laneAccesses(const Instruction& instruction, const Machine& machine);

@@ -13,7 +13,8 @@ namespace stopline::flow {
 struct Argument {
     enum class Kind : std::uint8_t { Register, Memory, Immediate };
     Kind kind = Kind::Register;
-    Location base = 0; ///< the register itself, or the base of an address; 0: none that is modelled
+    /// The register itself, or the base of an address. It is zero if there is none that is modelled.
+    Location base = 0;
     std::uint64_t size = 0;
     std::uint64_t constant = 0; ///< the immediate, or the displacement, which includes the pc
     Location index = 0;
@@ -57,7 +58,7 @@ struct Instruction {
     std::uint64_t vectorBytes = 0; ///< of its widest vector
     std::optional<Lanes> lanes;    ///< of access()
 
-    /// Of a direct jump or call; otherwise 0.
+    /// Returns the target of a direct jump or call, and otherwise 0.
     [[nodiscard]] std::uint64_t target() const;
     /// The first argument in memory. Null unless it is read or written.
     [[nodiscard]] const Argument* access() const;
@@ -65,6 +66,7 @@ struct Instruction {
 
 struct Encoding;
 
+/// Decodes machine code. It has no state.
 class Decoder {
   public:
     /// The first instruction of `code`. Nothing if it is invalid.

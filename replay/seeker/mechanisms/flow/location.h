@@ -37,7 +37,7 @@ class Machine {
     /// Always `size` bytes. Those that cannot be read are zero.
     [[nodiscard]] virtual std::string read(Location at, std::uint64_t size) const = 0;
 
-    /// Little-endian, of up to 8 bytes.
+    /// Reads a little-endian number of up to 8 bytes.
     [[nodiscard]] std::uint64_t number(Location at, std::uint64_t size = 8) const {
         std::uint64_t value = 0;
         read(at, size).copy(reinterpret_cast<char*>(&value), sizeof value);
@@ -45,7 +45,7 @@ class Machine {
     }
 };
 
-/// Everything is zero.
+/// A machine whose registers and memory are all zero.
 class BlankMachine : public Machine {
   public:
     [[nodiscard]] std::string read(Location /*at*/, std::uint64_t size) const override {

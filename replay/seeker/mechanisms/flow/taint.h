@@ -13,9 +13,9 @@ class Taint {
 
     void mark(const Part& part, Labels labels);
     [[nodiscard]] Labels in(const Part& part) const;
-    /// Also removes them.
+    /// Works like in(), and also removes the labels.
     Labels take(const Part& part);
-    /// Of all that the instruction names.
+    /// Returns the labels of all that the instruction names.
     [[nodiscard]] Labels around(const Instruction& instruction, const Machine& machine) const;
     [[nodiscard]] Labels all() const { return in({0, UINT64_MAX}); }
 

@@ -1,5 +1,7 @@
 #include "replay/seeker/mechanisms/lines/function_copy.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 #include <algorithm>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
@@ -45,6 +47,7 @@ bool beginsStatement(const LineTable::Code& code) {
 }
 
 const FunctionCopy::Start& lowestOf(const std::vector<FunctionCopy::Start>& starts) {
+    STOPLINE_ASSERT(!starts.empty(), "a copy of a line has a start");
     return *std::ranges::min_element(starts, {}, [](const FunctionCopy::Start& one) {
         return std::pair(!beginsStatement(one.code), one.scope.point.address);
     });

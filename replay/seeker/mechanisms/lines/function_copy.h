@@ -9,7 +9,8 @@ namespace stopline::seek {
 /// The moments at which the head of a loop is visited.
 enum class HeadVisits : std::uint8_t { Tests, Entries };
 
-/// A line in one copy of its function, which may be inlined.
+/// A line in one copy of its function, which may be inlined. LineResolver creates it, usually for a
+/// ResolvedLine. It cannot be copied, because its members refer to each other.
 class FunctionCopy {
   public:
     struct Start {

@@ -1,4 +1,3 @@
-// From a source line to the addresses at which its executions begin. Breakpoints and all questions ask here.
 #pragma once
 
 #include "replay/seeker/mechanisms/lines/function_copy.h"
@@ -13,10 +12,12 @@ struct ResolvedLine {
     LineTable::Rows rows;
     std::list<FunctionCopy> copies; ///< empty if there is no such line
 
-    /// Of all stops.
+    /// Returns the addresses of all stops.
     [[nodiscard]] std::set<Address> addresses() const;
 };
 
+/// From a source line to the addresses at which its executions begin. Breakpoints and all questions ask here.
+/// It owns the LineTable. Its results point into that table, so they must not outlive it.
 class LineResolver {
   public:
     LineResolver(ProgramImage& image, const LineTable::Part& part, const std::function<void()>& tick)
@@ -26,7 +27,7 @@ class LineResolver {
     /// Finds a line, or else the next one with code. `file` is the end of a path. Throws std::runtime_error
     /// if the debug information cannot be read.
     [[nodiscard]] ResolvedLine resolve(const std::string& file, int line, HeadVisits heads) const;
-    /// For rows of one line.
+    /// The rows must belong to one line.
     [[nodiscard]] std::list<FunctionCopy> copiesOf(LineTable::Rows rows, HeadVisits heads) const;
 
   private:

@@ -9,7 +9,7 @@
 
 namespace stopline::seek {
 
-/// It holds until the image maps a process again.
+/// A LineResolver owns it. It is valid until the image maps a process again.
 class LineTable {
   public:
     struct Unit {
@@ -55,13 +55,13 @@ class LineTable {
     [[nodiscard]] MisplacedRows& misplaced() const { return m_misplaced; }
     [[nodiscard]] const std::deque<Unit>& units() const { return m_units; }
     [[nodiscard]] bool hasFile(const std::string& path) const { return m_files.contains(path); }
-    /// Those whose paths end with the name; all for an empty one.
+    /// Returns the files whose paths end with the name, or all files for an empty name.
     [[nodiscard]] std::vector<std::string> filesNamed(const std::string& name) const;
 
     /// The rows of the first line with code in a range. A row that begins no statement is code too: GNU
     /// Fortran can begin a statement before its loop, and GCC marks few statements of a template.
     [[nodiscard]] Rows firstCode(const std::string& path, int first, int last = INT_MAX) const;
-    /// The same for each line with code.
+    /// Works like firstCode(), for each line with code.
     [[nodiscard]] std::vector<Rows> allCode(const std::string& path, int first, int last) const;
 
   private:

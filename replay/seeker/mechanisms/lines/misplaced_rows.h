@@ -8,7 +8,8 @@ namespace stopline::seek {
 
 /// The rows of unoptimised code that are no execution of their line. In gfortran's code these are
 /// rowsOfConstructHeads(), and the `nop` through which a DO loop is left, which can have the last line of the
-/// loop's body. In a parallel region, the code that GCC generates continues the row before it.
+/// loop's body. In a parallel region, the code that GCC generates continues the row before it. It caches its
+/// results for each function, and the image must outlive it.
 class MisplacedRows {
   public:
     explicit MisplacedRows(ProgramImage& image) : m_image(image) {}
@@ -34,9 +35,9 @@ class MisplacedRows {
     std::map<const Function*, std::set<Address>> m_generated; ///< where such code begins
 };
 
-/// From the file, which has no breakpoints or patches.
+/// Reads code from the file, which has no breakpoints or patches.
 [[nodiscard]] std::string codeInFileAt(ProgramImage& image, Address address, std::uint64_t size);
-/// Likewise, up to the first one that cannot be decoded.
+/// Decodes code from the file, up to the first instruction that cannot be decoded.
 [[nodiscard]] std::vector<flow::Instruction> instructionsInFile(ProgramImage& image, Address begin,
                                                                 Address end);
 

@@ -15,20 +15,20 @@ using debuginfo::tagOf;
 
 using Entries = std::vector<Dwarf_Die>;
 
-/// Empty without the attribute.
+/// Returns an empty text if the entry lacks the attribute.
 [[nodiscard]] std::string_view textOf(Dwarf_Die die, unsigned attribute);
-/// Of its declaration; 0 if it is unknown.
+/// Returns the line of the entry's declaration, or 0 if it is unknown.
 [[nodiscard]] int lineOf(Dwarf_Die die);
 /// The whole path of the file with its declaration.
 [[nodiscard]] std::string fileOf(Dwarf_Die die);
 [[nodiscard]] Dwarf_Die unitOf(Dwarf_Die die);
 /// The entry that a concrete instance, and then a definition, stands for.
 [[nodiscard]] Dwarf_Die declarationOf(Dwarf_Die die);
-/// The same for all instances of a declaration.
+/// The result is equal for all instances of a declaration.
 [[nodiscard]] std::uint64_t identityOf(Dwarf_Die die);
 /// The scopes around its declaration, innermost first and without the unit.
 [[nodiscard]] Entries scopesAround(Dwarf_Die die);
-/// With its module, namespaces and classes, as gdb spells them.
+/// The name includes the module, namespaces and classes, as gdb spells them.
 [[nodiscard]] std::string qualifiedNameOf(Dwarf_Die die);
 /// The name of its ELF symbol.
 [[nodiscard]] std::string_view symbolOf(Dwarf_Die die);

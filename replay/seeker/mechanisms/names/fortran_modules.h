@@ -9,7 +9,8 @@
 
 namespace stopline::names {
 
-/// The modules that a process defines. Other files than the viewpoint's are opened only on demand.
+/// The modules that a process defines. Other files than the viewpoint's are opened only on demand. The
+/// resolver of Fortran names owns it.
 class FortranModules {
   public:
     explicit FortranModules(const Viewpoint& from);

@@ -7,7 +7,7 @@ namespace stopline::names {
 
 [[nodiscard]] Meaning resolveInC(const Viewpoint& from, std::string_view name);
 [[nodiscard]] Meaning resolveInFortran(const Viewpoint& from, std::string_view name);
-/// For the declarations outside of functions that one step of a search has found.
+/// Returns the meaning of the declarations outside of functions that one step of a search has found.
 [[nodiscard]] Meaning meaningOfGlobals(const Entries& found);
 
 } // namespace stopline::names

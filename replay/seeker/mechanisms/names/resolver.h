@@ -11,7 +11,7 @@ struct Viewpoint {
     Dwarf_Die unit = {};
     /// The line's function, which may be inlined, and the blocks in it; innermost first.
     Entries blocks = {};
-    Entries outer = {}; ///< the scopes around that function in the source, likewise
+    Entries outer = {}; ///< The scopes around that function in the source, innermost first.
     int line = 0;       ///< in the function's file; 0 if it is unknown
     bool fortran = false;
     bool optimised = false;
@@ -35,8 +35,8 @@ struct Meaning {
     Dwarf_Die entry = {};
     std::vector<std::string> spellings = {}; ///< qualified: one for a global, or all that are ambiguous
     bool inScope = true;                     ///< otherwise it is only the program's one variable of that name
-    std::uint64_t address = 0;               ///< of the linker, for a static variable whose `entry` lacks it
-    std::string guardedType = {};            ///< the type that a SELECT TYPE around the line has found
+    std::uint64_t address = 0;    ///< The linker's address of a static variable whose `entry` lacks it.
+    std::string guardedType = {}; ///< the type that a SELECT TYPE around the line has found
 };
 
 /// `name` may have scopes, as in a::b. A Fortran name is in lower case.

@@ -8,17 +8,17 @@
 
 namespace stopline::seek {
 
-/// Breakpoint instructions at any number of addresses. All threads hit them.
+/// Breakpoint instructions at any number of addresses. All threads hit them. The Tracee owns them.
 class CodePatches {
   public:
     explicit CodePatches(const process::ProcessMemory& memory) : m_memory(memory) {}
 
-    /// Once. The addresses ascend; those that are not mapped are left out.
+    /// Call it once. The addresses must ascend. Those that are not mapped are left out.
     void insert(std::span<const Address> addresses);
     void removeAll();
     /// Does nothing for an address that was not inserted.
     void setActive(Address address, bool active);
-    /// The memory as it is without them.
+    /// Returns the memory as it is without the breakpoints.
     [[nodiscard]] std::string read(Address address, std::uint64_t size) const;
     [[nodiscard]] bool has(Address address) const { return indexOf(address) < m_patches.size(); }
     [[nodiscard]] bool isActive(Address address) const {
@@ -41,7 +41,8 @@ class CodePatches {
 /// Covers memory with the aligned pieces that debug registers can watch.
 [[nodiscard]] std::vector<Trigger> writeTriggers(Address address, std::uint64_t size);
 
-/// Counts a trigger in the kernel, several times as fast as stops do. Sends SIGSTOP at the limit.
+/// Counts a trigger in the kernel, several times as fast as stops do. Sends SIGSTOP at the limit. The Tracee
+/// owns it for one resumption.
 class KernelCounter {
   public:
     KernelCounter(int thread, const Trigger& trigger, std::uint64_t limit);

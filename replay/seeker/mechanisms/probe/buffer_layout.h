@@ -12,7 +12,7 @@ struct BufferLayout {
     Address start = 0;
     std::uint64_t bytes = 0;           ///< packed
     std::int64_t extent = 0;           ///< of one element
-    std::vector<trace::Run> runs = {}; ///< empty: contiguous
+    std::vector<trace::Run> runs = {}; ///< It is empty if the buffer is contiguous.
 
     /// The offset may exceed `bytes`; the elements then go on.
     [[nodiscard]] Address addressOf(std::uint64_t offset) const;

@@ -5,7 +5,8 @@
 
 namespace stopline::seek {
 
-/// The parts of a rank's history that one query has replayed. The unit is a segment.
+/// The parts of a rank's history that one query has replayed. The unit is a segment. The Inquiry owns it, for
+/// the progress report.
 class Coverage {
   public:
     Coverage() = default;
@@ -23,7 +24,7 @@ class Coverage {
         m_parts.emplace(begin, end);
     }
 
-    /// Below 100, because the query has not ended.
+    /// The result stays below 100, because the query has not ended.
     [[nodiscard]] int percent() const {
         double covered = 0;
         for (const auto& [begin, end] : m_parts) {

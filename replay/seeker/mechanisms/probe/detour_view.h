@@ -1,4 +1,3 @@
-// Shows a process as if the library had not given detours to its atomic instructions.
 #pragma once
 
 #include "gdbmi/base/process/process_memory.h"
@@ -10,9 +9,11 @@
 
 namespace stopline::seek {
 
+/// Shows a process as if the library had not given detours to its atomic instructions. It keeps nothing but
+/// its reader, whose memory must outlive it.
 class DetourView {
   public:
-    /// Shorter where the memory ends.
+    /// The result is shorter where the memory ends.
     using Reader = std::function<std::string(Address address, std::uint64_t size)>;
 
     struct Patch {
@@ -35,14 +36,14 @@ class DetourView {
     explicit DetourView(const process::ProcessMemory& memory)
         : m_read([&memory](Address address, std::uint64_t size) { return memory.read(address, size); }) {}
 
-    /// Those that begin in this range.
+    /// Returns the patches that begin in this range.
     [[nodiscard]] std::vector<Patch> patchesIn(Address address, std::uint64_t size) const;
     /// The memory without the patches that begin in it.
     [[nodiscard]] std::string code(Address address, std::uint64_t size) const;
     [[nodiscard]] std::optional<Place> placeAt(Address pc) const;
     /// The program's address for an instruction that may be in a body.
     [[nodiscard]] Address siteOf(Address pc) const;
-    /// With the program's address and stack pointer.
+    /// Returns the registers with the program's address and stack pointer.
     [[nodiscard]] processor::Registers inProgram(processor::Registers registers) const;
 
   private:
@@ -52,7 +53,8 @@ class DetourView {
 };
 
 /// Takes the stopped threads of a probe out of bodies. Such a thread keeps the lock of the atomic
-/// instructions until it goes on, so the next one cannot overwrite the value that it has stored.
+/// instructions until it goes on, so the next one cannot overwrite the value that it has stored. The Tracee
+/// owns it.
 class DetourExits {
   public:
     explicit DetourExits(const process::ProcessMemory& memory) : m_memory(memory) {}

@@ -11,11 +11,13 @@ struct FilterSlot {
     static constexpr std::uint64_t kBytes = 512; ///< the rest holds registers and intermediate results
 
     struct Count {
-        std::uint64_t limit = 0; ///< 0: the thread neither counts nor traps
+        std::uint64_t limit = 0; ///< If it is zero, the thread neither counts nor traps.
         std::uint64_t passed = 0;
     };
     Count counts[2]; ///< one for each stub
 };
+
+static_assert(sizeof(FilterSlot) <= FilterSlot::kBytes);
 
 /// It traps if its term holds or fails, or at the limit. Otherwise it counts the hit, and runs a copy of the
 /// instructions that its jump displaces.

@@ -41,7 +41,8 @@ class ThreadMachine final : public flow::Machine {
     mutable std::string m_vectors; ///< read at the first use
 };
 
-/// Makes floating-point exceptions trap in some threads of one process. See flow::kFloatExceptions.
+/// Makes floating-point exceptions trap in some threads of one process. See flow::kFloatExceptions. The
+/// Tracee of that process owns it.
 class FloatTraps {
   public:
     /// The thread must be stopped. The exceptions that the program itself traps stay as they are.

@@ -15,11 +15,12 @@ struct FilteredHits {
     std::uint64_t most = 0;                             ///< of the followed thread
     expression::Term stops = expression::Term::word(0); ///< a hit passes if this is 0
     bool allThreads = false;                            ///< otherwise the hits of the others are ignored
-    /// Other code in the same loop, which the followed thread may pass so often. A count of 0: none.
+    /// Other code in the same loop, which the followed thread may pass so often. A count of 0 means none.
     Hop beside = {{}, 0};
 };
 
-/// The stubs in a probe, with their memory and counts. All threads must be stopped while they change.
+/// The stubs in a probe, with their memory and counts. All threads must be stopped while they change. The
+/// Tracee owns it.
 class HitFilter {
   public:
     enum class Cause : std::uint8_t { Program, Hit, BadTerm };
@@ -30,15 +31,15 @@ class HitFilter {
     /// False if these hits cannot be filtered, or if the jump would displace a breakpoint.
     [[nodiscard]] bool prepare(const FilteredHits& hits, std::span<const Trigger> hardware,
                                std::size_t threads);
-    /// After prepare(). The followed thread stands at the site, without breakpoints there. Its registers
-    /// change so that it passes this hit. False if the probe has no memory for the stub.
+    /// Call it after prepare(). The followed thread must stand at the site, without breakpoints there. Its
+    /// registers change so that it passes this hit. Returns false if the probe has no memory for the stub.
     [[nodiscard]] bool insert(int followed, Registers& registers);
     /// Threads can still be in the stub afterwards.
     void removeJumps();
     [[nodiscard]] bool isInserted() const { return !m_detours[0].displaced.empty(); }
     [[nodiscard]] const FilteredHits& hits() const { return m_hits; }
 
-    /// For another thread that is about to run. `reported` says that it has been seen at its address.
+    /// Prepares another thread that is about to run. `reported` says that it has been seen at its address.
     void admit(Registers& registers, bool reported);
     /// Why a thread has got a signal. After BadTerm, the changed registers lead to a Hit.
     [[nodiscard]] Cause explain(int signal, Registers& registers) const;

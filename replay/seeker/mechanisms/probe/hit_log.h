@@ -6,7 +6,7 @@
 
 namespace stopline::seek {
 
-/// Runs the followed thread of a probe in a LoopCopy.
+/// Runs the followed thread of a probe in a LoopCopy. A Walk owns it, and the probe must outlive it.
 class HitLog {
   public:
     struct Run {

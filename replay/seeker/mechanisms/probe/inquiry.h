@@ -47,7 +47,7 @@ inline constexpr const char* kEndlessWait =
 inline constexpr const char* kAlikeIterations =
     "stood in a loop whose iterations look alike, so the search may have begun in another one";
 
-/// Of Doubt::Kind::OtherValue.
+/// The text of Doubt::Kind::OtherValue.
 inline constexpr const char* kOtherValue =
     "has another value there in the replay: it is uninitialised, or comes from a "
     "receive that has not returned (step past it first)";
@@ -55,33 +55,36 @@ inline constexpr const char* kOtherValue =
 inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
                                               "use a watchpoint, --serial-threads or one thread";
 
-/// Of Doubt::Kind::RestlessThread.
+/// The text of Doubt::Kind::RestlessThread.
 inline constexpr const char* kRestlessThread =
     "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
     "ended in another iteration; with OpenMP, try --serial-threads";
 
 class Probe;
 
+/// The seeker's main loop owns one for all queries. It is not thread-safe, so each worker of a scan has its
+/// own.
 struct Inquiry {
     trace::DataControl& control;
     /// Called often. It reports progress, and throws if the query has been cancelled.
     std::function<void()> tick = {};
     QueryContext context = {};
     Doubts doubts = {};
-    std::string gdb = {};                            ///< the program
-    FilterWriter writeFilter = {};                   ///< empty: probes stop at each hit
-    LoopCopier copyLoop = {};                        ///< likewise
-    bool sawThreads = false;                         ///< in any probe so far
+    std::string gdb = {};                            ///< The path of gdb.
+    FilterWriter writeFilter = {};                   ///< If it is empty, probes stop at each hit.
+    LoopCopier copyLoop = {};                        ///< If it is empty, probes stop at each hit.
+    bool sawThreads = false;                         ///< Some probe so far has had threads.
     std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
     trace::VerifyOrder order = {};                   ///< for the next probes
-    std::uint64_t mostVisits = UINT64_MAX; ///< at which a probe stops, in the search for a stop in a loop
+    /// In the search for a stop in a loop, a probe stops at this many visits.
+    std::uint64_t mostVisits = UINT64_MAX;
     std::function<std::string(Probe&, const Mark&, Address)> remarkOnStore =
         {}; ///< see bounds/store_remark.h
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;
     Coverage coverage = {};
-    std::string activity = {}; ///< in place of the coverage
+    std::string activity = {}; ///< It is reported in place of the coverage.
     // Every probe adds to these two when it ends.
     trust::Report trust = {};
     std::set<Address> operators = {}; ///< the functions of MPI_Op_create

@@ -12,9 +12,10 @@ namespace stopline::seek {
 
 /// The two values that are logged at an instruction.
 struct Sample {
-    flow::Location before = 0; ///< in a vector register; 0: the instruction's memory operand
-    flow::Location after = 0;  ///< in a vector register
-    std::uint64_t size = 0;    ///< 4 or 8
+    /// A location in a vector register. Zero means the instruction's memory operand.
+    flow::Location before = 0;
+    flow::Location after = 0; ///< in a vector register
+    std::uint64_t size = 0;   ///< 4 or 8
 
     friend bool operator==(const Sample&, const Sample&) = default;
 };
@@ -22,18 +23,19 @@ struct Sample {
 struct LoggedHit {
     static constexpr Address kWrite = Address{1} << 63;
 
-    Address place = 0; ///< of code; of a write, kWrite plus the address after the store
+    /// The address of the code. For a write, it is kWrite plus the address after the store.
+    Address place = 0;
     std::uint64_t before = 0;
-    std::uint64_t after = 0; ///< of a write, the watched bytes
+    std::uint64_t after = 0; ///< For a write, it has the watched bytes.
 
     [[nodiscard]] bool isWrite() const { return place >= kWrite; }
 };
 
 /// It stands at the start of the log, and the hits follow it.
 struct LogHeader {
-    std::uint64_t room = 0;     ///< for so many further hits
-    std::uint64_t goalRoom = 0; ///< likewise for those of the goal
-    Address last = 0;           ///< of the latest hit; at first of `unused`
+    std::uint64_t room = 0;     ///< The log has room for so many further hits.
+    std::uint64_t goalRoom = 0; ///< So many further hits of the goal are allowed.
+    Address last = 0;           ///< The address of the latest hit. At first it is that of `unused`.
     std::uint64_t saved[3] = {};
     std::uint64_t vector[8] = {};
     LoggedHit unused = {};
@@ -56,7 +58,8 @@ struct LoopCopy {
     std::map<Address, Address> entries;
     /// The program's address for a thread that has trapped or faulted here.
     std::map<Address, Address> originals;
-    /// Likewise for a thread that stands between two instructions, and has not logged the second.
+    /// The program's address for a thread that stands between two instructions, and has not logged the
+    /// second.
     std::map<Address, Address> boundaries;
 };
 

@@ -6,7 +6,8 @@
 
 namespace stopline::seek {
 
-/// Ends a search whose probe waits for a peer's store to a shared window, which no replay makes.
+/// Ends a search whose probe waits for a peer's store to a shared window, which no replay makes. The Probe
+/// owns it.
 class PollingWatch {
   public:
     explicit PollingWatch(const Inquiry& inquiry) : m_inquiry(inquiry) {}

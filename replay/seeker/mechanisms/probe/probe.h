@@ -10,7 +10,9 @@
 
 namespace stopline::seek {
 
-/// A past process that the seeker traces and then discards.
+/// A past process that the seeker traces and then discards. Replays::reach() usually creates it, and the
+/// search owns it. The Inquiry must outlive it. Only the thread that has created it may use it, because that
+/// thread is the tracer.
 class Probe {
   public:
     /// Forks it from a checkpoint. It stops inside the library. With `holdsThreads`, the other threads wait
@@ -28,12 +30,12 @@ class Probe {
     [[nodiscard]] const trace::TrustControl& trust() const { return (*m_block)->trust; }
     [[nodiscard]] std::uint64_t event() const { return (*m_block)->header.eventCount.load(); }
 
-    /// `isNative`: it runs no translated code, and so is about as fast as the live rank.
+    /// `isNative` says that the probe runs no translated code, and so is about as fast as the live rank.
     Trap run(const Resumption& how, bool isNative = false);
     /// From now on, each call waits until the other threads have got as far as they can without it.
     void holdCallsForThreads(bool holds);
-    /// The same for the call that began the segment, if the probe has just come there. False if a thread of
-    /// any probe of this query has not come to rest.
+    /// Waits for the other threads at the call that began the segment, if the probe has just come there.
+    /// Returns false if a thread of any probe of this query has not come to rest.
     bool settleThreads();
     /// Prepares a run under gdb that ends before this call, and in which the threads hit so many breakpoints.
     void endUnderGdb(std::uint64_t call, std::uint64_t hits);
@@ -41,11 +43,12 @@ class Probe {
     [[nodiscard]] std::uint64_t callsBesideThreads() const { return rest().callsBesideThreads.load(); }
     /// Lets the other threads complete so many calls, while the followed one stays. False if they do not.
     bool catchUp(std::uint64_t calls);
-    /// The same, up to the entry of the call with this serial number. False unless the main thread makes it.
+    /// Works like catchUp(), up to the entry of the call with this serial number. Returns false unless the
+    /// main thread makes that call.
     bool bringMainThreadToCall(std::uint64_t call);
     /// Runs until the handler of the checkpoint signal has returned to the code with these registers.
     void returnTo(Registers interrupted);
-    /// The same for a worker, which is then followed.
+    /// Works like returnTo() for a worker, which is then followed.
     void returnToWorker(const Registers& interrupted);
     /// A thread is in a logged sleep.
     [[nodiscard]] bool hasSleeper() const { return hasDueSleeper(UINT64_MAX - 1); }
@@ -73,7 +76,8 @@ class Probe {
     PollingWatch m_polling{m_inquiry};
     std::optional<Tracee> m_tracee;
     std::optional<RestWatch> m_restWatch; ///< for the call that waits
-    bool m_beginsSegment = false;         ///< and its threads have not been settled
+    /// The probe is at the start of a segment, and its threads have not been settled.
+    bool m_beginsSegment = false;
 };
 
 } // namespace stopline::seek

@@ -1,4 +1,3 @@
-// The program's functions and lines as gdb steps through them, and the stacks of probes.
 #pragma once
 
 #include "gdbmi/base/process/process_memory.h"
@@ -28,7 +27,8 @@ struct Function {
     Address body = 0; ///< after the prologue
     std::string symbol = {};
     std::vector<Row> rows = {}; ///< ascending, from `begin`
-    /// Of code that the compiler has split off as rarely run: the start of its function, which jumps here.
+    /// For code that the compiler has split off as rarely run, this is the start of its function, which jumps
+    /// here.
     Address hotPart = 0;
 
     [[nodiscard]] const Row& rowAt(Address address) const;
@@ -39,7 +39,7 @@ struct Function {
 };
 
 struct StackFrame {
-    Address pc = 0;   ///< of an outer frame: the return address
+    Address pc = 0;   ///< In an outer frame, it is the return address.
     Address code = 0; ///< inside the current instruction
     Address cfa = 0;  ///< the caller's stack pointer, which identifies the activation
     const Function* function = nullptr;
@@ -54,6 +54,8 @@ enum class Module : std::uint8_t { Other, Stopline, Loader, Math, C };
 
 class ProgramLines;
 
+/// The program's functions and lines as gdb steps through them, and the stacks of probes. The Seeker owns the
+/// image that its searches share. Call map() before any lookup, and readLines() before one that needs lines.
 class ProgramImage {
   public:
     ProgramImage();
@@ -64,7 +66,7 @@ class ProgramImage {
     /// Adds the lines of its program and of these libraries, once. Each unit is read at its first use.
     void readLines(int pid, const std::vector<std::string>& libraries, const std::function<void()>& tick);
 
-    /// Those whose lines were read.
+    /// Returns the modules whose lines have been read.
     [[nodiscard]] std::vector<Dwfl_Module*> ownModules();
     [[nodiscard]] const Function* functionAt(Address address) const;
     [[nodiscard]] bool hasLines() const;
@@ -79,7 +81,7 @@ class ProgramImage {
     [[nodiscard]] bool isFixed(const process::ProcessMemory& memory, Address address) const;
     [[nodiscard]] Module moduleAt(Address address) const;
     [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
-    /// Of any thread of the tracee.
+    /// Unwinds any thread of the tracee.
     [[nodiscard]] Stack unwind(const Tracee& tracee, const Registers& stopped, std::size_t most = 256);
     [[nodiscard]] debuginfo::ProcessImage& files() { return m_process; }
 

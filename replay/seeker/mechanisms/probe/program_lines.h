@@ -1,4 +1,3 @@
-// The rows of the program's functions. A unit's line table is read when one of its functions is needed.
 #pragma once
 
 #include "gdbmi/debuginfo/unit_tables.h"
@@ -6,6 +5,8 @@
 
 namespace stopline::seek {
 
+/// The rows of the program's functions. A unit's line table is read when one of its functions is needed.
+/// ProgramImage owns it.
 class ProgramLines {
   public:
     /// The functions of one file.

@@ -26,12 +26,12 @@ struct PythonFrame {
     std::uint64_t bytes = 0; ///< up to the end of its variables
     std::uint32_t firstLine = 0;
 };
-/// Of the main thread, outermost first.
+/// Returns the frames of the main thread, outermost first.
 [[nodiscard]] std::vector<PythonFrame> pythonFramesOf(const process::ProcessMemory& memory);
 
 /// A pointer into a block of Python's allocator for small objects.
 struct SmallBlock {
-    std::uint64_t before = 0; ///< bytes of the block, as the next one
+    std::uint64_t before = 0; ///< This and `after` count the bytes of the block on each side of the pointer.
     std::uint64_t after = 0;
     friend bool operator==(const SmallBlock&, const SmallBlock&) = default;
 };

@@ -16,7 +16,8 @@ namespace stopline::seek {
 [[nodiscard]] std::optional<Address> relocate(const process::ProcessMemory& from,
                                               const process::ProcessMemory& to, Address address,
                                               std::uint64_t equalBytes, Address sp);
-/// The same for the private data of an OpenMP task that runs in both processes. It may lie on a stack.
+/// Works like relocate() for the private data of an OpenMP task that runs in both processes. That data may
+/// lie on a stack.
 [[nodiscard]] std::optional<Address> relocateInTask(const process::ProcessMemory& from,
                                                     const process::ProcessMemory& to, Address address);
 /// The usable size of an allocated block of glibc's malloc; 0 if `pointer` is not the start of one.

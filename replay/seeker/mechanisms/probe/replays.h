@@ -16,7 +16,8 @@ struct Root {
     std::uint64_t lineage = 0;
 };
 
-/// Brings probes to moments. It keeps snapshots at those that took long to reach.
+/// Brings probes to moments. It keeps snapshots at those that took long to reach. The Seeker owns the main
+/// one, and each worker of a scan has its own. The Inquiry must outlive it.
 class Replays {
   public:
     /// While it exists, the probe of a look() goes on to the next destination if that lies ahead.
@@ -50,7 +51,7 @@ class Replays {
     using Escort = std::function<void(Probe&, const Mark& from, const Mark& to)>;
 
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
-    /// For another thread. It knows the same checkpoints, and has no snapshots.
+    /// Makes a copy for another thread. It knows the same checkpoints, and has no snapshots.
     Replays(Inquiry& inquiry, const Replays& other)
         : m_inquiry(inquiry), m_roots(other.m_roots), m_shortcuts(other.m_shortcuts),
           m_assignments(other.m_assignments) {}
@@ -61,13 +62,13 @@ class Replays {
     void refresh();
     /// Ends the least recently used snapshots until the others fit. False if none is left.
     bool trimSnapshots(std::uint64_t bytes);
-    /// Oldest first; not empty.
+    /// The oldest root comes first. The list is not empty.
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
     /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
     [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
-    /// For each stage of reach(). Empty: none.
+    /// The escort walks each stage of reach(). An empty function removes it.
     void setEscort(Escort escort) { m_escort = std::move(escort); }
 
     /// Returns `read(probe)` for a probe at the moment. It must neither move nor change the probe.
@@ -84,7 +85,7 @@ class Replays {
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);
-    /// The same for a hit to which the next probes will go.
+    /// Works like keepOnTheWay(), for a hit to which the next probes will go.
     bool keepForLater(Probe& probe, const Hit& hit);
     /// A scan from one moment to another passes these, and ends with the last. Later searches start there.
     [[nodiscard]] std::vector<Mark> waypoints(const Mark& from, const Mark& to) const;
@@ -93,7 +94,7 @@ class Replays {
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
     bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
-    /// Those moments, latest first.
+    /// Returns the moments of the assignments, latest first.
     [[nodiscard]] std::vector<Mark> assignments() const;
 
   private:

@@ -8,7 +8,8 @@ namespace stopline::seek {
 
 [[nodiscard]] bool isOpenMpRuntime(const std::string& path);
 
-/// Tells when some threads of a probe all sleep or spin, and so need another thread to go on.
+/// Tells when some threads of a probe all sleep or spin, and so need another thread to go on. The Tracee must
+/// outlive it.
 class RestWatch {
   public:
     enum class State : std::uint8_t { Working, Resting, Restless };
@@ -19,7 +20,7 @@ class RestWatch {
     RestWatch(Tracee& tracee, WaitingCode isWaiting, std::chrono::nanoseconds spin)
         : m_tracee(tracee), m_isWaiting(std::move(isWaiting)), m_spinNs(spin.count()) {}
 
-    /// Looks once at all threads but one. Restless: one of them has worked for seconds.
+    /// Looks once at all threads but one. Restless means that one of them has worked for seconds.
     State look(int except);
     /// While the followed thread is stopped: runs the others until they rest. False if they are restless.
     /// `isPending` tells of work that sleeping threads will do by themselves.

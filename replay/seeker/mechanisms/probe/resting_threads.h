@@ -8,7 +8,8 @@ namespace stopline::seek {
 
 /// There are no other threads, or the main thread is followed and all others sleep in the kernel.
 [[nodiscard]] bool othersSleep(Probe& probe);
-/// The same, but they may also spin in their runtime. Telling that takes up to `patience`.
+/// Works like othersSleep(), but the threads may also spin in their runtime. Telling that takes up to
+/// `patience`.
 [[nodiscard]] bool othersRest(Probe& probe, std::chrono::nanoseconds patience);
 /// For a probe at the start of a segment: only OpenMP has started threads, and no parallel region is open.
 [[nodiscard]] bool beginsAlone(Probe& probe);

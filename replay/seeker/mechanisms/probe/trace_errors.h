@@ -10,7 +10,7 @@ namespace stopline::seek {
 [[nodiscard]] bool succeeds(process::RequestResult result);
 /// Throws SearchError on any failure.
 void require(process::RequestResult result);
-/// The same, but returns false for a thread that is being killed. waitpid() then reports its end.
+/// Works like require(), but returns false for a thread that is being killed. waitpid() then reports its end.
 [[nodiscard]] bool requireIfAlive(process::RequestResult result);
 [[noreturn]] void throwTraceError(process::RequestResult result);
 

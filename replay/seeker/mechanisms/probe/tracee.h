@@ -17,7 +17,7 @@ struct Trap {
     enum class Kind : std::uint8_t {
         Arrival,   ///< it has executed at least one instruction, and none at its present address yet
         Library,   ///< at a breakpoint instruction of its own
-        CallEntry, ///< of a system call, as the next one
+        CallEntry, ///< This and CallExit are stops at a system call.
         CallExit,
         Failure,     ///< at a fatal signal, or about to exit
         OtherThread, ///< has hit the triggers in `written`, and waits; the followed thread still runs
@@ -56,7 +56,8 @@ struct Resumption {
 };
 
 /// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
-/// that crashes or traps in the library becomes that thread.
+/// that crashes or traps in the library becomes that thread. A Probe owns it. Only the thread that has
+/// created it may use it, because that thread is the tracer.
 class Tracee {
   public:
     /// The process goes on running until run(). `tick` is called while waiting, and may throw.
@@ -74,9 +75,9 @@ class Tracee {
     void parkOthersAtPatches() { m_parks = true; }
     /// If the followed worker is exiting, this lets it go, and follows the next thread that has its pointer.
     bool awaitSuccessor();
-    /// The same, but it follows the main thread.
+    /// Works like awaitSuccessor(), but it follows the main thread.
     bool passToMainThread();
-    /// After Trap::Kind::OtherThread.
+    /// Call it only after Trap::Kind::OtherThread.
     void followOther() { follow(m_threadStops.back().first); }
     void jumpTo(Address pc);
     void setRegisters(const Registers& registers);
@@ -90,7 +91,7 @@ class Tracee {
     [[nodiscard]] CodePatches& patches() { return m_patches; }
     [[nodiscard]] const Registers& registers() const { return m_registers; }
     [[nodiscard]] ThreadMachine machine() const { return {m_followed, m_registers, m_memory}; }
-    /// Of the thread of the last Trap::Kind::OtherThread, as the next one.
+    /// This and otherRegisters() describe the thread of the last Trap::Kind::OtherThread.
     [[nodiscard]] ThreadMachine otherMachine() const {
         return {m_threadStops.back().first, otherRegisters(), m_memory};
     }
@@ -108,7 +109,7 @@ class Tracee {
     [[nodiscard]] bool followsWorker() const { return m_followed != m_pid; }
     /// Patches that were removed because other threads hit them.
     [[nodiscard]] const std::vector<Address>& sharedCode() const { return m_sharedCode; }
-    /// With new ones that have not had their first stop.
+    /// The result includes new threads that have not had their first stop.
     [[nodiscard]] std::set<int> allThreads() const;
     /// Traces the threads that exist by now. Later ones are traced automatically.
     void adoptThreads();
@@ -124,7 +125,7 @@ class Tracee {
     [[nodiscard]] std::uint64_t unreportedTraps() const { return m_unreportedTraps; }
     /// The thread stays stopped until it is served. Nothing if it has ended.
     std::optional<Registers> stopOther(int thread);
-    /// After stopOther().
+    /// Call it only after stopOther().
     static void setOtherRegisters(int thread, Registers registers);
 
   private:
@@ -179,7 +180,7 @@ class Tracee {
     bool m_gone = false;
     bool m_hasFiltered = false;
     bool m_canCount = true;
-    // Of the resumption in progress.
+    // These describe the resumption in progress.
     process::TracedThread::Until m_until = process::TracedThread::Until::Signal;
     bool m_handsOver = false; ///< the followed thread stays stopped until the wanted one takes over
     bool m_othersRest = false;

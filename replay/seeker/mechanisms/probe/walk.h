@@ -51,13 +51,14 @@ struct Observed {
 [[nodiscard]] bool changesThread(const Mark& moment);
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not
-/// at the destination, and a write counts the other way round.
+/// at the destination, and a write counts the other way round. A search makes one for each way, and the probe
+/// must outlive it.
 class Walk {
   public:
-    /// The probe is at `from`.
+    /// The probe must be at `from`.
     Walk(Probe& probe, Position from, const Mark& to, Observed observed = {});
 
-    /// Nothing once the probe has arrived.
+    /// Returns nothing once the probe has arrived.
     std::optional<Hit> next();
     void ignore(const Trigger& trigger);
     void setFilter(Address address, const expression::Term& term) { m_observed.filters[address] = term; }
@@ -101,7 +102,7 @@ class Walk {
     Position m_base; ///< hits are counted from here
     std::uint64_t m_segment;
     bool m_changesThread;   ///< in that segment
-    std::deque<Hop> m_hops; ///< that remain
+    std::deque<Hop> m_hops; ///< The hops that remain.
     Observed m_observed;
     std::set<Address> m_ignoredCode;
     std::map<Trigger, std::uint64_t> m_counts;

@@ -9,10 +9,10 @@
 
 namespace stopline::seek {
 
-/// By slot, so some can be free.
+/// The regions are listed by slot, so some can be free.
 [[nodiscard]] std::vector<trace::WindowRegion> windowRegionsOf(const process::ProcessMemory& memory);
 
-/// The same byte of a window in another process of the rank.
+/// Returns the address of the same byte of a window in another process of the rank.
 [[nodiscard]] std::optional<Address> relocateInWindow(const process::ProcessMemory& from,
                                                       const process::ProcessMemory& to, Address address);
 

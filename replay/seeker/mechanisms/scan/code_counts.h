@@ -15,7 +15,7 @@ class CodeCounts {
 
     [[nodiscard]] std::uint64_t at(std::uint64_t address) const { return mostIn(address, address + 1); }
     [[nodiscard]] std::uint64_t mostIn(std::uint64_t begin, std::uint64_t end) const;
-    /// Of a conditional jump.
+    /// Returns how often a conditional jump has gone one way.
     [[nodiscard]] std::uint64_t ofWay(std::uint64_t branch, bool isTaken) const;
 
   private:

@@ -8,6 +8,7 @@
 namespace stopline::scan {
 
 /// Finds a WantedPlace among the passes of a call. `isShown` is the result of ShownIterations for the pass.
+/// The reader of the call owns it, and gives it the passes in their order.
 class PlaceFinder {
   public:
     explicit PlaceFinder(seek::WantedPlace wanted) : m_wanted(std::move(wanted)) {}
@@ -43,7 +44,7 @@ class PlaceFinder {
     seek::WantedPlace m_wanted;
     int m_previous = 0;
     bool m_awaitsNext = false;
-    std::optional<seek::Spot> m_visit; ///< the start of the wanted line's latest one
+    std::optional<seek::Spot> m_visit; ///< The start of the wanted line's latest visit.
     std::optional<seek::Spot> m_found;
 };
 

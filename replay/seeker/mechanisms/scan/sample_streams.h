@@ -30,7 +30,8 @@ class SampleReader {
     [[nodiscard]] virtual bool hasEnough() const { return false; }
 };
 
-/// The streams of one probe's threads. A sample is handed on after those that its thread has waited for.
+/// The streams of one probe's threads. A sample is handed on after those that its thread has waited for. A
+/// TranslatedReplay owns it, and the reader must outlive it.
 class SampleStreams {
   public:
     SampleStreams(int pid, SampleReader& reader) : m_pid(pid), m_memory(pid), m_reader(reader) {}

@@ -10,7 +10,8 @@
 namespace stopline::scan {
 
 /// Replays the intervals of a scan side by side, as far as the host has free cores and memory. Each worker
-/// thread traces its own probes. The results are delivered in the order of the run.
+/// thread traces its own probes. The results are delivered in the order of the run. It lives for one scan,
+/// and the intervals must outlive it.
 class Scheduler {
   public:
     /// Replays one interval on any thread, so it must not read debug information.
@@ -50,7 +51,7 @@ class Scheduler {
     std::atomic<std::size_t> m_limit; ///< intervals from here on are not needed
     std::atomic<std::uint64_t> m_event = 0;
 
-    std::mutex m_lock; ///< for the rest
+    std::mutex m_lock; ///< It guards the members below.
     std::condition_variable m_changed;
     std::vector<Outcome> m_outcomes;
     std::list<seek::Inquiry> m_finished; ///< one for each worker that has ended

@@ -6,7 +6,8 @@
 
 namespace stopline::scan {
 
-/// Follows the lines of one call, and keeps what they do in one iteration of each loop.
+/// Follows the lines of one call, and keeps what they do in one iteration of each loop. The reader of the
+/// call owns it.
 class ShownIterations {
   public:
     explicit ShownIterations(const std::vector<seek::ReadLoop>& loops);

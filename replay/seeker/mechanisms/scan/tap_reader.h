@@ -9,11 +9,12 @@ namespace stopline::scan {
 /// One row of a scan: a thread has passed a tap.
 struct Pass : translation::TapHeader {
     std::uint32_t site = 0;
-    Address thread = 0;        ///< 0: the main thread
-    std::uint64_t ordinal = 0; ///< among its passes of this tap in the segment; 0: the replay starts there
+    Address thread = 0; ///< It is zero for the main thread.
+    /// It counts the thread's passes of this tap in the segment, and is zero if the replay starts there.
+    std::uint64_t ordinal = 0;
     const char* words = nullptr;
 
-    /// The bits of a term, unless it has failed. Only while the pass is being read.
+    /// Returns the bits of a term, unless it has failed. Call it only while the pass is being read.
     [[nodiscard]] std::optional<std::uint64_t> value(std::size_t term) const {
         std::uint64_t bits = 0;
         std::memcpy(&bits, words + term * sizeof bits, sizeof bits);
@@ -24,7 +25,8 @@ struct Pass : translation::TapHeader {
 /// Turns the samples of taps into passes, each of which is a moment that a replay can go to.
 class TapReader : public SampleReader {
   public:
-    /// Before the first replay. The sites count up from 0, and those of one address come in that order.
+    /// Call it before the first replay. The sites count up from 0, and those of one address come in that
+    /// order.
     std::uint32_t addTap(Address code, std::vector<expression::Term> terms = {}, bool isAfter = false);
 
     [[nodiscard]] std::span<const translation::Tap> tapsAt(Address code) const final;
@@ -34,7 +36,7 @@ class TapReader : public SampleReader {
 
   protected:
     virtual void onPass(const Pass& pass) = 0;
-    /// Before the tap's instruction, for a pass of the latest replay. It has no source line.
+    /// Returns the spot before the tap's instruction, for a pass of the latest replay. It has no source line.
     [[nodiscard]] seek::Spot spotOf(const Pass& pass) const;
 
   private:

@@ -1,6 +1,3 @@
-// The engine of all scans. A probe goes to the start of a window natively. From there its threads run on a
-// translated copy of the code, which logs samples and counts blocks without stopping. The probe stops only
-// for new code, for a full stream and at the destination. See resources/docs/internals/scan.md.
 #pragma once
 
 #include "replay/seeker/mechanisms/scan/code_counts.h"
@@ -14,6 +11,10 @@ struct ReplayOptions {
     std::map<Address, Address> counted = {}; ///< ranges of code, from begin to end
 };
 
+/// The engine of all scans. A probe goes to the start of a window natively. From there its threads run on a
+/// translated copy of the code, which logs samples and counts blocks without stopping. The probe stops only
+/// for new code, for a full stream and at the destination. One replay of a window. It owns its probe and its
+/// code cache, and the reader must outlive it. See resources/docs/internals/scan.md.
 class TranslatedReplay {
   public:
     /// `window.to` is the only moment with hops of code that it can run to. Throws NoTranslation.
@@ -52,7 +53,7 @@ class TranslatedReplay {
     translation::CodeCache m_cache;
     SampleStreams m_streams;
     seek::Mark m_passed;
-    Address m_thread;   ///< whose visits the hops count
+    Address m_thread;   ///< The hops count the visits of this thread.
     Address m_standsAt; ///< that thread's next visit of this address is no new one
     seek::Resumption m_how{.anyThread = true};
     Halt m_halt = Halt::None;

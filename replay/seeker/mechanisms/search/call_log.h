@@ -4,7 +4,8 @@
 
 namespace stopline::seek {
 
-/// Reads the rank's data log. Calls are named by their serial numbers.
+/// Reads the rank's data log. Calls are named by their serial numbers. A search makes one for its query. The
+/// records that it returns are valid as long as it lives.
 class CallLog {
   public:
     CallLog(const Inquiry& inquiry, const Replays& replays);

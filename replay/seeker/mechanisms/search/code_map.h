@@ -6,7 +6,8 @@
 
 namespace stopline::seek {
 
-/// What the machine code tells without running it. The memory must have no patches.
+/// What the machine code tells without running it. The memory must have no patches. It caches the decoded
+/// instructions by address, and the returned pointers are valid as long as it lives.
 class CodeMap {
   public:
     /// Null if it cannot be decoded.
@@ -34,7 +35,7 @@ class CodeMap {
     std::map<Address, std::optional<flow::Instruction>> m_instructions;
 };
 
-/// False also for code without debug information.
+/// Returns false also for code without debug information.
 [[nodiscard]] bool isOptimisedAt(debuginfo::ProcessImage& image, Address code);
 
 /// Where the statement of an instruction starts in code that is not optimised. A statement's later lines

@@ -9,7 +9,7 @@ namespace stopline::seek {
 /// The calls of library functions that do not return.
 class FatalCalls {
   public:
-    /// For the file that has this code.
+    /// Finds those of the file that has this code.
     FatalCalls(int pid, Address code);
 
     [[nodiscard]] bool includes(Address instruction);

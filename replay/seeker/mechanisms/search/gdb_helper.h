@@ -9,7 +9,8 @@ namespace stopline::seek {
 std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
                             const std::string& arguments);
 
-/// The same for a helper that returns any JSON. The result is an array with that one element.
+/// Works like callGdbHelper(), for a helper that returns any JSON. The result is an array with that one
+/// element.
 [[nodiscard]] std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
                                        const std::string& arguments);
 

@@ -1,4 +1,3 @@
-// Finds the last occurrence of some triggers before a moment, by replaying ever larger windows of the past.
 #pragma once
 
 #include "replay/seeker/mechanisms/probe/program_image.h"
@@ -13,7 +12,7 @@ struct Window {
 
 struct Wanted {
     Observed observed;
-    /// Looks at the probe at a hit. Empty: every hit counts.
+    /// Looks at the probe at a hit. If it is empty, every hit counts.
     std::function<bool(const Hit&, Probe&)> accepts = {};
     bool onlyChanges = false; ///< a write of the old value does not count
     /// For lastIn(). They see the probe at the start and the end of each replay up to the window's end.
@@ -29,6 +28,8 @@ struct Found {
     [[nodiscard]] const Mark& moment() const { return hit.position.at; }
 };
 
+/// Finds the last occurrence of some triggers before a moment, by replaying ever larger windows of the past.
+/// The Seeker owns it, and also the Replays and the ProgramImage to which it refers.
 class HistorySearch {
   public:
     HistorySearch(Replays& replays, ProgramImage& image) : m_replays(replays), m_image(image) {}
@@ -36,7 +37,7 @@ class HistorySearch {
     [[nodiscard]] Replays& replays() const { return m_replays; }
     [[nodiscard]] ProgramImage& image() const { return m_image; }
 
-    /// They cover the history before `moment`, latest first. None spans two roots.
+    /// The windows cover the history before `moment`, latest first. None spans two roots.
     [[nodiscard]] std::vector<Window> windowsBefore(const Mark& moment) const;
     /// Translates watched heap addresses into the window's replays, from those that follow it. False if one
     /// of them cannot be found; it is left as it was.
@@ -46,7 +47,7 @@ class HistorySearch {
                  const std::function<bool(const Hit&, Probe&)>& visit) const;
     [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted) const;
     [[nodiscard]] std::optional<Found> firstIn(Window window, const Wanted& wanted) const;
-    /// For code only.
+    /// Only code may be wanted.
     [[nodiscard]] std::optional<Found> last(const Mark& before, const Wanted& wanted) const;
     /// Wants these addresses in one activation of their function.
     [[nodiscard]] Wanted inFrame(const StackFrame& frame, std::vector<Address> code) const;
@@ -77,7 +78,7 @@ class HistorySearch {
 
 /// The spot at which gdb can stop for a hit.
 [[nodiscard]] Spot spotOf(const Found& found);
-/// The same with the innermost line of the program's author, also in inlined code. Without source
+/// Works like spotOf(), with the innermost line of the program's author, also in inlined code. Without source
 /// lines it names the function or library.
 [[nodiscard]] Spot authorsSpot(ProgramImage& image, const Found& found);
 /// The innermost frame whose source is no system header, or else programFrame().

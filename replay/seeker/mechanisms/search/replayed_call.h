@@ -5,7 +5,8 @@
 
 namespace stopline::seek {
 
-/// A probe at the entry of an MPI call, with the buffers that the call reads and fills.
+/// A probe at the entry of an MPI call, with the buffers that the call reads and fills. It owns the probe,
+/// and the CallLog must outlive it.
 class ReplayedCall {
   public:
     /// One buffer, or its part for one peer.
@@ -13,7 +14,7 @@ class ReplayedCall {
         BufferLayout layout;
         std::uint32_t base = 0;
         std::uint64_t position = 0;          ///< of delivered data, in the content stream
-        std::uint64_t hash = 0;              ///< 0: unknown
+        std::uint64_t hash = 0;              ///< It is zero if the hash is unknown.
         trace::TypeSignature signature = {}; ///< of sent data
     };
 
@@ -25,7 +26,7 @@ class ReplayedCall {
     [[nodiscard]] Probe& probe() const { return *m_probe; }
     [[nodiscard]] const trace::CallFacts& facts() const { return m_probe->replay().probe.call; }
     [[nodiscard]] std::uint64_t endEvent() const { return m_endEvent; }
-    /// Of a nonblocking collective, these are filled at its completion.
+    /// A nonblocking collective fills these at its completion.
     [[nodiscard]] const std::vector<Piece>& filled() const { return m_filled; }
     /// The buffers of requests that stay pending, into which data arrives during the call.
     [[nodiscard]] const std::vector<Piece>& arrived() const { return m_arrived; }
@@ -56,7 +57,7 @@ class ReplayedCall {
     std::vector<Piece> m_sent;
     std::vector<Piece> m_filled;
     std::vector<Piece> m_arrived;
-    std::vector<int> m_sources; ///< of a neighbourhood collective, as the next two
+    std::vector<int> m_sources; ///< This and the next two members describe a neighbourhood collective.
     std::vector<int> m_destinations;
     bool m_cartesian = false;
     bool m_onlyPresent = false; ///< see trace::kOnlyPresentNeighbors

@@ -46,7 +46,7 @@ static_assert(sizeof(PointerTable) <= 1 << PointerTable::kSizeBits);
 
 struct ArrayCheck {
     enum class Kind : std::uint8_t {
-        Absolute,     ///< the check has its own window, as the next two
+        Absolute,     ///< Absolute, FromRegister and FromPointer have a window of their own.
         FromRegister, ///< the window counts from the register `source`
         FromPointer,  ///< it counts from the saved pointer `source`
         OfPointer,    ///< it is that pointer's window
@@ -65,12 +65,12 @@ struct ArrayCheck {
 struct PointerSave {
     std::uint32_t pointer = 0;
     Holder from = {};     ///< with an offset, the pointer lies in memory there
-    bool isAfter = false; ///< the instruction
+    bool isAfter = false; ///< The pointer is saved after the instruction.
     bool hasWindow = false;
     std::optional<Holder> frame = {}; ///< of the address at which the return address lies
 };
 
-/// Of one instruction.
+/// The saves and checks of one instruction.
 struct ArrayChecks {
     std::vector<PointerSave> saves;
     std::vector<ArrayCheck> checks;

@@ -72,7 +72,7 @@ struct Host {
     std::function<Logging(const InstructionFacts&)> loggingOf = {};  ///< for Checks::Threads
     std::function<const ArrayChecks*(Address)> arrayChecksAt = {};   ///< for Checks::Bounds
     std::function<std::optional<Sampling>(Address)> samplingOf = {}; ///< for Checks::Samples
-    std::function<std::span<const Tap>(Address)> tapsAt = {};        ///< likewise
+    std::function<std::span<const Tap>(Address)> tapsAt = {};        ///< This is for Checks::Samples too.
 };
 
 /// A check that has failed. The instruction has not been executed yet.
@@ -102,7 +102,7 @@ struct Served {
         AfterClone, ///< in the creating thread
     };
     struct NewThread {
-        Address stackBegin = 0; ///< 0: unknown
+        Address stackBegin = 0; ///< It is zero if the stack is unknown.
         Address stackEnd = 0;
         int id = 0;
     };
@@ -115,7 +115,8 @@ struct Served {
 [[nodiscard]] std::string missingFeature();
 
 /// Code is translated when a thread first comes near it. The cache serves the probes of one checkpoint in
-/// turn.
+/// turn. A TranslatedReplay or a Stretch of the memory search owns it. Call install() before a new probe
+/// enters it.
 class CodeCache {
   public:
     CodeCache(const trace::MemoryControl& control, Plan plan);
@@ -129,7 +130,7 @@ class CodeCache {
     [[nodiscard]] Address entryOf(Address source);
     /// Moves a stopped thread into the cache.
     void enter(Registers& registers);
-    /// For a thread that has executed a breakpoint instruction.
+    /// Serves a thread that has executed a breakpoint instruction.
     Served serve(Registers& registers);
     /// In this probe, the check raises no further alarm.
     void silence(const Alarm& alarm);
@@ -147,7 +148,7 @@ class CodeCache {
     [[nodiscard]] Registers original(const Registers& registers) const;
     /// Where a thread goes on after a fault in a term of a Tap. Nothing if the fault is the program's.
     [[nodiscard]] std::optional<Address> afterFailedTerm(Address pc) const;
-    /// In the order of their counters.
+    /// The blocks are in the order of their counters.
     [[nodiscard]] const std::vector<CountedBlock>& blocks() const;
     /// The functions with filled frames that have been translated.
     [[nodiscard]] std::vector<Address> filledFunctions() const;

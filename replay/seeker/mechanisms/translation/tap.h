@@ -13,7 +13,7 @@ struct Tap {
     static constexpr std::size_t kMostTerms = 64;
     std::uint32_t site = 0;
     std::vector<expression::Term> terms = {}; ///< those without machine code fail
-    bool isAfter = false;                     ///< the instruction, which is no branch
+    bool isAfter = false; ///< The tap comes after the instruction, which must not be a branch.
 };
 
 struct TapHeader {
@@ -35,16 +35,16 @@ struct CountedBlock {
 
     std::uint64_t begin = 0;
     std::uint64_t end = 0;
-    std::uint64_t branch = 0; ///< that falls through to it; 0: none
+    std::uint64_t branch = 0; ///< The branch that falls through to the block, or zero.
     std::uint64_t translated = 0;
 };
 
 /// Counts one thread's visits of an address down, and traps at the last one.
 struct Goal {
-    std::uint64_t minusThread = 0; ///< the negated thread pointer; 0: nobody counts
+    std::uint64_t minusThread = 0; ///< The negated thread pointer. It is zero if no thread counts.
     std::uint64_t left = 0;
 
-    /// In the probe, by the index in Plan::goals.
+    /// Returns the goal's address in the probe, by its index in Plan::goals.
     [[nodiscard]] static constexpr std::uint64_t addressOf(std::size_t index) {
         constexpr std::uint64_t kCacheLine = 64;
         return kNextTicket + kCacheLine + index * sizeof(Goal);

@@ -26,7 +26,7 @@ struct RunRecord {
     RecordKind kind;
     std::uint64_t first;
     std::uint64_t last;
-    std::int64_t stride; ///< 0: there is one address
+    std::int64_t stride; ///< It is zero if there is only one address.
 };
 
 struct EventRecord {
@@ -60,7 +60,7 @@ struct ThreadStream {
     };
     struct State {
         std::uint64_t awaited; ///< minus the stack pointer of the latest awaited call
-        std::uint64_t inCall;  ///< 1: inside an opaque call
+        std::uint64_t inCall;  ///< It is 1 inside an opaque call.
         std::uint64_t callBytes;
         std::uint64_t steps;
         std::uint64_t operand;
@@ -99,13 +99,13 @@ struct InstructionFacts {
     enum class Block : std::uint8_t { None, Fill, Copy }; ///< to argument 1, from 2, with the count in 4
     std::uint64_t address = 0;
     std::uint64_t bytes = 0;        ///< of its access, or of an element of its block
-    std::uint64_t fixedAddress = 0; ///< 0: registers choose it
+    std::uint64_t fixedAddress = 0; ///< It is zero if registers choose the address.
     std::uint64_t jumpTarget = 0;   ///< of an unconditional direct jump
     Block block = Block::None;
     bool reads = false;
     bool writes = false;
     bool isLocked = false;
-    bool ignoresResult = false; ///< of a locked one, as the next one
+    bool ignoresResult = false; ///< This and `updatesFloat` describe a locked instruction.
     bool updatesFloat = false;
     bool startsUpdate = false; ///< it loads the first guess for a compare-and-exchange
     bool isTested = false;     ///< its integer is compared at once
@@ -118,7 +118,8 @@ struct InstructionFacts {
 struct Logging {
     struct Watch {
         std::uint32_t number = 0;
-        std::uint8_t pointer = 0; ///< arguments, as the next one; 0: the instruction's own operand
+        /// This and `count` are numbers of arguments. Zero means the instruction's own operand.
+        std::uint8_t pointer = 0;
         std::uint8_t count = 0;
     };
     SiteId call = kNoSite;

@@ -1,4 +1,3 @@
-// The instructions that make room for the jump to a stub.
 #pragma once
 
 #include "replay/seeker/mechanisms/condition/stub.h"
@@ -6,6 +5,8 @@
 
 namespace stopline::condition {
 
+/// The instructions that make room for the jump to a stub. It is a local object of the code that writes a
+/// stub.
 class DisplacedCode {
   public:
     /// Throws Unsupported unless it is certain that control enters them only at the site.
@@ -21,7 +22,7 @@ class DisplacedCode {
     void checkEntries(const Site& site, const std::vector<translation::SourceInstruction>& all) const;
     void checkDetours(const Site& site);
 
-    Address m_pad = 0; ///< of the last instruction, if the library has given it a detour
+    Address m_pad = 0; ///< The pad of the last instruction, if the library has given it a detour.
     std::vector<translation::SourceInstruction> m_instructions;
 };
 

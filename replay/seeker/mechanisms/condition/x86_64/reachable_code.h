@@ -8,7 +8,8 @@
 
 namespace stopline::condition {
 
-/// The nearest instructions that can follow the start, also in the functions that they call.
+/// The nearest instructions that can follow the start, also in the functions that they call. It lives while
+/// one loop is copied, and the request must outlive it.
 class ReachableCode {
   public:
     using Instruction = translation::SourceInstruction;
@@ -39,7 +40,8 @@ struct StoreOperand {
     translation::MemoryOperand memory;
     std::uint64_t bytes = 0;
 };
-/// Of an instruction of a ReachableCode that watches stores; nothing if it stores nothing.
+/// Returns the store of an instruction of a ReachableCode that watches stores, or nothing if it stores
+/// nothing.
 [[nodiscard]] std::optional<StoreOperand> storeOf(const translation::SourceInstruction& one);
 
 } // namespace stopline::condition

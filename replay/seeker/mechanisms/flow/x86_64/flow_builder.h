@@ -11,20 +11,21 @@ inline constexpr Location kRax = generalRegister(0), kRcx = generalRegister(2), 
                           kThreadPointer = generalRegister(33), kFirstMask = generalRegister(40);
 
 /// Resolves the arguments of one instruction and collects its flows. It applies the rules that hold for all
-/// instructions: the zeroing of upper halves, and the masks and broadcasts of AVX-512.
+/// instructions: the zeroing of upper halves, and the masks and broadcasts of AVX-512. flowsOf() makes one
+/// for each instruction, which must outlive it, as must the machine.
 class FlowBuilder {
   public:
     FlowBuilder(const Instruction& instruction, const Machine& machine);
 
     [[nodiscard]] const Instruction& instruction() const { return m_instruction; }
     [[nodiscard]] const Machine& machine() const { return m_machine; }
-    /// Without the v of an AVX instruction.
+    /// Returns the name without the v of an AVX instruction.
     [[nodiscard]] std::string_view name() const { return m_name; }
     [[nodiscard]] bool isAvx() const { return m_name.size() < m_instruction.name.size(); }
     [[nodiscard]] bool is(std::initializer_list<std::string_view> names) const;
     [[nodiscard]] bool startsWith(std::initializer_list<std::string_view> prefixes) const;
 
-    /// Of the arguments that are no immediates.
+    /// Counts the arguments that are not immediates.
     [[nodiscard]] std::size_t count() const { return m_parts.size(); }
     /// An empty part if there is no such argument.
     [[nodiscard]] Part part(std::size_t argument) const;
@@ -38,7 +39,7 @@ class FlowBuilder {
 
     /// All that the instruction reads.
     [[nodiscard]] std::vector<Part> inputs() const;
-    /// Of the destination's elements, for which a mask has one bit each.
+    /// Returns the size of the destination's elements, for which a mask has one bit each.
     [[nodiscard]] std::uint64_t maskedBytes() const { return m_instruction.arguments.front().elementBytes; }
     [[nodiscard]] bool isSelected(std::uint64_t lane) const;
 
@@ -67,11 +68,11 @@ class FlowBuilder {
 /// Bytes of an element: `suffix` is b, w, d or q, or ends in ss, ps, sd or pd. Otherwise 0.
 [[nodiscard]] std::uint64_t elementBytes(std::string_view suffix);
 
-/// For an instruction without vector registers.
+/// Handles an instruction without vector registers.
 void addIntegerFlows(FlowBuilder& builder);
-/// For a vector instruction that only moves elements. False if it is none that is known.
+/// Handles a vector instruction that only moves elements. Returns false if it is not a known one.
 [[nodiscard]] bool addLaneMoves(FlowBuilder& builder);
-/// For a vector instruction that computes. False if it is none that is known.
+/// Handles a vector instruction that computes. Returns false if it is not a known one.
 [[nodiscard]] bool addLaneOperations(FlowBuilder& builder);
 
 } // namespace stopline::flow

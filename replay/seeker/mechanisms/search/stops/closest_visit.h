@@ -10,7 +10,7 @@ namespace stopline::seek {
 
 /// Among the visits of one address, picks the one whose state is closest to that of a stop. Dead stack slots
 /// and heap pointers differ even at the right visit, but unlike loop variables they do not change from visit
-/// to visit.
+/// to visit. resolveStop() uses one for each such stop, and adds the visits in their order.
 class ClosestVisit {
   public:
     /// Each counter outweighs all other words.
@@ -20,12 +20,12 @@ class ClosestVisit {
     bool add(const std::vector<std::uint64_t>& registers, const process::ProcessMemory& memory);
     /// A visit at which it is 0 cannot change the choice.
     [[nodiscard]] const expression::Term& filter();
-    /// For such visits.
+    /// Counts visits that the filter has passed over.
     void skip(std::uint64_t visits);
     [[nodiscard]] bool settled() const;
     /// A word that differs at the closest visit has changed since.
     [[nodiscard]] bool mayImprove() const { return m_unstable; }
-    /// Of the closest visit; 0 if its state is that of the stop.
+    /// Returns the distance of the closest visit, which is 0 if its state is that of the stop.
     [[nodiscard]] std::int64_t distance() const { return m_distance; }
     /// The closest visit has the stop's counters.
     [[nodiscard]] bool matchesCounters() const { return m_distance < std::ssize(m_wanted); }

@@ -8,6 +8,7 @@
 
 namespace stopline::seek {
 
+/// Finds Python lines and breakpoint hits in a rank's past. The HistorySearch must outlive it.
 class PythonSearch {
   public:
     explicit PythonSearch(const HistorySearch& search);

@@ -11,7 +11,7 @@ class ReverseStepper {
 
     [[nodiscard]] Found step(const Mark& from) const;
     [[nodiscard]] Found next(const Mark& from) const;
-    /// The same, but an inlined call counts as its calling line.
+    /// Works like next(), but an inlined call counts as its calling line.
     [[nodiscard]] Spot nextOverInlined(const Mark& from) const;
     /// The call of the current function.
     [[nodiscard]] Found finish(const Mark& from) const;

@@ -13,7 +13,7 @@ class SiteConditions {
   public:
     SiteConditions(ProgramImage& image, const std::vector<const Site*>& sites);
 
-    /// For Observed. If any condition needs gdb, all hits are only counted.
+    /// Returns the filters for Observed. If any condition needs gdb, all hits are only counted.
     [[nodiscard]] const std::map<Address, expression::Term>& filters() const { return m_filters; }
     /// Takes each hit in turn. True if a condition holds or fails there.
     bool add(const Hit& hit, Probe& probe);

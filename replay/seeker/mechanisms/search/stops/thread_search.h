@@ -31,7 +31,7 @@ class ThreadSearch {
                                                          const std::string& sites) const;
     /// Nothing unless gdb finds that a condition holds at this hit.
     [[nodiscard]] std::optional<Found> confirm(const Hit& hit, const std::string& sites) const;
-    /// The same place by the hops of its own thread, so that a step back stays in that thread.
+    /// Describes the same place by the hops of its own thread, so that a step back stays in that thread.
     [[nodiscard]] Mark inOwnThread(const Mark& moment) const;
 
   private:

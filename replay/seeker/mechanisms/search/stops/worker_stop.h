@@ -6,6 +6,7 @@
 
 namespace stopline::seek {
 
+/// Finds the segment of such a stop for resolveStop(). The Stop must outlive it.
 class WorkerStop {
   public:
     /// The rank had completed `calls` calls when one of its threads came to `stop`.

@@ -8,7 +8,8 @@
 namespace stopline::seek {
 
 /// Finds an access to memory that MPI or a peer has changed at a moment which the log lacks: the buffer of a
-/// pending request, or a shared window. It replays only intervals whose log has such changes.
+/// pending request, or a shared window. It replays only intervals whose log has such changes. The Seeker owns
+/// it, so its results and its allowance of time last from query to query.
 class RacingAccesses {
   public:
     using Duration = std::chrono::nanoseconds;
@@ -17,9 +18,10 @@ class RacingAccesses {
 
     /// Adds to the processor time that the replays may take.
     void allow(Duration time) { m_allowance += time; }
-    /// One that the replays of the report have passed. Marks the inquiry if a part of them was not searched.
+    /// Returns an access that the replays of the report have passed. Marks the inquiry if a part of them was
+    /// not searched.
     [[nodiscard]] std::optional<trust::Doubt> within(const trust::Report& replays);
-    /// The first one from a checkpoint up to the call with this serial number.
+    /// Returns the first access from a checkpoint up to the call with this serial number.
     [[nodiscard]] std::optional<trust::Doubt> after(const Root& root, std::uint64_t lastCall) {
         return search(root, lastCall).found;
     }
@@ -28,12 +30,12 @@ class RacingAccesses {
     struct Searched {
         std::uint64_t lastCall = 0;
         std::optional<trust::Doubt> found = {};
-        std::uint64_t unsearchedFrom = UINT64_MAX; ///< an event
+        std::uint64_t unsearchedFrom = UINT64_MAX; ///< The event from which nothing has been searched.
     };
     class WatchFile;
 
     struct Pass {
-        std::uint32_t listed = 0; ///< watches
+        std::uint32_t listed = 0; ///< The number of watches.
         std::uint64_t reachedEvent = 0;
     };
 

@@ -7,7 +7,8 @@
 
 namespace stopline::seek {
 
-/// Tells messages that differ because of unset stack bytes, such as padding, from real differences.
+/// Tells messages that differ because of unset stack bytes, such as padding, from real differences. The
+/// Seeker owns it, so it remembers the examined intervals from query to query.
 class UnsetMessages {
   public:
     UnsetMessages(const Inquiry& inquiry, const Replays& replays) : m_inquiry(inquiry), m_replays(replays) {}
@@ -18,7 +19,7 @@ class UnsetMessages {
 
   private:
     struct Interval {
-        std::uint64_t lastEvent = 0; ///< that was examined
+        std::uint64_t lastEvent = 0; ///< The last event that was examined.
         bool hasUnsetBytes = false;
         bool isUnexplained = false;
     };

@@ -9,7 +9,8 @@
 
 namespace stopline::seek {
 
-/// Keeps the first visits that an inquiry publishes while this object lives.
+/// Keeps the first visits that an inquiry publishes while this object lives. It replaces Inquiry::publish,
+/// and the destructor restores that.
 class UnsetValues {
   public:
     /// Repeats the search in another inquiry, for so many visits at most.

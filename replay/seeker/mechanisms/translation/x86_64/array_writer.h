@@ -8,7 +8,7 @@ namespace stopline::translation {
 struct Translation;
 struct TrapSite;
 
-/// Emits the code for ArrayChecks.
+/// Emits the code for ArrayChecks. A TraceWriter owns it. Call writeStubs() after the trace.
 class ArrayWriter {
   public:
     /// From a check's breakpoint instruction to its window.

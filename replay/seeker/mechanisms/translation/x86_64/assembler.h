@@ -7,7 +7,7 @@
 
 namespace stopline::translation {
 
-/// As instructions number them. The upper eight have no names here.
+/// The registers are numbered as in instructions. The upper eight have no names here.
 enum Register : std::uint8_t { Rax, Rcx, Rdx, Rbx, Rsp, Rbp, Rsi, Rdi, NoRegister = 16 };
 
 [[nodiscard]] constexpr Register fromDwarf(unsigned number) {
@@ -37,7 +37,8 @@ struct MemoryOperand {
     }
 };
 
-/// Appends to the code that starts at `origin`.
+/// Appends to the code that starts at `origin`. All addresses are those that the code will have in the
+/// process.
 class Assembler {
   public:
     using Bytes = std::initializer_list<int>;
@@ -73,7 +74,7 @@ class Assembler {
     std::uint64_t jump(Bytes opcode = {kJump});
     std::uint64_t shortJump(int opcode);
     void aim(std::uint64_t jumpEnd, std::uint64_t target);
-    /// At the next instruction.
+    /// Aims a short jump at the next instruction.
     void aimShort(std::uint64_t jumpEnd);
     /// A breakpoint instruction with the room to become a jump. Returns its address.
     std::uint64_t openLink();
@@ -83,7 +84,7 @@ class Assembler {
     std::string m_code;
 };
 
-/// Little-endian.
+/// Returns the bytes in little-endian order.
 [[nodiscard]] std::string bytesOf(std::uint64_t value, std::size_t bytes);
 
 } // namespace stopline::translation

@@ -7,7 +7,8 @@ namespace stopline::translation {
 
 struct Translation;
 
-/// Emits the code that logs one instruction. It changes only the scratch register.
+/// Emits the code that logs one instruction. It changes only the scratch register. TraceWriter makes one for
+/// each such instruction.
 class SampleWriter {
   public:
     SampleWriter(Translation& translation, const SourceInstruction& instruction, Register scratch);

@@ -28,7 +28,8 @@ struct SourceInstruction : flow::Encoding {
     std::string bytes;
     Flow flow = Flow::Unknown;
     Flags flags = Flags::Read;
-    std::uint64_t target = 0; ///< of a direct branch; of a return: the bytes that it pops
+    /// The target of a direct branch. For a return, it is the number of bytes that it pops.
+    std::uint64_t target = 0;
 
     Register reg = NoRegister;    ///< the fields of a legacy encoding, which can also name vector registers
     Register direct = NoRegister; ///< in place of `memory`
@@ -37,8 +38,8 @@ struct SourceInstruction : flow::Encoding {
     bool namesHighByte = false;      ///< so it cannot take a REX prefix
     bool takesFromVector = false;    ///< into a general register
 
-    // Of the access to `memory`.
-    std::uint64_t accessBytes = 0;              ///< 0: there is none that can be checked
+    // These describe the access to `memory`.
+    std::uint64_t accessBytes = 0;              ///< It is zero if there is no access that can be checked.
     std::optional<stopline::flow::Lanes> lanes; ///< in place of `accessBytes`
     stopline::flow::Location laneIndices = 0;
     bool isUnchecked = false; ///< it has neither, although it accesses the program's data
@@ -69,7 +70,7 @@ struct SourceInstruction : flow::Encoding {
     }
     /// The signed number in its last bytes.
     [[nodiscard]] std::int64_t immediate(std::size_t size) const;
-    /// The same instruction, with its relative operand at the address in a register.
+    /// Returns this instruction with its relative operand at the address in a register.
     [[nodiscard]] std::string basedOn(Register base) const;
 };
 

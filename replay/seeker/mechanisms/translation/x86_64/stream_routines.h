@@ -11,7 +11,7 @@ namespace stopline::translation {
 /// registers and flags.
 enum class StreamRoutine : std::uint8_t {
     Access, ///< to State::operand
-    Event,  ///< with that operand as its value, as the next one
+    Event,  ///< Event and Call have that operand as their value.
     Call,
     Return,
     Watch, ///< it skips one byte after the call unless the watch of that number is hit

@@ -1,4 +1,3 @@
-// Emits the code with which a trace writes its thread's stream.
 #pragma once
 
 #include "replay/seeker/mechanisms/translation/thread_stream.h"
@@ -11,10 +10,11 @@ namespace stopline::translation {
 
 struct Translation;
 
-/// Of instruction number `index` of the trace.
+/// Describes instruction number `index` of the trace.
 [[nodiscard]] InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t index,
                                        bool hasFramePointer);
 
+/// Emits the code with which a trace writes its thread's stream. A TraceWriter owns one for its trace.
 class StreamWriter {
   public:
     explicit StreamWriter(Translation& translation);
@@ -22,11 +22,11 @@ class StreamWriter {
     void logCall(const Logging& logging) { call(StreamRoutine::Call, logging.call, logging.options); }
     /// `scratch` is a free register.
     void before(const SourceInstruction& one, const Logging& logging, Register scratch, bool flagsAreLive);
-    /// For the events of an instruction, in its detour. No scratch register may be held.
+    /// Logs the events of an instruction in its detour. No scratch register may be held.
     void beforeCopy(const SourceInstruction& original, const Logging& events);
     void after(const Logging& logging);
     void beforeReturn();
-    /// After the trace.
+    /// Call it after the trace.
     void writeStubs();
     /// The landing pad for all handles. Returns its link to the next pad.
     std::uint64_t writeHandlePad();

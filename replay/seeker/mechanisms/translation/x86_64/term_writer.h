@@ -15,7 +15,8 @@ struct StubFrame {
 };
 
 /// The code changes only the flags and the registers of StubFrame, and never moves the stack pointer. Each
-/// result is in rax: an integer is extended by its type, and a real number has its bits there.
+/// result is in rax: an integer is extended by its type, and a real number has its bits there. It appends to
+/// the caller's Assembler, which must outlive it.
 class TermWriter {
   public:
     /// `stack` is the distance to the program's stack pointer.
@@ -28,7 +29,7 @@ class TermWriter {
     /// These move the registers of StubFrame, and change no flags.
     void save(bool vectors);
     void restore(bool vectors);
-    /// After save(), for a term that uses vectors.
+    /// Call it after save(), for a term that uses vectors.
     void maskExceptions();
     void write(const expression::Term& term, std::int64_t temporary = StubFrame::kTemporaries);
     /// The jumps that are taken when the term fails. The caller aims them.

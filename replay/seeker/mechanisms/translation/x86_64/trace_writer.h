@@ -1,4 +1,3 @@
-// Translates one trace: the instructions from an address up to the first one that does not fall through.
 #pragma once
 
 #include "replay/seeker/mechanisms/probe/detour_view.h"
@@ -47,7 +46,7 @@ struct Origin {
     Register scratch = NoRegister; ///< its value is in the thread's storage
 };
 
-/// All that has been translated.
+/// All that has been translated. The CodeCache owns it.
 struct Translation {
     trace::MemoryControl control;
     Plan plan;
@@ -62,7 +61,7 @@ struct Translation {
     std::vector<CountedBlock> blocks = {};
     std::map<Address, Address> termBegins = {}; ///< by their ends, where their failures go on
 
-    /// Of MemoryThread::spills.
+    /// The indices into MemoryThread::spills.
     enum Spill : std::uint8_t { Scratch, First, Second, Third };
     [[nodiscard]] MemoryOperand threadField(std::size_t offset) const {
         return {NoRegister, control.threadOffset + std::int64_t(offset), NoRegister, 0, MemoryOperand::kFs};
@@ -92,6 +91,8 @@ LandingPad writeLandingPad(Translation& translation, Address target);
 /// Jumps to the landing pads for the target in rcx. The first two spills have rcx and rax.
 void writeLookup(Translation& translation);
 
+/// Translates one trace: the instructions from an address up to the first one that does not fall through. The
+/// CodeCache makes one for each trace. The arguments of the constructor must outlive it.
 class TraceWriter {
   public:
     TraceWriter(Translation& translation, const Host& host, const CodeFacts& facts)
@@ -149,7 +150,7 @@ class TraceWriter {
     const Host& m_host;
     const CodeFacts& m_facts;
     std::span<const SourceInstruction> m_rest; ///< from the current instruction on
-    std::int64_t m_systemCall = -1;            ///< that the instruction before has chosen
+    std::int64_t m_systemCall = -1;            ///< The system call that the previous instruction has chosen.
     Register m_scratch = NoRegister;
     StreamWriter m_stream{m_translation};
     ArrayWriter m_arrays{m_translation};
