@@ -4,7 +4,8 @@
 
 namespace stopline::bounds {
 
-/// Follows pointers along all paths of one function's machine code.
+/// Follows pointers along all paths of one function's machine code. SiteCatalog makes one while it analyses
+/// that function. The context must outlive it.
 class AddressFlow {
   public:
     using Reader = std::function<std::string(Address, std::uint64_t bytes)>;

@@ -11,9 +11,9 @@ struct Array {
     Dwarf_Die declaration = {}; ///< of the variable or the member
     Range range = {};
     Range owner = {};     ///< the record or common block that it is a part of; empty for a whole variable
-    bool isLive = true;   ///< false: its memory may be lent to something else now
+    bool isLive = true;   ///< If it is false, the array's memory may be lent to something else now.
     bool isNamed = false; ///< the statement of the access has a subscript for it
-    bool isLast = false;  ///< of its record
+    bool isLast = false;  ///< The array is the last member of its record.
     bool fortran = false;
     std::vector<verify::Axis> axes = {};
 
@@ -26,22 +26,23 @@ struct Array {
     [[nodiscard]] std::uint64_t distanceFromOrigin(Address address) const;
     /// Also allows for a constant subscript in the first row, and for an unrolled loop.
     [[nodiscard]] bool isNearOrigin(Address address) const;
-    /// "when[5]". Subscripts beyond the bounds go to the slowest dimension.
+    /// Returns a text such as "when[5]". Subscripts beyond the bounds go to the slowest dimension.
     [[nodiscard]] std::string elementAt(Address address) const;
-    /// "when[5]" or "u(0:9,4)".
+    /// Returns a text such as "when[5]" or "u(0:9,4)".
     [[nodiscard]] std::string shape() const;
-    /// Of the declaration; 0 if it is not known.
+    /// Returns the line of the declaration, or 0 if it is not known.
     [[nodiscard]] int line() const;
 };
 
-/// Finds the arrays around an address of a stopped thread.
+/// Finds the arrays around an address of a stopped thread. ArrayJudge owns it.
 class ArrayFinder {
   public:
     using Registers = std::vector<std::uint64_t>; ///< in DWARF's order
 
     explicit ArrayFinder(SiteCatalog& catalog) : m_catalog(catalog) {}
 
-    /// Those that the site's base leads to, near its constant and near `address`. Outer ones come first.
+    /// Returns the arrays that the site's base leads to, near its constant and near `address`. Outer ones
+    /// come first.
     [[nodiscard]] std::vector<Array> near(const Site& site, const Registers& registers, Address base,
                                           Address address);
     /// The whole variable at an address, in static memory or in a frame of the thread.

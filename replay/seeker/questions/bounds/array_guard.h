@@ -6,7 +6,8 @@
 
 namespace stopline::bounds {
 
-/// Answers the alarms of the array checks in one probe, and sets their windows.
+/// Answers the alarms of the array checks in one probe, and sets their windows. The checked replay of that
+/// probe owns it.
 class ArrayGuard {
   public:
     /// `slotOffset` is that of MemoryControl.

@@ -16,7 +16,7 @@ struct Verdict {
     using Key = std::pair<const Site*, Address>;
 
     Kind kind = Kind::Lawful;
-    Range window = {}; ///< in which further accesses need no verdict; empty: nothing can be proved
+    Range window = {}; ///< Further accesses in it need no verdict. It is empty if nothing can be proved.
     Array array = {};
     Key key = {};
 };
@@ -31,7 +31,7 @@ struct Attempt {
     bool isUnalignedVector = false; ///< the compiler has not known the alignment of the address
 };
 
-/// Remembers which array each site has accessed.
+/// Remembers which array each site has accessed. ArrayGuard owns it.
 class ArrayJudge {
   public:
     explicit ArrayJudge(SiteCatalog& catalog) : m_catalog(catalog), m_finder(catalog) {}

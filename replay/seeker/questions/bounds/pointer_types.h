@@ -19,7 +19,7 @@ struct Pointee {
 /// A struct, a class or a derived type.
 [[nodiscard]] bool isRecord(Dwarf_Die type);
 
-/// Remembers which records have an array among their members.
+/// Remembers which records have an array among their members. SiteCatalog owns it.
 class ArrayHolders {
   public:
     [[nodiscard]] bool contains(Dwarf_Die type);
@@ -28,13 +28,14 @@ class ArrayHolders {
     std::map<const void*, bool> m_known;
 };
 
-/// Finds the types of a function's bases, by the variables that hold them or lead to them.
+/// Finds the types of a function's bases, by the variables that hold them or lead to them. It lives while
+/// SiteCatalog analyses that function.
 class PointerTypes {
   public:
     /// Tells the context about the variables of the frame.
     PointerTypes(ProgramFile& file, Dwarf_Die function, FlowContext& context, ArrayHolders& holders);
 
-    /// For each instruction, before the next function.
+    /// Call it for each instruction before the first call of pointeeOf().
     void visit(Address instruction, const ValueState& state, const std::vector<Access>& accesses);
     [[nodiscard]] std::optional<Pointee> pointeeOf(BaseId base, int depth = 0);
     /// Without optimisation, each variable has one location, in memory.

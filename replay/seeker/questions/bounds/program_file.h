@@ -11,6 +11,7 @@ namespace stopline::bounds {
 using verify::Range;
 
 /// The static data and the linkage of one loaded file with debug information. Addresses are the process's.
+/// SiteCatalog owns it.
 class ProgramFile {
   public:
     using Static = debuginfo::DwarfVariables::Static;

@@ -20,15 +20,15 @@ struct Site {
     Address instruction = 0;
     Address next = 0;
     Access access = {};
-    std::optional<Holder> holder = {}; ///< of the base, as the next one
+    std::optional<Holder> holder = {}; ///< This and `way` tell where the base is.
     std::optional<Way> way = {};       ///< only for a store
     Kind kind = Kind::Static;
     std::optional<Pointee> pointee = {};
     bool isOptimised = false;
     Address savedAt = 0; ///< the instruction that saves the base, if one does
     translation::PointerSave save = {};
-    /// Of a constant address: the adjacent bytes that its line accesses in the same way, as an unrolled loop
-    /// does. They count from the base, and include its own.
+    /// For a constant address, these bound the adjacent bytes that its line accesses in the same way, as an
+    /// unrolled loop does. They count from the base, and include the site's own bytes.
     std::int64_t runBegin = 0;
     std::int64_t runEnd = 0;
 
@@ -36,15 +36,16 @@ struct Site {
 };
 
 /// Decides which accesses of the program are checked. It analyses a function when it is first asked about it.
+/// The image and the memory must outlive it. Its sites keep their addresses, and their ids count from 1.
 class SiteCatalog {
   public:
     SiteCatalog(seek::ProgramImage& image, const process::ProcessMemory& memory)
         : m_image(image), m_memory(memory) {}
 
-    /// Null if there are none.
+    /// Returns null if the instruction has no checks.
     [[nodiscard]] const translation::ArrayChecks* checksAt(Address instruction);
     [[nodiscard]] const Site& site(std::uint32_t id) const { return m_sites.at(id - 1); }
-    /// By an address of code or data. Null unless the file has source lines.
+    /// Finds a file by an address of code or data. Returns null unless the file has source lines.
     [[nodiscard]] ProgramFile* fileAt(Address address);
     [[nodiscard]] seek::ProgramImage& image() const { return m_image; }
     [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }

@@ -1,5 +1,3 @@
-// What is known about the registers and the stack slots before an instruction. The folder of the processor
-// implements ValueState::entered(), step() and accessesOf().
 #pragma once
 
 #include "replay/seeker/mechanisms/flow/instruction.h"
@@ -46,7 +44,7 @@ struct Base {
         Returned,
     };
     Kind kind = Kind::Fixed;
-    Address instruction = 0; ///< that makes it; of the last kind, the one after the call
+    Address instruction = 0; ///< The instruction that makes it. For Returned, it is the one after the call.
     unsigned reg = 0;
     Value from = {}; ///< the address of a loaded one, or of an argument on the stack
 };
@@ -80,7 +78,7 @@ struct FlowContext {
 struct Access {
     Value address;
     bool writes = false;
-    /// Of a function such as memcpy, or of an instruction that is a loop.
+    /// It is set for a function such as memcpy, or for an instruction that is a loop.
     std::optional<translation::ArrayCheck::Block> block = {};
     std::uint64_t unit = 1; ///< the bytes that the block's count stands for
     bool hasFixedSize = true;
@@ -89,10 +87,13 @@ struct Access {
 
 /// How a base can be read from a stopped thread.
 struct Way {
-    std::optional<Holder> start = {};     ///< nothing: address 0
+    std::optional<Holder> start = {};     ///< If it is empty, the way starts at address 0.
     std::vector<std::int64_t> loads = {}; ///< the offset of each next pointer
 };
 
+/// What is known about the registers and the stack slots before an instruction. The folder of the processor
+/// implements ValueState::entered(), step() and accessesOf(). A plain value. AddressFlow keeps one for the
+/// start of each block.
 class ValueState {
   public:
     [[nodiscard]] static ValueState entered(FlowContext& context);
@@ -102,7 +103,7 @@ class ValueState {
     /// Returns true if it has changed.
     bool join(const ValueState& other, bool closesLoop);
 
-    /// By DWARF's number.
+    /// The register has DWARF's number.
     [[nodiscard]] Value inRegister(unsigned number) const { return m_registers.at(number); }
     [[nodiscard]] std::optional<Value> inSlot(Slot slot) const;
     [[nodiscard]] std::optional<Holder> holderOf(BaseId base) const;

@@ -24,7 +24,7 @@ struct Access {
 
 /// Keeps the accesses to each cell of memory with which a later one can still race. A cell holds the number
 /// of an immutable list. Most elements of an array have the same history, and so share their list and its
-/// checks.
+/// checks. RaceDetector owns it.
 class AccessHistory {
   public:
     /// It gets at least the first address at which two sites race.
@@ -41,9 +41,9 @@ class AccessHistory {
 
     explicit AccessHistory(Reporter report) : m_report(std::move(report)) {}
 
-    /// `isShared`: the strand's own earlier accesses can race with this one; see Strand::share.
+    /// With `isShared`, the strand's own earlier accesses can race with this one; see Strand::share.
     void add(const Strand& strand, const Access& access, const Pieces& pieces, bool isShared);
-    /// For memory that gets a new owner.
+    /// Forgets the accesses to memory that gets a new owner.
     void clear(Address begin, Address end);
     /// All accesses up to this time have happened before all later ones.
     void forgetUntil(Time time) { m_horizon = time; }

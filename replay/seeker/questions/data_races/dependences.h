@@ -21,7 +21,7 @@ struct Dependence {
 [[nodiscard]] std::vector<Dependence> llvmDependences(const process::ProcessMemory& memory,
                                                       const std::uint64_t* words);
 
-/// Orders the children of one task.
+/// Orders the children of one task. That Task owns it.
 class Dependences {
   public:
     struct Edges {
@@ -29,7 +29,7 @@ class Dependences {
         std::vector<SharedClock> completed = {}; ///< when it ends
     };
     void addTask(std::vector<Dependence> items, Edges& edges);
-    /// For a wait, which no later task depends on.
+    /// Returns the clocks for a wait, on which no later task depends.
     [[nodiscard]] std::vector<SharedClock> awaitedBy(std::vector<Dependence> items) const;
 
   private:

@@ -13,7 +13,7 @@ enum class Meaning : std::uint8_t {
     None,
     Binds,       ///< the result depends on the thread
     Unsupported, ///< it runs or orders code in a way that is not modelled
-    Copy,        ///< writes argument 1 and reads argument 2; `a` has the size, as for the next ones
+    Copy, ///< It writes argument 1 and reads argument 2. For Copy, Fill, Compare and Read, `a` has the size.
     Fill,
     Compare,
     Read,     ///< argument `b`
@@ -43,7 +43,7 @@ enum class Meaning : std::uint8_t {
     EndSerialRegion,
     Barrier,
     CopyStart, ///< a barrier unless it returns null
-    Reduce,    ///< `a` is 1 if it ends in a barrier, as for the next one
+    Reduce,    ///< For Reduce and EndReduce, `a` is 1 if it ends in a barrier.
     EndReduce,
     BeginOrdered,
     EndOrdered,

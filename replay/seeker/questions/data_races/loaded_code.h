@@ -10,7 +10,8 @@
 
 namespace stopline::races {
 
-/// The files of one probe, and the known functions in them.
+/// The files of one probe, and the known functions in them. SiteTable owns it, and makes a new one for each
+/// probe.
 class LoadedCode {
   public:
     enum class Role : std::uint8_t {

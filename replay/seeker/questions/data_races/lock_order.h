@@ -6,7 +6,7 @@
 
 namespace stopline::races {
 
-/// The order that locks, semaphores, POSIX barriers and atomic variables give.
+/// The order that locks, semaphores, POSIX barriers and atomic variables give. RaceDetector owns it.
 class LockOrder {
   public:
     explicit LockOrder(Strands& strands) : m_strands(strands) {}
@@ -15,7 +15,7 @@ class LockOrder {
     void onReturn(const Thread& thread, const OpenCall& call, std::uint64_t result);
     void acquire(Strand& strand, Address object);
     void release(const Strand& strand, Address object) { Strands::release(strand, m_clocks[object]); }
-    /// When one strand is left, which knows all earlier releases.
+    /// Call it when only one strand is left, which knows all earlier releases.
     void forget() { m_clocks = decltype(m_clocks)(); }
     [[nodiscard]] std::uint64_t bytes() const { return m_clocks.size() * kBytesPerObject; }
 
@@ -24,7 +24,7 @@ class LockOrder {
     Strands& m_strands;
     std::unordered_map<Address, VectorClock> m_clocks;
     std::unordered_map<Address, bool> m_isWriteLocked;
-    std::unordered_map<Address, SharedClock> m_barriers; ///< that no thread has left yet
+    std::unordered_map<Address, SharedClock> m_barriers; ///< The barriers that no thread has left yet.
 };
 
 } // namespace stopline::races

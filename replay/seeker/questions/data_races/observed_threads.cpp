@@ -45,6 +45,7 @@ translation::Logging ObservedThreads::logging(const translation::InstructionFact
 }
 
 Address ObservedThreads::open(std::uint32_t thread, Address stackBegin, Address stackPointer) {
+    STOPLINE_ASSERT(m_streams != nullptr, "start() precedes the first thread");
     const Address stream = m_streams->open(thread);
     if (m_detector) {
         m_detector->addThread(thread, stackBegin != 0 ? stackBegin : lowestStackAddress(m_pid, stackPointer),

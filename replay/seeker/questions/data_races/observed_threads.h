@@ -17,7 +17,7 @@ struct Watch {
 };
 
 /// Gives the threads of one replay their streams. With watches it only stops there; otherwise it detects
-/// races.
+/// races. CheckedReplay owns it. Call start() before the probe runs.
 class ObservedThreads {
   public:
     ObservedThreads(SiteTable sites, std::vector<Watch> watches)
@@ -25,7 +25,7 @@ class ObservedThreads {
 
     void start(int pid, const trace::MemoryControl& control);
     [[nodiscard]] translation::Logging logging(const translation::InstructionFacts& facts);
-    /// For a thread of the checkpoint. `slot` is its place in the thread log, plus 1.
+    /// Gives a thread of the checkpoint its stream. `slot` is its place in the thread log, plus 1.
     void adopt(int id, std::uint16_t slot, translation::Registers& registers);
     void serve(const translation::Served& served, translation::Registers& registers);
     void endWatch(std::uint32_t number, const translation::Registers& registers);
@@ -37,7 +37,7 @@ class ObservedThreads {
     [[nodiscard]] std::uint64_t bytes() const { return m_detector ? m_detector->bytes() : 0; }
 
   private:
-    /// A `stackBegin` of 0 is not known.
+    /// `stackBegin` is 0 if it is not known.
     Address open(std::uint32_t thread, Address stackBegin, Address stackPointer);
 
     SiteTable m_sites;

@@ -1,4 +1,3 @@
-// Finds the accesses that no synchronisation orders. See resources/docs/internals/data-races.md.
 #pragma once
 
 #include "replay/seeker/questions/data_races/lock_order.h"
@@ -23,6 +22,8 @@ struct Conflict {
     [[nodiscard]] bool isPossible() const { return !teamSize || *teamSize > 1; }
 };
 
+/// Finds the accesses that no synchronisation orders. Checks the streams of one replay. ObservedThreads owns
+/// it, and also the SiteTable to which it refers. See resources/docs/internals/data-races.md.
 class RaceDetector final : public StreamReader {
   public:
     RaceDetector(SiteTable& sites, int pid);
@@ -33,13 +34,13 @@ class RaceDetector final : public StreamReader {
     void onEvent(std::uint32_t number, const translation::EventRecord& event) override;
     void onCall(std::uint32_t number, const CallRecord& logged) override;
 
-    /// In the order of their discovery.
+    /// The conflicts are in the order of their discovery.
     [[nodiscard]] const std::vector<Conflict>& conflicts() const { return m_conflicts; }
     /// The replay must be repeated with all accesses.
     [[nodiscard]] bool lacksStackAccesses() const { return m_sites.skipsOwnStacks() && m_stacks.areShared(); }
-    /// Code that ran without checks. These complete "rank N ...", as the next ones.
+    /// Describes the code that ran without checks. The texts complete "rank N ...".
     [[nodiscard]] std::set<std::string> omissions() const;
-    /// Limits of the checks.
+    /// Describes the limits of the checks. The texts complete "rank N ...".
     [[nodiscard]] std::set<std::string> caveats() const;
     [[nodiscard]] std::uint64_t bytes() const { return m_history.bytes() + m_locks.bytes(); }
 

@@ -12,10 +12,11 @@ namespace stopline::races {
 
 struct ScalarUse {
     int assignment = 0;  ///< the first line that sets it
-    int read = 0;        ///< the next one that reads it; 0: none does
+    int read = 0;        ///< The next line that reads it, or zero if none does.
     bool varies = false; ///< its value depends on a loop's counter or on a branch
 };
-/// In the parallel region that begins at `first` and has code up to `last`. Nothing if it is not set there.
+/// Looks in the parallel region that begins at `first` and has code up to `last`. Returns nothing if the
+/// variable is not set there.
 [[nodiscard]] std::optional<ScalarUse> useOfScalar(const source::SourceFile& file, const std::string& name,
                                                    int first, int last);
 

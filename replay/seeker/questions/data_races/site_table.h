@@ -20,16 +20,16 @@ struct Site {
     translation::InstructionFacts facts = {};
     bool isAtomic = false;
     LoadedCode::Function function = {};
-    // Of an access.
+    // These describe an access.
     Address caller = 0;      ///< the program's return address, if a function makes it
     bool isTailCall = false; ///< `caller` is the address of a jump, plus 1
     translation::Logging::Watch range = {};
     std::pair<std::shared_ptr<const std::string>, int> line = {};
     LineMark mark = LineMark::Plain;
-    std::uint64_t usedBytes = UINT64_MAX; ///< of a vector load, with a bit for each
+    std::uint64_t usedBytes = UINT64_MAX; ///< The bytes of a vector load that are used, with a bit for each.
 };
 
-/// Decides what each instruction of one replay logs.
+/// Decides what each instruction of one replay logs. ObservedThreads owns it.
 class SiteTable {
   public:
     struct Program {
@@ -46,11 +46,11 @@ class SiteTable {
         : m_program(std::move(program)), m_flags(std::move(flags)), m_skipsOwnStacks(skipsOwnStacks),
           m_discardedLoads(std::move(discardedLoads)) {}
 
-    /// For each probe, before it runs.
+    /// Call it for each probe, before that runs.
     void start(int pid, const trace::MemoryControl& control) {
         m_code = std::make_unique<LoadedCode>(pid, control);
     }
-    /// Only the calls of known functions.
+    /// Logs only the calls of known functions.
     [[nodiscard]] translation::Logging callLogging(const translation::InstructionFacts& facts);
     [[nodiscard]] translation::Logging logging(const translation::InstructionFacts& facts);
     /// The access of the function or block instruction `call` through one argument. `named` is the function

@@ -11,7 +11,7 @@ enum class LineMark : std::uint8_t {
     Plain,
     Unreadable,
     Polls,        ///< the condition of a `while`, or a statement beside a `flush`
-    Directive,    ///< any other one of OpenMP; it has the code of reductions
+    Directive,    ///< Any other directive of OpenMP. It has the code of reductions.
     OpenMpUpdate, ///< an atomic construct whose result is not used
     OpenMpAtomic,
     Atomic, ///< a load or store of C, C++ or the compiler
@@ -20,6 +20,7 @@ enum class LineMark : std::uint8_t {
 /// The lines that are not plain.
 [[nodiscard]] std::map<int, LineMark> markLines(std::string_view text, source::Form form);
 
+/// Caches the marks of each source file. SiteTable owns it.
 class SourceMarks {
   public:
     [[nodiscard]] LineMark at(const std::string& file, int line);

@@ -16,8 +16,8 @@ struct Strand {
     /// It has allocated memory or taken a lock in this region, so it may own more than its stack.
     bool mayOwnMemory = false;
     Time lastAcquire = 0;
-    /// The begin of its section, `single` or dynamic chunk, which another thread could have got; 0 outside
-    /// one.
+    /// The begin of its section, `single` or dynamic chunk, which another thread could have got. It is zero
+    /// outside one.
     Time share = 0;
     bool sharesSections = false;
 
@@ -25,7 +25,7 @@ struct Strand {
     [[nodiscard]] bool isInSection() const { return share != 0 && sharesSections; }
 };
 
-/// Advances the strands, and gives them their chains.
+/// Advances the strands, and gives them their chains. RaceDetector owns it.
 class Strands {
   public:
     /// Beyond this number, a new strand takes over the chain that has been free longest. That can hide races.

@@ -7,7 +7,7 @@
 
 namespace stopline::races {
 
-/// Begins and ends the strands of threads, parallel regions and tasks.
+/// Begins and ends the strands of threads, parallel regions and tasks. RaceDetector owns it.
 class TaskOrder {
   public:
     TaskOrder(Strands& strands, AccessHistory& history, int pid)

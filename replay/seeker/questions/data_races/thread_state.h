@@ -18,13 +18,13 @@ struct Team {
     VectorClock ordered = {};
     VectorClock reduction = {};
     VectorClock end = {};
-    std::vector<std::uint64_t> handles = {}; ///< that are valid until its end
+    std::vector<std::uint64_t> handles = {}; ///< These handles are valid until the region ends.
 };
 
 /// An implicit or explicit task of OpenMP. Each POSIX thread has one too.
 struct Task {
     std::shared_ptr<Team> team = {};
-    unsigned barriers = 0; ///< that its team had passed
+    unsigned barriers = 0; ///< The number of barriers that its team had passed.
     bool isExplicit = false;
     bool isFinal = false;
     Dependences::Edges edges = {};

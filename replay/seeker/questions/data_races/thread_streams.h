@@ -19,7 +19,8 @@ class StreamReader {
     virtual void onCall(std::uint32_t thread, const translation::CallRecord& call) = 0;
 };
 
-/// The streams in one probe. A stream is known by its address.
+/// The streams in one probe. A stream is known by its address. ObservedThreads owns it, and the reader must
+/// outlive it.
 class ThreadStreams {
   public:
     /// Without a reader, the records are dropped.
@@ -31,7 +32,7 @@ class ThreadStreams {
     void setWatch(Address stream, std::uint32_t number, translation::ThreadStream::Watch watch) const;
     /// The stream's thread is stopped. The others are read up to their latest events.
     void empty(Address stream);
-    /// At the end of the replay.
+    /// Call it at the end of the replay.
     void readAll();
 
   private:

@@ -1,5 +1,3 @@
-// The first replay of a debug build. It takes that build's checkpoints, and collects the reports of its
-// checks.
 #pragma once
 
 #include "replay/protocol/debug_build_protocol.h"
@@ -10,6 +8,8 @@
 
 namespace stopline::debug_build {
 
+/// The first replay of a debug build. It takes that build's checkpoints, and collects the reports of its
+/// checks. The table of questions owns it, so its results last from query to query.
 class BuildRun {
   public:
     BuildRun(seek::Inquiry& inquiry, seek::Replays& replays, seek::ProgramImage& image)
@@ -36,9 +36,9 @@ class BuildRun {
     seek::ProgramImage& m_image;
     Run m_run;
     CompiledChecks m_checks;
-    std::uint64_t m_calls = 0;      ///< up to which m_run is complete
+    std::uint64_t m_calls = 0;      ///< m_run is complete up to this call.
     seek::Address m_reportHook = 0; ///< UBSan calls it before it prints a report
-    // Of the replay in progress.
+    // These belong to the replay in progress.
     agent::ErrorOutput m_output;
     std::vector<Report> m_reports;
 };

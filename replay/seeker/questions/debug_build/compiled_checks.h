@@ -1,4 +1,3 @@
-// Which run-time checks the files of a debug build have, as their imports show.
 #pragma once
 
 #include "gdbmi/debuginfo/elf_file.h"
@@ -7,6 +6,7 @@
 
 namespace stopline::debug_build {
 
+/// Which run-time checks the files of a debug build have, as their imports show. BuildRun owns it.
 class CompiledChecks {
   public:
     void add(const std::string& path, const debuginfo::ElfFile& file);

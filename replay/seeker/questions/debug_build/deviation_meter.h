@@ -10,7 +10,7 @@ namespace stopline::debug_build {
 /// difference that is far above all earlier ones is a jump.
 class DeviationMeter {
   public:
-    /// In the order of the calls.
+    /// The samples must come in the order of the calls.
     void add(const trace::SendSample& sample, const std::byte* original, const std::byte* other);
     [[nodiscard]] const Deviation& result() const { return m_result; }
 
@@ -18,7 +18,7 @@ class DeviationMeter {
     Deviation m_result;
     std::map<std::uint64_t, double> m_scales; ///< the largest magnitude so far, by series
     double m_largest = 0;
-    double m_rounding = 0; ///< the same without values that may be nothing but rounding errors
+    double m_rounding = 0; ///< Like m_largest, without values that may be nothing but rounding errors.
 };
 
 } // namespace stopline::debug_build

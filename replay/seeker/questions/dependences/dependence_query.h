@@ -1,3 +1,4 @@
+// The handlers of the requests in dependence_protocol.h.
 #pragma once
 
 #include "replay/protocol/dependence_protocol.h"

@@ -9,7 +9,7 @@ namespace stopline::dependences {
 using User = Execution;
 
 /// Folds the executions that a sweep meets by their source lines, and keeps examples of the values at its
-/// ends.
+/// ends. It lives for one query, and the sweeps of all threads share it.
 class FoldedGraph {
   public:
     FoldedGraph(SiteTable& sites, std::size_t seeds);
@@ -29,7 +29,7 @@ class FoldedGraph {
   private:
     struct Read {
         Address at = 0;
-        Want want = {}; ///< empty: the place is free
+        Want want = {}; ///< It is empty if the place is free.
         std::uint8_t size = 0;
         bool isRare = false; ///< so the elements of large arrays do not displace it
         Execution execution = {};

@@ -12,7 +12,7 @@ namespace stopline::dependences {
 struct Execution {
     std::uint64_t segment = 0;
     std::uint64_t event = 0;
-    Address thread = 0; ///< 0: the main one
+    Address thread = 0; ///< It is zero for the main thread.
     std::uint32_t site = SiteTable::kNone;
     std::uint32_t visit = 0; ///< in that segment and thread, from 1
 };
@@ -33,7 +33,7 @@ class Record : public scan::SampleReader {
     /// Consecutive instructions of one thread. Each has its sample, and then a word with its visit and site.
     struct Run {
         Execution context;
-        std::vector<std::uint32_t> seeds = {}; ///< that are wanted after it
+        std::vector<std::uint32_t> seeds = {}; ///< These seeds are wanted after the run.
         std::vector<std::uint64_t> words = {};
     };
 
@@ -65,7 +65,7 @@ class Record : public scan::SampleReader {
     void passStarts(std::uint32_t site, std::uint32_t visit);
 
     SiteTable& m_sites;
-    std::vector<Start> m_starts; ///< that are still to come
+    std::vector<Start> m_starts; ///< The starts that are still to come.
     bool m_endsAtStarts;
     std::vector<std::pair<std::uint16_t, bool>>
         m_layouts;                                   ///< by site: its words, and whether a start lies there

@@ -1,5 +1,3 @@
-// What the record keeps of each execution of an instruction. The folder of the processor implements this
-// file.
 #pragma once
 
 #include "replay/seeker/mechanisms/flow/flow.h"
@@ -15,11 +13,14 @@ enum class Owner : std::uint8_t {
     Libc,
     Generated, ///< such as the detour of an atomic instruction, which follows no calling convention
     Threads,   ///< OpenMP: only its stores count
-    Runtime,   ///< Stopline and the loader: the same, also for the libraries that they call
+    /// Stopline and the loader. Only their stores count, and so it is with the libraries that they call.
+    Runtime,
 };
 
 using Sample = const std::uint64_t*;
 
+/// What the record keeps of each execution of an instruction. The folder of the processor implements this
+/// file. One instruction, with the layout of its samples. SiteTable owns it.
 class Site {
   public:
     Site(flow::Instruction decoded, Owner ownedBy, bool mayBeFaulty);
@@ -37,14 +38,14 @@ class Site {
     /// It has stored an integer or a pointer that is nearly zero as a floating-point number.
     [[nodiscard]] bool storesNoReal(Sample sample) const;
 
-    /// Of a call or a return: where the return address lies.
+    /// Returns where the return address of a call or a return lies.
     [[nodiscard]] std::uint64_t returnSlot(Sample sample) const;
     /// The first argument of a call, or the result of a return.
     [[nodiscard]] std::uint64_t passedWord(Sample sample) const;
 
     flow::Instruction instruction;
     Owner owner;
-    bool savesRegister = false; ///< or restores one
+    bool savesRegister = false; ///< The instruction saves or restores a register.
     bool scrambles = false;
     bool loadsFixedAddress = false;
     bool isSystemCall = false;
@@ -54,9 +55,9 @@ class Site {
     /// A part of m_flows whose address changes from execution to execution.
     struct Moving {
         std::size_t flow;
-        int source; ///< -1: the destination
+        int source; ///< It is -1 for the destination.
         std::uint64_t offset;
-        int base; ///< words of the sample; -1: none
+        int base; ///< This and `index` number words of the sample. They are -1 if there is none.
         int index;
         std::uint64_t scale;
         bool threadLocal;

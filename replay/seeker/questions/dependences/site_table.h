@@ -12,14 +12,15 @@ namespace stopline::dependences {
 
 using seek::Address;
 
-/// Numbers the instructions that a query has translated, and knows their places in the program.
+/// Numbers the instructions that a query has translated, and knows their places in the program. The query
+/// owns it. An Entry keeps its address when others are added.
 class SiteTable {
   public:
     static constexpr std::uint32_t kNone = UINT32_MAX;
     struct Entry {
         Site site;
         bool leavesMalloc = false;
-        std::uint32_t statement = kNone; ///< the sweep sets it, as the next one
+        std::uint32_t statement = kNone; ///< The sweep sets this and `reads`.
         std::uint32_t reads = 0;
         const std::vector<Address>* deciders = nullptr;
     };

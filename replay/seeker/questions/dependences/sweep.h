@@ -5,7 +5,7 @@
 namespace stopline::dependences {
 
 /// Goes backwards through one thread's instructions. Wanted results make their operands, addresses and
-/// deciding branches wanted.
+/// deciding branches wanted. The query has one for each thread, and gives it the runs latest first.
 class Sweep {
   public:
     /// All threads share `memory`.
@@ -24,7 +24,7 @@ class Sweep {
     };
     /// A function whose call is still to be met.
     struct Frame {
-        Address slot = 0; ///< of its return address; 0: it has not returned
+        Address slot = 0; ///< The place of its return address. It is zero if the function has not returned.
         std::uint64_t result = 0;
         bool isInRuntime = false;
         bool allocates = false;

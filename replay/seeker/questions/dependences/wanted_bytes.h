@@ -19,7 +19,7 @@ struct Want {
     std::uint32_t realWords : 2 = 0; ///< of four bytes, if it is read as a floating-point number
     std::uint32_t nearness : 8 = 0;
     std::uint32_t isPlain : 1 = 0;
-    std::uint32_t strength : 2 = 0; ///< a Kind; 0: it is not wanted
+    std::uint32_t strength : 2 = 0; ///< It holds a Kind, and is zero if the value is not wanted.
 
     [[nodiscard]] static Want of(const Path& path) {
         return {path.reader, 0, kFarthest - std::min(std::uint32_t(path.distance), kFarthest),
@@ -27,7 +27,7 @@ struct Want {
     }
     [[nodiscard]] Path path() const { return {kind(), int(kFarthest - nearness), reader, isPlain == 0}; }
     [[nodiscard]] Kind kind() const { return Kind(strength); }
-    /// After an edge of this kind.
+    /// Returns the want after an edge of this kind.
     [[nodiscard]] Want through(Kind edge) const {
         return {reader, 0, nearness, isPlain, std::min<std::uint32_t>(strength, std::uint32_t(edge))};
     }
@@ -36,7 +36,8 @@ struct Want {
     friend bool operator<(Want one, Want other) { return one.bits() < other.bits(); }
 };
 
-/// The bytes whose writers are still to be found, each with its best want.
+/// The bytes whose writers are still to be found, each with its best want. The query owns the one for memory,
+/// and each Sweep has one for its registers.
 class WantedBytes {
   public:
     [[nodiscard]] std::size_t pages() const { return m_pages.size(); }

@@ -8,12 +8,12 @@ namespace stopline::description {
 /// An instruction in a process. Addresses in the descriptions are those of that process too.
 struct LoadedCode {
     std::string file;       ///< with the debug information
-    std::string buildId;    ///< empty: unknown
+    std::string buildId;    ///< It is empty if the id is unknown.
     std::uint64_t text = 0; ///< where the section .text is loaded
     std::uint64_t address = 0;
 };
 
-/// The file of a LoadedCode.
+/// Keeps the file of a LoadedCode open. Its DWARF entries and scopes are valid as long as it lives.
 class OpenedCode {
   public:
     explicit OpenedCode(const LoadedCode& code);

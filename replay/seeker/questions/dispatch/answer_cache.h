@@ -4,10 +4,10 @@
 
 namespace stopline::seek {
 
-/// The latest answers about the origins of values. Several rules follow the same ones.
+/// The latest answers about the origins of values. Several rules follow the same ones. The Seeker owns it.
 class AnswerCache {
   public:
-    /// Empty if the answer depends on more than the query and the rank's history.
+    /// The key is empty if the answer depends on more than the query and the rank's history.
     [[nodiscard]] static std::string keyOf(const Query& query, const Inquiry& inquiry,
                                            const Replays& replays);
 

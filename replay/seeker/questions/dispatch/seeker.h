@@ -9,7 +9,8 @@
 
 namespace stopline::seek {
 
-/// Answers the queries about one rank. It keeps line tables, snapshots and answers from one to the next.
+/// Answers the queries about one rank. It keeps line tables, snapshots and answers from one to the next. The
+/// seeker's main loop owns it, and the Inquiry must outlive it.
 class Seeker {
   public:
     explicit Seeker(Inquiry& inquiry) : m_inquiry(inquiry) {}

@@ -11,7 +11,8 @@ using Clock = std::chrono::steady_clock;
 /// Ends `work` when the time is over, and then returns false.
 bool runWithin(seek::Inquiry& inquiry, Clock::duration time, const std::function<void()>& work);
 
-/// A probe that can be changed, and that runs without a destination. No snapshot is taken of it.
+/// A probe that can be changed, and that runs without a destination. No snapshot is taken of it. The
+/// experiment that needs it owns it, and the Setup must outlive it.
 class FreeReplay {
   public:
     enum class Stop : std::uint8_t { Hit, Call, Returned, SystemCall, Crash, EndOfLog, Diverged };
@@ -32,7 +33,7 @@ class FreeReplay {
     [[nodiscard]] static bool isOver(Stop stop) { return stop >= Stop::Crash; }
     [[nodiscard]] seek::Probe& probe() const { return *m_probe; }
     [[nodiscard]] std::uint64_t segment() const { return m_probe->replay().calls; }
-    /// At Stop::Call.
+    /// It is valid only at Stop::Call.
     [[nodiscard]] const trace::CallFacts& call() const { return m_probe->replay().probe.call; }
     [[nodiscard]] seek::Spot spot() const;
 

@@ -9,7 +9,7 @@ namespace stopline::experiment {
 using WriteHandler =
     std::function<void(std::uint64_t descriptor, const seek::Mark& moment, const seek::Cell& buffer)>;
 
-/// In the order of the run. A default `until` means the end of the history.
+/// Visits the writes in the order of the run. A default `until` means the end of the history.
 void forEachKernelWrite(const Setup& setup, const seek::Mark& until, const WriteHandler& handler);
 
 } // namespace stopline::experiment

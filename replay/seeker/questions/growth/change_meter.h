@@ -10,7 +10,8 @@
 
 namespace stopline::growth {
 
-/// Compares the successive states of an array, which it gets in parts.
+/// Compares the successive states of an array, which it gets in parts. A survey owns one for each series.
+/// Call finish() after the parts of each state.
 class ChangeMeter {
   public:
     explicit ChangeMeter(const Array& array) : m_series{array} {}

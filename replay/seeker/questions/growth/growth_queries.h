@@ -1,3 +1,4 @@
+// The handlers of the requests in growth_protocol.h.
 #pragma once
 
 #include "replay/protocol/growth_protocol.h"

@@ -7,7 +7,8 @@
 
 namespace stopline::seek {
 
-/// Records one call of a function, from taps at its entry, rows, stores, calls and returns.
+/// Records one call of a function, from taps at its entry, rows, stores, calls and returns. It lives for one
+/// query. Add all functions before the replay starts.
 class CallReader : public scan::TapReader {
   public:
     /// `tick` must outlive it.
@@ -16,7 +17,8 @@ class CallReader : public scan::TapReader {
 
     /// An instance of the function, or its rarely run part.
     void addFunction(const Function& function);
-    /// Before addFunction(). These statements are listed even if they are inlined, or have no instruction.
+    /// Call it before addFunction(). These statements are listed even if they are inlined, or have no
+    /// instruction.
     void listStatements(std::vector<Spot> starts);
     /// The call is the one after so many entries.
     void skipEntries(std::uint64_t count) { m_skipped = count; }
@@ -39,10 +41,11 @@ class CallReader : public scan::TapReader {
         WalkedLine* line;
         bool isStray = false;
         std::uint64_t count = 0;
-        /// Of a Store after a call: the site of its BeforeCall. Both tap the values, and then their
+        /// For a Store after a call, this is the site of its BeforeCall. Both tap the values, and then their
         /// addresses.
         std::optional<std::size_t> before = {};
-        std::vector<std::optional<std::uint64_t>> held = {}; ///< by a BeforeCall, until its call returns
+        /// A BeforeCall keeps these until its call returns.
+        std::vector<std::optional<std::uint64_t>> held = {};
     };
 
     [[nodiscard]] virtual bool listsCallees() const { return true; }
@@ -52,7 +55,7 @@ class CallReader : public scan::TapReader {
     /// For a Store after a call: its values that the call has changed. `terms` follow the stack pointer.
     [[nodiscard]] std::vector<NamedValue>
     changedByCall(const Point& point, const std::vector<std::optional<std::uint64_t>>& terms);
-    /// Those of a Store.
+    /// Returns the values that a Store has assigned.
     [[nodiscard]] std::vector<NamedValue> assignedAt(const scan::Pass& pass, const Point& point);
     /// The entry comes first.
     [[nodiscard]] const std::vector<Point>& points() const { return m_points; }

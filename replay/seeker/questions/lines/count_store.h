@@ -33,11 +33,12 @@ struct RangeCounts {
 };
 
 /// Counts all of the program's own code in one scan, and keeps the intervals for later questions.
+/// LineQuestions owns it.
 class CountStore {
   public:
     RangeCounts count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range,
                       const Mark& stop);
-    /// Without a doubt about the start of the history.
+    /// This overload adds no doubt about the start of the history.
     RangeCounts count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range, Window rest);
 
   private:

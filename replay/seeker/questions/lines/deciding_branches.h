@@ -9,7 +9,8 @@
 namespace stopline::seek {
 
 /// Finds the ways of branches that have led to some instructions, or past them. From a function that was
-/// never entered, it goes on at the calls.
+/// never entered, it goes on at the calls. It lives for one `why` question, and the arguments of the
+/// constructor must outlive it.
 class DecidingBranches {
   public:
     /// One way out of a branch.
@@ -23,8 +24,8 @@ class DecidingBranches {
         Address jump = 0;
         Kind kind = Kind::Taken;
         bool leadsToLine = false;
-        Address target = 0;                           ///< 0: any of a table that cannot be read
-        std::vector<FunctionEdges::Edge> others = {}; ///< that lead to `target` too
+        Address target = 0; ///< Zero stands for any target of a table that cannot be read.
+        std::vector<FunctionEdges::Edge> others = {}; ///< These edges lead to `target` too.
         std::uint64_t underWay = 0;                   ///< the calls that may still return
         friend auto operator<=>(const Way&, const Way&) = default;
 
@@ -40,8 +41,8 @@ class DecidingBranches {
           m_statements(statements) {}
 
     void add(Address instruction);
-    /// After all calls of add(). If the instruction's line has an `if` and its body, the ways in that line
-    /// become those of its condition. They lead to the line if the condition holds.
+    /// Call it after all calls of add(). If the instruction's line has an `if` and its body, the ways in that
+    /// line become those of its condition. They lead to the line if the condition holds.
     void addOwnTests(const std::vector<Address>& instructions);
     [[nodiscard]] const std::set<Way>& ways() const { return m_ways; }
     [[nodiscard]] const std::vector<const Function*>& uncalled() const { return m_uncalled; }

@@ -7,13 +7,14 @@ namespace stopline::seek {
 
 /// Finds the values of local variables whose assignments have no instruction of their own. If only one
 /// statement can have assigned a variable, it has that statement's value wherever it first gets a location.
+/// The arguments of the constructor must outlive it.
 class FirstLocations {
   public:
     using Found = std::set<std::pair<StatementCode::Key, std::string>>;
 
     FirstLocations(const StatementCode& code, StatementValues& statements);
 
-    /// For the assignments that are not among the `known` ones.
+    /// Finds the sites of the assignments that are not among the `known` ones.
     [[nodiscard]] std::vector<AssignmentSite> find(const Found& known);
 
   private:

@@ -29,7 +29,7 @@ class FunctionEdges {
     [[nodiscard]] const std::vector<const flow::Instruction*>& instructions() const { return m_instructions; }
     /// Empty unless the instruction jumps through a table that can be read.
     [[nodiscard]] std::set<Address> targetsOf(Address jump) const;
-    /// All but those through tables.
+    /// Returns all edges but those through tables.
     [[nodiscard]] std::vector<Edge> edgesInto(Address target) const;
 
   private:

@@ -24,7 +24,7 @@ struct LineCode {
     void findDoubt(const ResolvedLine& resolved, const std::string& text);
 };
 
-/// Of variables and functions in an expression.
+/// Returns the names of the variables and functions in an expression.
 [[nodiscard]] std::set<std::string> namesInText(const std::string& text, bool isFortran);
 
 } // namespace stopline::seek

@@ -17,7 +17,7 @@ struct LineInquiry {
     }
     /// The counts that hold for the library with this code; see library_loads.h.
     [[nodiscard]] RangeCounts countFor(Address code, const ScanRange& range) const;
-    /// With a doubt if the history lacks its start.
+    /// Adds a doubt if the history lacks the start of the range.
     [[nodiscard]] Window window(const ScanRange& range) const;
     /// A process whose code has no patches.
     [[nodiscard]] int checkpoint() const { return search.replays().roots().back().slot->pid.load(); }

@@ -19,7 +19,7 @@ struct LocalTarget {
 /// The whole variables that the line assigns once.
 [[nodiscard]] std::vector<std::string> localsAssignedBy(const source::Statement& line);
 [[nodiscard]] bool readsItsTarget(const source::Statement& statement, const std::string& name);
-/// By DWARF's numbers.
+/// The registers have DWARF's numbers.
 [[nodiscard]] std::set<unsigned> registersSetBy(const flow::Instruction& instruction);
 
 } // namespace stopline::seek

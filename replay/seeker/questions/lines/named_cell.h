@@ -21,7 +21,8 @@ struct BitField {
 /// How an expression leads to its cell.
 struct NamedCell {
     std::optional<BitField> field = {};
-    Address pointer = 0; ///< the memory of the pointer, container or descriptor that leads there; 0: none
+    /// The memory of the pointer, container or descriptor that leads there, or zero if there is none.
+    Address pointer = 0;
 
     /// Empty unless the expression has this address in one of the probe's frames.
     [[nodiscard]] static NamedCell find(ProgramImage& image, Probe& probe, const std::string& expression,

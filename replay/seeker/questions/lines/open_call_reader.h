@@ -6,14 +6,15 @@
 
 namespace stopline::seek {
 
-/// Records a call for a ReadingRequest: one iteration of each loop, and the operands of the current line.
+/// Records a call for a ReadingRequest: one iteration of each loop, and the operands of the current line. The
+/// request must outlive it.
 class OpenCallReader final : public CallReader {
   public:
     OpenCallReader(ProgramImage& image, int checkpoint, const std::function<void()>& tick,
                    const ReadingRequest& request)
         : CallReader(image, checkpoint, tick), m_request(request) {}
 
-    /// After the functions have been added, and before the replay.
+    /// Call it after the functions have been added, and before the replay.
     void begin(bool isMidway);
     /// Whether the statement of the current line has a row at this address.
     [[nodiscard]] bool isCurrentRow(Address code) const { return m_currentRows.contains(code); }

@@ -7,7 +7,8 @@
 
 namespace stopline::seek {
 
-/// As VisitReplay, for a Python line of the main thread. The probe's interpreter evaluates the expression.
+/// Does the work of VisitReplay for a Python line of the main thread. The probe's interpreter evaluates the
+/// expression. The workers of one search share it.
 class PythonVisits {
   public:
     /// Throws SearchError for a request that Python does not support.

@@ -5,9 +5,10 @@
 
 namespace stopline::seek {
 
-/// Finds the values that an optimised function assigns to local variables outside of memory.
-/// A variable's location can begin before its value exists. So the value is read after the statement's last
-/// instruction that writes the variable's register. A statement without such code is read at its mark.
+/// Finds the values that an optimised function assigns to local variables outside of memory. A variable's
+/// location can begin before its value exists. So the value is read after the statement's last instruction
+/// that writes the variable's register. A statement without such code is read at its mark. The arguments of
+/// the constructor must outlive it.
 class RegisterAssignments {
   public:
     /// `scope` is any one in the function.
@@ -24,7 +25,7 @@ class RegisterAssignments {
     /// What one block of a statement's code does for a target.
     struct Outcome {
         std::optional<AssignmentSite> site = {};
-        Address last = 0; ///< the instruction that may give the result; 0: there is none
+        Address last = 0; ///< The instruction that may give the result, or zero if there is none.
     };
 
     void readMarks(const expression::Scope& scope);

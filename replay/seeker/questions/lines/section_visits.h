@@ -6,7 +6,8 @@
 
 namespace stopline::seek {
 
-/// The section of a VisitRequest at each address of its line.
+/// The section of a VisitRequest at each address of its line. The workers of one search share it, and the
+/// request must outlive it.
 class SectionVisits {
   public:
     /// Throws SearchError.

@@ -5,7 +5,7 @@
 namespace stopline::seek {
 
 /// Gives each instruction of a call one statement. Inlined code belongs to the statement that calls it,
-/// unless its own line is listed.
+/// unless its own line is listed. CallReader owns it.
 class ShownLines {
   public:
     struct Place {

@@ -8,7 +8,8 @@
 
 namespace stopline::seek {
 
-/// The program's own lines and functions, by their places in the source. It holds until the next query.
+/// The program's own lines and functions, by their places in the source. A question makes its own, because it
+/// is valid only until the next query.
 class SourceIndex {
   public:
     struct Definition {
@@ -22,16 +23,16 @@ class SourceIndex {
     SourceIndex(ProgramImage& image, const std::function<void()>& tick)
         : m_image(image), m_tick(tick), m_lines(image, {}, tick) {}
 
-    /// Those whose paths end with the name; all for an empty one.
+    /// Returns the files whose paths end with the name, or all files for an empty name.
     [[nodiscard]] std::vector<std::string> filesNamed(const std::string& name) const {
         return m_lines.table().filesNamed(name);
     }
-    /// With or without their scopes; all for an empty name.
+    /// The name may have scopes or not. An empty name matches all functions.
     [[nodiscard]] std::vector<Definition> functionsNamed(const std::string& name) const;
     /// Only the lines with code.
     [[nodiscard]] std::vector<LineCount> countLines(const LineRange& lines,
                                                     const scan::CodeCounts& counts) const;
-    /// Those that have code of the lines.
+    /// Returns the functions that have code of the lines.
     [[nodiscard]] std::set<const Function*> functionsWith(const LineRange& lines) const;
 
     /// In optimised code, the starts of the statements of the functions, inlined or not, that have code at

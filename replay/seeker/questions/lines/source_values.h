@@ -26,21 +26,22 @@ struct SourceValue {
     [[nodiscard]] VisitValue shown(std::optional<std::uint64_t> bits) const;
 };
 
-/// The statements of the program's code, and the values that they name.
+/// The statements of the program's code, and the values that they name. It caches the scanned files, and the
+/// references that it returns are valid as long as it lives.
 class StatementValues {
   public:
     explicit StatementValues(ProgramImage& image) : m_image(image) {}
 
-    /// With the calls into which it was inlined.
+    /// The result includes the calls into which the code was inlined.
     [[nodiscard]] const debuginfo::CodeLine& lineAt(Address code);
-    /// Without a moment.
+    /// The spot has no moment.
     [[nodiscard]] Spot placeOf(Address code);
-    /// The same with the first line of its statement.
+    /// Moves a place to the first line of its statement.
     [[nodiscard]] Spot startOf(Spot place);
     [[nodiscard]] std::optional<expression::Scope> scopeAt(Address code) const;
     /// The scope at `place.pc` of the function, inlined or not, that has the line.
     [[nodiscard]] std::optional<expression::Scope> scopeOf(const Spot& place);
-    /// Those of the condition at a line, for the jump at `place.pc`.
+    /// Returns the operands of the condition at a line, for the jump at `place.pc`.
     [[nodiscard]] std::vector<SourceValue> operandsOf(const Spot& place);
     /// The targets of all assignments in a line.
     [[nodiscard]] std::vector<std::string> targetsOf(const Spot& place);

@@ -8,11 +8,12 @@ namespace stopline::seek {
 /// Values that a statement has assigned when a thread passes an instruction.
 struct AssignmentSite {
     Spot statement;       ///< `pc` is the instruction
-    bool isAfter = false; ///< the instruction
+    bool isAfter = false; ///< The values are read after the instruction.
     std::vector<SourceValue> values = {};
 };
 
-/// The instructions of an optimised function, by statement and by basic block.
+/// The instructions of an optimised function, by statement and by basic block. CallReader makes one while it
+/// adds that function.
 class StatementCode {
   public:
     struct Step {
@@ -27,7 +28,7 @@ class StatementCode {
 
     [[nodiscard]] static Key keyOf(const Spot& statement) { return {statement.file, statement.line}; }
     [[nodiscard]] const expression::FlowGraph& graph() const { return m_edges.graph(); }
-    /// Ascending.
+    /// The steps ascend by address.
     [[nodiscard]] const std::vector<Step>& steps() const { return m_steps; }
     /// The indices of each statement's steps, ascending.
     [[nodiscard]] const std::map<Key, std::vector<std::size_t>>& statements() const { return m_indices; }

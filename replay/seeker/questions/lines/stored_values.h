@@ -15,11 +15,12 @@ namespace stopline::seek {
                                                         const expression::Scope& scope);
 
 /// The stores of an optimised function. A target without a known address gets the lanes of its line's store.
+/// The arguments of the constructor must outlive it.
 class OptimisedStores {
   public:
     OptimisedStores(ProgramImage& image, const StatementCode& code, StatementValues& statements);
 
-    /// For a tappable store among the code's steps.
+    /// `store` must be a tappable store among the code's steps.
     [[nodiscard]] std::vector<AssignmentSite> sitesOf(const StatementCode::Step& store);
 
   private:
@@ -27,7 +28,7 @@ class OptimisedStores {
     [[nodiscard]] std::vector<Spot> neighboursWithoutStore(const Spot& statement);
     /// Another branch assigns one of the targets and has no store, so this statement's stores serve both.
     [[nodiscard]] bool storesForOtherBranch(const Spot& statement, const std::vector<std::string>& targets);
-    /// The same for a conditional assignment that follows.
+    /// Like storesForOtherBranch(), for a conditional assignment that follows.
     [[nodiscard]] bool storesForCorrection(const Spot& statement,
                                            const std::vector<std::string>& targets) const;
     [[nodiscard]] std::vector<SourceValue> lanesOf(const StatementCode::Step& store,

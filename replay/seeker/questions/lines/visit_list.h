@@ -8,7 +8,7 @@
 namespace stopline::seek {
 
 struct ThreadVisit {
-    Address thread = 0;      ///< its pointer; 0: the main thread
+    Address thread = 0;      ///< The thread's pointer, or zero for the main thread.
     Visit visit;             ///< without its numbers
     std::uint64_t times = 1; ///< it stands for so many visits at which the condition is false
     VisitValue condition = {VisitValue::Kind::Signed, 1};
@@ -24,8 +24,8 @@ struct ThreadVisit {
 
 [[nodiscard]] VisitValue visitValueOf(const expression::Number& number);
 
-/// The visits of an interval, or of several in a row: the first ones, and a summary of all. They count
-/// from 1.
+/// The visits of an interval, or of several in a row: the first ones, and a summary of all. They count from
+/// 1. The search for visits owns it, and the request must outlive it.
 class VisitList {
   public:
     explicit VisitList(const VisitRequest& request);
@@ -69,7 +69,7 @@ class VisitList {
     VisitSummary m_summary{};
     std::vector<Column> m_columns; ///< empty without a summary
     ThreadVisit m_last{};
-    std::mutex m_lock; ///< for the next one
+    std::mutex m_lock; ///< It guards m_listed.
     std::vector<ThreadVisit> m_listed;
 };
 

@@ -10,7 +10,8 @@
 
 namespace stopline::seek {
 
-/// Replays one window of the past, and stops at each visit of a line to evaluate expressions.
+/// Replays one window of the past, and stops at each visit of a line to evaluate expressions. The search for
+/// visits makes one for each window, and the arguments of the constructor must outlive it.
 class VisitReplay {
   public:
     /// Returns false to end the replay.
@@ -37,7 +38,7 @@ class VisitReplay {
     /// returns false as soon as there are other threads.
     bool observe(const Window& window, const std::vector<Address>& addresses, bool allThreads,
                  const Visitor& visitor);
-    /// Without values if gdb has to evaluate.
+    /// The visits have no values if gdb has to evaluate.
     void findAll(const Window& window, const Visitor& visitor);
     /// gdb recovers an argument only if the caller has kept it. True if the first visits show that it has
     /// not.
@@ -60,8 +61,8 @@ class VisitReplay {
     EntryRegisters m_entries;
     std::function<bool()> m_canTranslate;
     std::uint64_t m_stops = 0;
-    std::chrono::nanoseconds m_probeTime{}; ///< of the processor, at the last look
-    /// Of the visits that are held back for gdb or for sorting.
+    std::chrono::nanoseconds m_probeTime{}; ///< The probe's processor time at the last look.
+    /// The limit for the visits that are held back for gdb or for sorting.
     std::uint64_t m_mostHeld = std::max<std::uint64_t>(m_request.mostVisits, 20'000);
 };
 

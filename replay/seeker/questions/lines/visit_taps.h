@@ -19,7 +19,7 @@ class VisitTaps final : public scan::TapReader {
     /// The list has the first `known` visits of the replay already.
     VisitTaps(const VisitedLine& line, const VisitRequest& request, Counts known, VisitList& list);
     [[nodiscard]] bool hasEnough() const override { return m_list.hasEnough(); }
-    /// After the replay.
+    /// Call it after the replay.
     void finish() { m_list.keepLast(m_last); }
 
   private:
@@ -36,7 +36,7 @@ class VisitTaps final : public scan::TapReader {
     std::size_t m_expressions;
     Counts m_known;
     VisitList& m_list;
-    ThreadVisit m_last{}; ///< at which the condition held
+    ThreadVisit m_last{}; ///< The last visit at which the condition held.
     ThreadVisit m_unwanted{};
     std::uint64_t m_lastOrdinal = 0;
 };

@@ -10,7 +10,7 @@ namespace stopline::seek {
 
 /// A line with a request's expressions, compiled for each of its addresses.
 struct VisitedLine {
-    /// In the order of ThreadVisit::column(), as the next one. Empty if there is no such line.
+    /// This and `texts` are in the order of ThreadVisit::column(). It is empty if there is no such line.
     std::vector<LineCode> columns;
     std::vector<std::string> texts;
     std::set<Address> entries; ///< of the line's functions, if the terms need their registers

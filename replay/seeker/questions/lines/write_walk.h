@@ -4,7 +4,8 @@
 
 namespace stopline::seek {
 
-/// Runs a probe through a window, and gives each store to the watched memory a moment.
+/// Runs a probe through a window, and gives each store to the watched memory a moment. The probe must outlive
+/// it.
 class WriteWalk {
   public:
     struct Store {
@@ -13,10 +14,10 @@ class WriteWalk {
         bool continuesCall = false; ///< it belongs to the same call of a library as the store before
     };
 
-    /// The probe is at the window's start.
+    /// The probe must be at the window's start.
     WriteWalk(Probe& probe, const Window& window, std::vector<Trigger> watched);
 
-    /// Nothing at the window's end.
+    /// Returns nothing at the window's end.
     [[nodiscard]] std::optional<Store> next();
     /// The latest store was made in a call that returns to this address.
     void continueUntilReturn(Address returnAddress);

@@ -5,6 +5,7 @@
 namespace stopline::memory {
 
 /// The replay that checks each access. It also samples the heap, and serves as the baseline for unset values.
+/// The memory search runs one for each Stretch.
 class AccessSearch {
   public:
     AccessSearch(Stretch& stretch, Publish publish, Summary& summary)

@@ -1,4 +1,3 @@
-// One replay of the memory search, from a checkpoint to its end. See resources/docs/internals/memory.md.
 #pragma once
 
 #include "replay/seeker/mechanisms/probe/replays.h"
@@ -38,7 +37,7 @@ struct Ending {
         Crash,
         Hang,
         Swollen,      ///< it has exceeded its memory
-        OtherMessage, ///< than the baseline's, as the next two
+        OtherMessage, ///< A message differs from the baseline's. The next two say so of output and files.
         OtherOutput,
         OtherFile,
     };
@@ -47,7 +46,7 @@ struct Ending {
     std::uint64_t event = 0;
     std::uint64_t observations = 0;
     std::uint64_t lastCall = 0; ///< see MemoryControl
-    Address pc = 0;             ///< of a crash, as the next one
+    Address pc = 0;             ///< This and `address` describe a crash.
     Address address = 0;
     std::string reason = {};
 
@@ -57,8 +56,8 @@ struct Ending {
 };
 
 struct Use {
-    std::chrono::nanoseconds time{}; ///< of the processors
-    std::uint64_t bytes = 0;         ///< at most
+    std::chrono::nanoseconds time{}; ///< The processor time.
+    std::uint64_t bytes = 0;         ///< The peak of the memory.
 };
 
 /// What a replay without a selection has done.
@@ -111,6 +110,8 @@ struct Pause {
     bounds::Verdict verdict = {}; ///< about an array
 };
 
+/// One replay of the memory search, from a checkpoint to its end. It owns its probe. The Stretch must outlive
+/// it, and keeps its translated code for later replays. See resources/docs/internals/memory.md.
 class CheckedReplay {
   public:
     CheckedReplay(Stretch& stretch, Setup setup);
@@ -127,7 +128,7 @@ class CheckedReplay {
     [[nodiscard]] const Setup& setup() const { return m_setup; }
     [[nodiscard]] Stretch& stretch() const { return m_stretch; }
     [[nodiscard]] seek::Probe& probe() { return m_probe; }
-    /// For Checks::Threads.
+    /// Call it only with Checks::Threads.
     [[nodiscard]] races::ObservedThreads& threads() { return *m_threads; }
     [[nodiscard]] const HeapView& heap() const { return m_heap; }
     [[nodiscard]] std::uint64_t calls() const { return m_probe.replay().calls.load(); }
@@ -139,7 +140,7 @@ class CheckedReplay {
     [[nodiscard]] seek::Stack stack();
     [[nodiscard]] trace::MemoryThread thread() const;
     [[nodiscard]] bounds::Verdict::Kind verdict() const { return m_verdict; }
-    /// Of any thread, as the next one.
+    /// This and threadField() work for any thread.
     [[nodiscard]] seek::Registers original(const seek::Registers& thread) const {
         return m_cache->original(thread);
     }
@@ -181,7 +182,7 @@ class CheckedReplay {
     Use m_use;
 };
 
-/// 0 if the process has ended.
+/// Returns 0 if the process has ended.
 [[nodiscard]] std::chrono::nanoseconds processorTimeOf(int pid);
 
 } // namespace stopline::memory

@@ -9,16 +9,16 @@
 namespace stopline::memory {
 
 /// The code of the probes of the memory search. Their heap is larger, so libraries that they load themselves
-/// lie elsewhere than in the live rank.
+/// lie elsewhere than in the live rank. A search owns it, and lends it to its stretches.
 class CodeLayout {
   public:
     /// `image` has the files and lines of the live process `pid`.
     CodeLayout(seek::ProgramImage& image, int pid) : m_image(image), m_live(process::mapsOf(pid)) {}
 
-    /// For a new probe, before it runs.
+    /// Call it for each new probe, before that runs.
     void start(int pid);
     [[nodiscard]] translation::CodeFacts factsAt(Address address);
-    /// The same address if the live rank lacks the file.
+    /// Returns the address unchanged if the live rank lacks the file.
     [[nodiscard]] Address liveAddress(Address address);
     [[nodiscard]] Stack liveStack(std::span<const Address> returnAddresses);
     [[nodiscard]] Stack liveStack(const seek::Stack& frames);

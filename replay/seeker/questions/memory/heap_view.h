@@ -8,7 +8,7 @@ namespace stopline::memory {
 
 using seek::Address;
 
-/// Zeros where the memory cannot be read.
+/// The value has zeros where the memory cannot be read.
 template <typename Value>
 [[nodiscard]] Value readValue(const process::ProcessMemory& memory, Address address) {
     Value value{};
@@ -18,11 +18,11 @@ template <typename Value>
 
 struct HeapBlock {
     verify::Range range;
-    std::uint32_t allocation = 0; ///< indices of sites; 0: unknown
+    std::uint32_t allocation = 0; ///< This and `release` are indices of sites. They are zero if unknown.
     std::uint32_t release = 0;
 };
 
-/// Reads the checked heap of a stopped probe, by its shadow.
+/// Reads the checked heap of a stopped probe, by its shadow. The memory must outlive it.
 class HeapView {
   public:
     explicit HeapView(const process::ProcessMemory& memory) : m_memory(memory) {}

@@ -5,7 +5,7 @@
 
 namespace stopline::memory {
 
-/// For the queries of memory_protocol.h.
+/// These answer the queries of memory_protocol.h.
 [[nodiscard]] seek::Answer searchMemory(seek::Inquiry& inquiry, const seek::HistorySearch& search,
                                         const seek::Query& query, const Request& request);
 [[nodiscard]] seek::Answer findProblemAgain(seek::Inquiry& inquiry, const seek::HistorySearch& search,

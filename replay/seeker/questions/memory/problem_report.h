@@ -16,7 +16,7 @@ using Publish = std::function<void(Problem)>;
                                      std::vector<races::Watch> watches = {});
 /// Sets the access, its event and its sighting.
 void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& problem);
-/// By the variables of any stopped thread.
+/// Names the memory by the variables of any stopped thread.
 [[nodiscard]] verify::MemoryName nameFromThread(CheckedReplay& replay, const seek::Registers& thread,
                                                 Address address, const std::optional<HeapBlock>& block);
 /// Sets the block, the offset and the names. Without a block, `address` lies on the stack.

@@ -9,6 +9,8 @@
 
 namespace stopline::memory {
 
+/// Checks the replays behind each answer for data races. The seeker's main loop owns it, so its results and
+/// its allowance of time last from query to query.
 class RaceAudit {
   public:
     RaceAudit(seek::Inquiry& inquiry, const seek::HistorySearch& search)

@@ -11,7 +11,7 @@ namespace stopline::memory {
 void consultSource(const races::Verdict& verdict, CodeLayout& layout, Problem& problem);
 
 /// A replay that stops at both accesses of each race, for their stacks, the variable and the stored values.
-/// An access that it does not repeat keeps only its line.
+/// An access that it does not repeat keeps only its line. The verdicts must outlive it.
 class RaceReport {
   public:
     RaceReport(Stretch& stretch, std::span<const races::Verdict> verdicts, Publish publish);

@@ -7,7 +7,8 @@ namespace stopline::memory {
 [[nodiscard]] Baseline recordBaseline(Stretch& stretch, bool coarse);
 
 /// Finds the unset memory whose contents change what a rank sends, writes or calls. It fills less and less of
-/// that memory with trace::kUnsetByte, for as long as the replay still differs from the baseline.
+/// that memory with trace::kUnsetByte, for as long as the replay still differs from the baseline. The Stretch
+/// and the summary must outlive it.
 class UnsetSearch {
   public:
     UnsetSearch(Stretch& stretch, Baseline baseline, Publish publish, Summary& summary)

@@ -1,4 +1,3 @@
-// Finds the operation of the good run that stands in the place of a root, by the operands around both.
 #pragma once
 
 #include "replay/seeker/questions/numbers/number_set.h"
@@ -10,7 +9,7 @@
 
 namespace stopline::numbers {
 
-/// The latest operations of each thread and lane.
+/// The latest operations of each thread and lane. PatternSearch and CounterpartSearch each own one.
 class Neighbourhoods {
   public:
     static constexpr std::size_t kLength = 2 * Pattern::kRadius + 1;
@@ -52,7 +51,8 @@ class Neighbourhoods {
     std::vector<Window> m_windows;
 };
 
-/// For the bad run.
+/// Finds the pattern around an operation in the bad run. Add the operations in their order, and then call
+/// finish().
 class PatternSearch {
   public:
     explicit PatternSearch(const Operation& wanted) : m_wanted(wanted) {}
@@ -72,6 +72,9 @@ class PatternSearch {
     Source m_source;
 };
 
+/// Finds the operation of the good run that stands in the place of a root, by the operands around both. Finds
+/// the operations of the good run that fit a pattern. Add the operations in their order, and then call
+/// finish().
 class CounterpartSearch {
   public:
     struct Found {

@@ -1,3 +1,4 @@
+// The handlers of the requests in number_protocol.h.
 #pragma once
 
 #include "replay/protocol/number_protocol.h"

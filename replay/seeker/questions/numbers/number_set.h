@@ -53,9 +53,9 @@ class NumberSet {
     NumberSet(std::string_view bytes, bool isCoarse);
 
     void add(const Operation& operation);
-    /// Roughly, the distinct numbers.
+    /// Returns roughly the number of distinct numbers.
     [[nodiscard]] std::uint64_t size() const { return m_size; }
-    /// As small as its contents permit.
+    /// The encoded set is as small as its contents permit.
     [[nodiscard]] std::string bytes() const;
 
     [[nodiscard]] bool has(double value, bool isSingle) const;

@@ -21,7 +21,7 @@ class OperationReader : public scan::SampleReader {
     void setThread(Address pointer) override;
 
     [[nodiscard]] std::uint64_t count() const { return m_count; }
-    /// Before the latest segment.
+    /// Returns the event before the latest segment.
     [[nodiscard]] std::uint64_t event() const { return m_segments.empty() ? 0 : m_segments.back().second; }
     [[nodiscard]] Execution describe(const Operation& operation, const Source& source) const;
     [[nodiscard]] Held operandOf(const Operation& operation, const Source& source, bool isSecond) const;

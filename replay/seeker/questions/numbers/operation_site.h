@@ -35,7 +35,7 @@ struct OperationSite {
                 return 0;
             }
         }
-        /// Without bytes unless it is a floating-point number.
+        /// The cell has no bytes unless the field is a floating-point number.
         [[nodiscard]] seek::Cell cellOf(double value, seek::Address memory) const;
     };
     struct Lane {

@@ -9,14 +9,15 @@
 namespace stopline::numbers {
 
 /// Follows the foreign numbers of a bad run forwards. Each one descends from a root. A number is known by its
-/// value, so copies, buffers and threads need no tracking.
+/// value, so copies, buffers and threads need no tracking. It lives for one replay, and gets the operations
+/// in their order.
 class RootSearch {
   public:
     struct Found {
         Operation operation;
         Source source;
         Root::Kind kind = Root::Kind::Other;
-        bool isFirstForeign = false; ///< of its operands, as the next one
+        bool isFirstForeign = false; ///< This and `isSecondForeign` describe the operands.
         bool isSecondForeign = false;
         bool reachesWanted = false;
         std::uint32_t depth = 0;
@@ -28,12 +29,12 @@ class RootSearch {
     /// The math library takes numbers apart as integers, so what it computes descends from its arguments.
     /// These are the low halves of two vector registers.
     void addCall(const char* arguments, const Source& source);
-    /// That of the wanted number if it is foreign, or else that with the longest chain.
+    /// Returns the root of the wanted number if that is foreign, or else the root with the longest chain.
     [[nodiscard]] std::optional<Found> best() const;
 
   private:
     struct Label {
-        std::uint32_t root = 0; ///< 0: the number is not known to be foreign
+        std::uint32_t root = 0; ///< It is zero if the number is not known to be foreign.
         std::uint32_t depth : 24 = 0;
         std::uint32_t additions : 8 = 0; ///< in a row, up to here
     };

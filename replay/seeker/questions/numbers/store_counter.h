@@ -22,7 +22,7 @@ class StoreCounter final : public scan::SampleReader {
   private:
     struct Site {
         Address code = 0;
-        std::uint64_t bytes = 0; ///< 0: they vary
+        std::uint64_t bytes = 0; ///< It is zero if the size varies.
         std::uint64_t visits = 0;
     };
     seek::ProgramImage& m_image;

@@ -6,20 +6,22 @@
 
 namespace stopline::seek {
 
+/// Collects the updates of a value in registers or in memory. OperandSearch makes one when it needs it. It
+/// only refers to the arguments of its constructor.
 class AccumulationSearch {
   public:
-    /// `compares`: the terms are for a comparison with another run, so their values end no accumulation.
+    /// With `compares`, the terms are for a comparison with another run, so their values end no accumulation.
     AccumulationSearch(const HistorySearch& search, CodeMap& code, bool compares)
         : m_search(search), m_code(code), m_compares(compares) {}
 
     /// The loop adds, multiplies, or takes a minimum or maximum, and does nothing else with the value.
     [[nodiscard]] static bool accumulates(const Cycle& cycle);
-    /// Of a value that is NaN or infinite, the result starts with the update that has made it so. It has no
+    /// For a value that is NaN or infinite, the result starts with the update that has made it so. It has no
     /// gap at the position `wanted`.
     [[nodiscard]] Accumulation inRegisters(const Cycle& cycle, std::uint64_t wanted) const;
-    /// The same for the stores to `cell`, of which the last one is `write`. `updates` tells whether a store
-    /// by another instruction of the same function has added to the value too. With `chooses`, the result
-    /// starts at the last store that has changed the value.
+    /// Works like inRegisters() for the stores to `cell`, of which the last one is `write`. `updates` tells
+    /// whether a store by another instruction of the same function has added to the value too. With
+    /// `chooses`, the result starts at the last store that has changed the value.
     [[nodiscard]] Accumulation inMemory(const Mark& write, const Cell& cell, bool real, std::uint64_t wanted,
                                         const std::function<bool(const Term&)>& updates,
                                         bool chooses = false) const;

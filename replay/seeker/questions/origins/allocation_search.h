@@ -28,7 +28,7 @@ class AllocationSearch {
     /// one.
     [[nodiscard]] std::optional<Allocation> lastIn(const Window& window, const Trigger& watched,
                                                    const std::optional<Found>& write = {});
-    /// The same in all of the history before a moment.
+    /// Works like lastIn() in all of the history before a moment.
     [[nodiscard]] std::optional<Allocation> lastBefore(const Mark& moment, Address address);
     /// The end of the block that lastBefore() has found, if it lies before that moment.
     [[nodiscard]] std::optional<Found> releaseOf(const Allocation& allocation) const;
@@ -41,7 +41,7 @@ class AllocationSearch {
     struct Scan {
         Window window;
         trace::BlockWatch::Record record = {};
-        std::string before = {}; ///< the watched bytes, as the next one
+        std::string before = {}; ///< This and `after` are the watched bytes.
         std::string after = {};
     };
     [[nodiscard]] Scan beginScan(const Window& window, const Trigger& watched, const Probe& probe) const;
@@ -54,7 +54,7 @@ class AllocationSearch {
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
-    Address m_watch; ///< 0: the process has none
+    Address m_watch; ///< It is zero if the process has no BlockWatch.
     std::vector<Scan> m_scans;
     Scan m_begun;
     std::optional<Scan> m_accompanied;

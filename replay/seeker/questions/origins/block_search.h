@@ -1,3 +1,4 @@
+// Finds the heap block, frame or static memory to which a pointer leads; see block_protocol.h.
 #pragma once
 
 #include "replay/protocol/block_protocol.h"

@@ -5,7 +5,7 @@
 
 namespace stopline::seek {
 
-/// Watches the open registers of one slice.
+/// Watches the open registers of one slice. OperandSearch makes one for each slice.
 class CarriedValues {
   public:
     explicit CarriedValues(const HistorySearch& search) : m_search(search) {}

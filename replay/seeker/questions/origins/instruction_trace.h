@@ -21,15 +21,15 @@ struct Step {
         Undecodable,
         MathCall,   ///< its flows lead from the arguments to the results
         LongCall,   ///< its instructions are left out, and it has no flows
-        LoggedCall, ///< the same for a call that Stopline replays
+        LoggedCall, ///< Like LongCall, for a call that Stopline replays.
     };
     Kind kind = Kind::Instruction;
-    Mark moment; ///< before it
+    Mark moment; ///< The moment before the step.
     Activation frame;
     Address next = 0; ///< the address of the following instruction
     std::vector<flow::Flow> flows = {};
     std::string name = {};
-    // Of a call that is left out.
+    // These describe a call that is left out.
     Mark returned = {};
     Address inside = 0; ///< an instruction that the called function has executed
     /// The moment of its access, if it waits for its turn among the atomic instructions after `moment`.
@@ -43,6 +43,7 @@ struct InstructionTrace {
     std::vector<Step> steps = {};
 };
 
+/// Makes the traces that a Slice follows. OperandSearch owns it.
 class InstructionTracer {
   public:
     InstructionTracer(const HistorySearch& search, CodeMap& code) : m_search(search), m_code(code) {}

@@ -23,8 +23,8 @@ struct StoreLines {
 [[nodiscard]] bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine& maker);
 /// The assignments to the same left side in the other branches.
 [[nodiscard]] std::vector<int> alternativeAssignments(const std::string& file, int line);
-/// Those to the same left side that a condition lets the line replace, or that can replace the line's value.
-/// `x[i] = a; if (x[i] < low) x[i] = low;` also has one store.
+/// Returns the assignments to the same left side that a condition lets the line replace, or that can replace
+/// the line's value. `x[i] = a; if (x[i] < low) x[i] = low;` also has one store.
 [[nodiscard]] std::vector<int> successiveAssignments(const std::string& file, int line);
 /// The statements that may have stored the value, the likeliest first. Never empty.
 [[nodiscard]] std::vector<int> possibleAssignments(const StoreLines& store);

@@ -6,10 +6,11 @@
 
 namespace stopline::seek {
 
-/// "sqrt(-6)". An operation inside the math library is described by its function.
+/// Returns a text such as "sqrt(-6)". An operation inside the math library is described by its function.
 [[nodiscard]] std::string describeOperation(ProgramImage& image, const Stack& stack, const flow::Flow& flow);
 
-/// Appends a link to the answer for the first such operation of each source line.
+/// Appends a link to the answer for the first such operation of each source line. It lives for one query, and
+/// the range and the answer must outlive it.
 class NanSearch {
   public:
     NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, NanLinks& answer);
@@ -37,7 +38,8 @@ class NanSearch {
     /// Optimised code computes both branches of a choice, and lanes that it does not store.
     bool discards(const flow::Instruction& instruction, const std::vector<flow::Flow>& flows,
                   const Spot& spot, Probe& probe);
-    /// Where the traps can be set again after the instruction of the hit; 0: in the next segment.
+    /// Returns where the traps can be set again after the instruction of the hit. Zero means in the next
+    /// segment.
     [[nodiscard]] Address endOfPause(Probe& probe);
 
     Inquiry& m_inquiry;

@@ -1,19 +1,21 @@
-// Finds the memory that has flowed into a value, by replaying and decoding the instructions before it.
 #pragma once
 
 #include "replay/seeker/questions/origins/accumulation.h"
 
 namespace stopline::seek {
 
+/// Finds the memory that has flowed into a value, by replaying and decoding the instructions before it. It
+/// lives for one query, often as a part of an OriginSearch.
 class OperandSearch {
   public:
     struct Result {
         Computation computation = {};
-        std::optional<Mark> source = {}; ///< of the instruction that has computed or loaded the value
+        /// The moment of the instruction that has computed or loaded the value.
+        std::optional<Mark> source = {};
         /// An earlier write by the same statement, which has made the value NaN or infinite, or has decided a
         /// running minimum or maximum. The operands are those of that write.
         std::optional<Term> earlierWrite = {};
-        std::vector<Address> makers = {}; ///< see Slice, as the next one
+        std::vector<Address> makers = {}; ///< This and `selects` are as in Slice.
         bool selects = false;
     };
 
@@ -23,11 +25,11 @@ class OperandSearch {
 
     /// `write` is the moment of a store to `cell`. A failure becomes the gap of the computation.
     [[nodiscard]] Result ofWrite(const Mark& write, const Cell& cell);
-    /// The same for the value that a register has at a moment.
+    /// Works like ofWrite() for the value that a register has at a moment.
     [[nodiscard]] Result ofRegister(const Mark& moment, const Cell& cell, bool real);
-    /// The same for the condition of the jump at which the moment stands.
+    /// Works like ofWrite() for the condition of the jump at which the moment stands.
     [[nodiscard]] Result ofBranch(const Mark& moment);
-    /// The same for the address that the instruction at the moment accesses.
+    /// Works like ofWrite() for the address that the instruction at the moment accesses.
     [[nodiscard]] Result ofAddress(const Mark& moment, const flow::Instruction& instruction);
     [[nodiscard]] CodeMap& code() { return m_code; }
 

@@ -12,6 +12,7 @@ namespace stopline::seek {
 class SharedStore;
 
 /// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
+/// It lives for one query, and the answer must outlive it. Call startAt() before follow().
 class OriginSearch {
   public:
     OriginSearch(Inquiry& inquiry, const HistorySearch& search, Provenance& answer, std::uint64_t term = 0,
@@ -35,7 +36,8 @@ class OriginSearch {
     void explainException(const Mark& moment);
     /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
     void followInWindow(const WindowElement& element, const std::string& value);
-    /// Of the instruction that has computed or loaded the value of the last link with operands.
+    /// Returns the moment of the instruction that has computed or loaded the value of the last link with
+    /// operands.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
 
   private:
@@ -97,7 +99,7 @@ class OriginSearch {
     Address m_address = 0;
     std::string m_value;
     std::optional<Mark> m_source;
-    std::vector<Address> m_makers; ///< see Slice, as the next one
+    std::vector<Address> m_makers; ///< This and m_isSelected are as in Slice.
     bool m_isSelected = false;
 };
 

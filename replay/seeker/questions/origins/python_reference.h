@@ -12,7 +12,7 @@ class OperandSearch;
 /// The source of a write by memcpy to `cell`; nothing for other writes.
 [[nodiscard]] std::optional<Operand> sourceOfMemoryCopy(const HistorySearch& search, const Found& write,
                                                         const Cell& cell);
-/// The same, and for a container that moves its references one by one.
+/// Works like sourceOfMemoryCopy(), and also for a container that moves its references one by one.
 [[nodiscard]] std::optional<Operand> sourceOfReference(const HistorySearch& search, OperandSearch& operands,
                                                        const Found& write, const Cell& cell);
 /// The line that has stored the reference.

@@ -7,11 +7,12 @@
 namespace stopline::seek {
 
 /// An optimiser joins assignments to neighbouring members or elements into one wide store, which has the line
-/// of one of them. The addresses of their targets tell which one has assigned a cell.
-/// It also joins the stores of several branches. That store can even get the line of a later statement.
+/// of one of them. The addresses of their targets tell which one has assigned a cell. It also joins the
+/// stores of several branches. That store can even get the line of a later statement. OriginSearch makes one
+/// for each store that it examines.
 class SharedStore {
   public:
-    /// For the store that ends at `end`, and a cell of this size.
+    /// Examines the store that ends at `end`, for a cell of this size.
     SharedStore(ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code, Address end,
                 std::uint64_t cellBytes);
 

@@ -1,4 +1,3 @@
-// Follows bytes backwards through recorded instructions, to the variables and memory that flowed into them.
 #pragma once
 
 #include "gdbmi/base/process/process_memory.h"
@@ -35,6 +34,8 @@ struct Cycle {
     std::vector<std::shared_ptr<const Passage>> passages; ///< those of the last iteration, the latest first
 };
 
+/// Follows bytes backwards through recorded instructions, to the variables and memory that flowed into them.
+/// The slice of one value. OperandSearch owns it, and gives it ever earlier traces.
 class Slice {
   public:
     /// Bytes whose origin is still to be found.
@@ -44,7 +45,7 @@ class Slice {
         Address pc = 0;       ///< of the instruction that has read them
         bool isSpill = false; ///< a nameless stack slot, as opposed to other memory without a name
     };
-    /// Those that a trace has not explained. Their origin lies before `moment`.
+    /// The wants that a trace has not explained. Their origin lies before `moment`.
     struct Open {
         std::vector<Want> wants;
         Mark moment;
@@ -58,10 +59,10 @@ class Slice {
 
     /// The last group is that of the registers at the start of the trace; it can be empty.
     [[nodiscard]] std::vector<Open> follow(const InstructionTrace& trace, std::vector<Want> wants);
-    /// Makes it a leaf.
+    /// Makes the want a leaf.
     void giveUp(const Want& want);
 
-    /// In the order in which they were found, which is backwards in time.
+    /// The leaves are in the order in which they were found, which is backwards in time.
     [[nodiscard]] const std::vector<Leaf>& leaves() const { return m_leaves; }
     [[nodiscard]] const std::vector<Cycle>& cycles() const { return m_cycles; }
     /// Why operands may be missing; empty if none is.
@@ -69,7 +70,7 @@ class Slice {
     /// The earliest operation on the way that has made a NaN or an infinity: "1 / 0 in line 7". Empty if none
     /// has.
     [[nodiscard]] const std::string& exception() const { return m_exception; }
-    /// Of the latest instruction that has computed or loaded the value.
+    /// Returns the moment of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
     /// The instructions that have computed or loaded the value, the latest first.
     [[nodiscard]] const std::vector<Address>& makers() const { return m_makers; }
@@ -77,7 +78,7 @@ class Slice {
     [[nodiscard]] bool selects() const { return m_selects; }
     /// In a comparison, the slice goes on before the loop of a counter. These instructions have advanced one.
     [[nodiscard]] const std::set<Address>& countingSteps() const { return m_countingSteps; }
-    /// As in Computation, like the next two.
+    /// This, compared() and overflow() are as in Computation.
     [[nodiscard]] const std::vector<Spot>& statements() const { return m_statements; }
     [[nodiscard]] const std::vector<double>& compared() const { return m_compared; }
     [[nodiscard]] const std::string& overflow() const { return m_overflow; }
@@ -121,7 +122,7 @@ class Slice {
     std::vector<Address> m_makers;
     bool m_selects = false;
     std::uint64_t m_executions = 0;
-    /// Of the instruction that has stored or computed the value, with its frame.
+    /// The arguments of the instruction that has stored or computed the value, with its frame.
     std::optional<debuginfo::StatementArguments> m_arguments;
     Address m_argumentFrame = 0;
     Address m_statementCode = 0;

@@ -4,7 +4,8 @@
 
 namespace stopline::seek {
 
-/// Single-steps one probe and records its instructions. Long calls run at full speed.
+/// Single-steps one probe and records its instructions. Long calls run at full speed. InstructionTracer makes
+/// one for a trace, and the probe must outlive it.
 class StepRecorder {
   public:
     /// The calls in `lastStack` are still under way at the end, so they are never left out.

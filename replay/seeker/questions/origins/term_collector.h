@@ -41,14 +41,15 @@ struct Accumulation {
     std::deque<KeptTerm> terms = {};
     bool isWhole = false; ///< its start was found
 
-    /// The largest first.
+    /// The largest term comes first.
     [[nodiscard]] std::vector<KeptTerm> largest() const;
-    /// Null in a gap.
+    /// Returns null for a position in a gap.
     [[nodiscard]] const KeptTerm* at(std::uint64_t position) const;
 };
 
 /// Gets the windows of a search, latest first, and the updates of each in their order. It joins the last
-/// accumulation of a window to that of the later ones.
+/// accumulation of a window to that of the later ones. AccumulationSearch owns it. Call endWindow() after
+/// each window.
 class TermCollector {
   public:
     enum class Purpose : std::uint8_t {

@@ -5,7 +5,7 @@
 namespace stopline::seek {
 
 /// Connects the two ends of a one-sided access. Where the log does not name the peer's call, it is found by
-/// the time and the value.
+/// the time and the value. It only refers to the Replays and the CallLog, which must outlive it.
 class WindowSearch {
   public:
     WindowSearch(Replays& replays, const CallLog& log) : m_replays(replays), m_log(log) {}

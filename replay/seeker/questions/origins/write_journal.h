@@ -6,6 +6,7 @@
 
 namespace stopline::seek {
 
+/// Notes the writes to one value that probes pass on their way. OriginSearch owns it.
 class WriteJournal {
   public:
     /// What a search of a window would find. The value's memory was not allocated in it.

@@ -13,12 +13,13 @@ struct Site {
     Address address = 0;
     std::size_t level = 0; ///< of the outermost frame of its function
     std::size_t inner = 0; ///< of a call or its return: the level that it enters
-    bool taken = false;    ///< of a decision, as the next one
+    bool taken = false;    ///< This and `decision` are set for a Decision.
     seek::Decision decision = {};
 };
 
 /// The code that leads to a statement in one calling context: the calls, and the branches on which they and
-/// the statement depend. The context is given in source lines, so it holds in another build too.
+/// the statement depend. The context is given in source lines, so it holds in another build too. It lives for
+/// one query, and the arguments of the constructor must outlive it.
 class ContextSites {
   public:
     /// `memory` has no patches.

@@ -5,7 +5,7 @@
 namespace stopline::path {
 
 /// The executions of a context's sites in one stretch. It tells those inside the context from those of other
-/// callers, and turns any of them into a mark.
+/// callers, and turns any of them into a mark. The sites must outlive it.
 class PathRecord {
   public:
     /// The first `entered` levels of calls are under way at the start.
@@ -16,7 +16,7 @@ class PathRecord {
     void add(const std::vector<std::uint16_t>& records);
 
     [[nodiscard]] std::size_t size() const { return m_records.size(); }
-    /// The indices of their sites.
+    /// Returns the indices of the decisions' sites.
     [[nodiscard]] const std::vector<std::uint16_t>& decisions() const { return m_decisions; }
     /// The executions of the target since the last decision.
     [[nodiscard]] std::uint64_t ordinal() const { return m_ordinal; }

@@ -5,7 +5,8 @@
 
 namespace stopline::path {
 
-/// Answers the queries of path_protocol.h. It keeps the source lines of addresses from one to the next.
+/// Answers the queries of path_protocol.h. It keeps the source lines of addresses from one to the next. The
+/// table of questions owns it.
 class PathQueries {
   public:
     /// The image must have the program's lines.

@@ -1,6 +1,8 @@
 #include "replay/seeker/questions/path/site_reader.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/mechanisms/translation/flag_sampling.h"
+#include <algorithm>
 #include <cstring>
 
 namespace stopline::path {
@@ -12,7 +14,10 @@ constexpr std::uint64_t kMostRecords = std::uint64_t{1} << 25;
 } // namespace
 
 SiteReader::SiteReader(const std::vector<Site>& sites, seek::ProgramImage& image, std::uint64_t mostRecords)
-    : m_sites(sites), m_image(image), m_left(std::min(mostRecords, kMostRecords)), m_code(sites.size()) {}
+    : m_sites(sites), m_image(image), m_left(std::min(mostRecords, kMostRecords)), m_code(sites.size()) {
+    STOPLINE_ASSERT(std::ranges::is_sorted(sites, {}, &Site::address), "sites are found by binary search");
+    STOPLINE_ASSERT(sites.size() <= UINT16_MAX, "a record has 16 bits for its site");
+}
 
 void SiteReader::beginReplay(seek::Probe& probe, const seek::Mark& /*moment*/) {
     m_stack = m_image.unwind(probe.tracee());

@@ -6,10 +6,10 @@
 
 namespace stopline::path {
 
-/// Turns the samples of one thread into its executions of a context's sites.
+/// Turns the samples of one thread into its executions of a context's sites. The sites must outlive it.
 class SiteReader final : public scan::SampleReader {
   public:
-    /// `sites` are ascending.
+    /// `sites` must ascend by address.
     SiteReader(const std::vector<Site>& sites, seek::ProgramImage& image, std::uint64_t mostRecords);
 
     void beginReplay(seek::Probe& probe, const seek::Mark& moment) override;
@@ -18,7 +18,7 @@ class SiteReader final : public scan::SampleReader {
     std::size_t read(std::uint32_t first, const char* parts) override;
     [[nodiscard]] bool hasEnough() const override { return m_isFull; }
 
-    /// At the start of the latest replay.
+    /// Returns the stack at the start of the latest replay.
     [[nodiscard]] const seek::Stack& stack() const { return m_stack; }
     /// The indices of the sites since the last call.
     [[nodiscard]] std::vector<std::uint16_t> takeRecords() { return std::exchange(m_records, {}); }

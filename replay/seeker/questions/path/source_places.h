@@ -7,7 +7,7 @@ namespace stopline::path {
 
 using seek::Address;
 
-/// Translates between code addresses and the program's own source lines.
+/// Translates between code addresses and the program's own source lines. PathQueries owns it.
 class SourcePlaces {
   public:
     explicit SourcePlaces(seek::ProgramImage& image) : m_image(image) {}

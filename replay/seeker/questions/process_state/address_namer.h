@@ -14,14 +14,15 @@ inline constexpr std::uint64_t kMostAlignment = 64;
 [[nodiscard]] bool isUsersVariable(const Root& root);
 
 /// Finds the expressions that lead from variables to some addresses of a stopped process, breadth first. Only
-/// words that are declared as pointers count, because padding and unset memory hold stale addresses.
+/// words that are declared as pointers count, because padding and unset memory hold stale addresses. It lives
+/// for one search, and the process must stand still meanwhile.
 class AddressNamer {
   public:
     struct Target {
         Address address = 0;
-        Range block;        ///< a pointer into this leads to the address; empty: only variables are wanted
+        Range block; ///< A pointer into this leads to the address. If it is empty, only variables are wanted.
         Address anchor = 0; ///< of many pointers in one object, those just below this are preferred
-        Range slack = {};   ///< so does a pointer into this
+        Range slack = {};   ///< A pointer into this range leads to the address too.
     };
     struct Candidate {
         std::size_t target = 0;

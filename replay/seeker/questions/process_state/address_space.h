@@ -24,18 +24,19 @@ struct Range {
 
 void cutOut(std::vector<Range>& ranges, Range hole);
 
-/// The memory of a process that stands still, with the blocks of glibc's malloc in it.
+/// The memory of a process that stands still, with the blocks of glibc's malloc in it. It caches what it
+/// reads, so it is valid only until the process runs again.
 class AddressSpace {
   public:
     explicit AddressSpace(int pid);
 
     [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }
-    /// Shorter where the memory ends.
+    /// The result is shorter where the memory ends.
     [[nodiscard]] std::string read(Address address, std::uint64_t size);
     /// The range is anonymous memory that has no pages yet, so it holds zeros. Libraries reserve gigabytes of
     /// it.
     [[nodiscard]] bool isUntouched(Range range) const { return touchedParts(range).empty(); }
-    /// 0 if it cannot be read.
+    /// Returns 0 if the word cannot be read.
     [[nodiscard]] std::uint64_t word(Address address);
     [[nodiscard]] const std::vector<process::Mapping>& mappings() const { return m_mappings; }
     [[nodiscard]] const process::Mapping* mappingAt(Address address) const;

@@ -13,7 +13,7 @@ struct Surroundings {
 
 struct Axis {
     std::int64_t first = 0;
-    std::int64_t length = 0; ///< 0: unknown
+    std::int64_t length = 0; ///< It is zero if the length is unknown.
     std::int64_t stride = 0; ///< in bytes
 };
 
@@ -25,7 +25,8 @@ struct Axis {
 [[nodiscard]] std::uint64_t bytesOf(Dwarf_Die type, std::uint64_t address, const Surroundings& around);
 /// How far an array with negative strides reaches below its first element.
 [[nodiscard]] std::uint64_t bytesBeforeFirst(const std::vector<Axis>& axes);
-/// "[2][7]" or "(8,3)". `offset` counts from the first element, and afterwards from the named one.
+/// Returns a text such as "[2][7]" or "(8,3)". `offset` counts from the first element, and afterwards from
+/// the named one.
 [[nodiscard]] std::string subscriptsAt(const std::vector<Axis>& axes, std::int64_t& offset, bool fortran);
 
 } // namespace stopline::verify

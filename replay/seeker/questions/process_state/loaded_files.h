@@ -16,6 +16,7 @@ struct LoadedFile {
         {}; ///< the writable sections of libc or of a compiled language's runtime
 };
 
+/// The files that a process had loaded when this object was made. A ProcessView usually owns it.
 class LoadedFiles {
   public:
     LoadedFiles(int pid, AddressSpace& space);

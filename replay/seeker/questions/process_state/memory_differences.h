@@ -7,13 +7,14 @@
 
 namespace stopline::verify {
 
-/// The bytes in which a replay differs from the live process.
+/// The bytes in which a replay differs from the live process. The Verifier owns it, and the live view must
+/// outlive it.
 class MemoryDifferences {
   public:
     struct Entry {
         std::size_t object = 0;
         std::vector<std::uint8_t> masks;                ///< for each word, a bit for each differing byte
-        std::uint64_t words = 0;                        ///< that differ
+        std::uint64_t words = 0;                        ///< The number of words that differ.
         std::map<std::uint64_t, std::uint64_t> samples; ///< the replay's first such words, by number
     };
 
@@ -27,7 +28,7 @@ class MemoryDifferences {
     /// Forgets the bytes that have their live values at a later moment of the replay.
     void excuseEqual(const process::ProcessMemory& later);
 
-    /// That differ.
+    /// Returns the number of words that differ.
     [[nodiscard]] std::uint64_t words() const;
     /// The address in the replay and the live bytes, of a differing half of one of those words.
     [[nodiscard]] seek::Cell liveCell(std::uint64_t number) const;
@@ -35,7 +36,7 @@ class MemoryDifferences {
     [[nodiscard]] bool areCounters(bool orAddresses) const;
     /// Each differing word has an address or the upper half of one, on either side.
     [[nodiscard]] bool areRemainsOfAddresses() const;
-    /// In the order of the walk.
+    /// The entries are in the order of the walk.
     [[nodiscard]] std::vector<const Entry*> entries() const;
     [[nodiscard]] const std::deque<Object>& objects() const { return m_objects; }
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }

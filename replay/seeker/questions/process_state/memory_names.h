@@ -11,10 +11,11 @@ namespace stopline::verify {
 struct MemoryName {
     std::string block;   ///< an expression for the heap block, such as "grid->cells"
     std::string element; ///< the variable, member or element at the address, such as "profile(301)"
-    std::string file;    ///< of the declaration of a variable outside the heap, as the next one
+    std::string file;    ///< This and `line` locate the declaration of a variable outside the heap.
     int line = 0;
-    std::string function; ///< whose frame has that variable, or the variable that leads to the block
-    Range real = {};      ///< The memory of the float or double at the address, if the element is one.
+    /// The function whose frame has that variable, or the variable that leads to the block.
+    std::string function;
+    Range real = {}; ///< The memory of the float or double at the address, if the element is one.
 };
 
 /// The program's block in a chunk of malloc, which a checked replay surrounds with unused bytes.

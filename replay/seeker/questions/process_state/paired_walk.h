@@ -12,7 +12,7 @@ namespace stopline::verify {
 struct Object {
     static constexpr std::size_t kNone = SIZE_MAX;
 
-    Address live = 0; ///< a multiple of 8, as the next one
+    Address live = 0; ///< This and `replayed` are multiples of 8.
     Address replayed = 0;
     std::uint64_t size = 0;
     std::size_t root = 0;
@@ -22,7 +22,7 @@ struct Object {
 };
 
 /// Follows the same pointers in two processes. It therefore finds only blocks that the program can reach, and
-/// their addresses may differ.
+/// their addresses may differ. MemoryDifferences runs it. Both processes must stand still meanwhile.
 class PairedWalk {
   public:
     struct Observer {

@@ -10,7 +10,8 @@
 namespace stopline::verify {
 
 /// Compares the Python variables of the main thread's frames, and the globals of their modules, by value. The
-/// interpreter's own memory has reference counts, caches and free lists that differ in every replay.
+/// interpreter's own memory has reference counts, caches and free lists that differ in every replay. The
+/// Verifier makes one for a comparison, and both views must outlive it.
 class PythonComparison {
   public:
     /// `modules` are further dictionaries of globals, which have the same address in both processes.
@@ -24,7 +25,7 @@ class PythonComparison {
     [[nodiscard]] const std::vector<Variable>& variables() const { return m_variables; }
     /// The elements of arrays are still to be compared.
     [[nodiscard]] const std::vector<Root>& arrays() const { return m_arrays; }
-    /// 0 if the interpreter runs no code.
+    /// Returns 0 if the interpreter runs no code.
     [[nodiscard]] std::uint64_t comparedBytes() const { return m_comparedBytes; }
 
   private:

@@ -15,11 +15,12 @@ struct PythonObject {
     std::string type;
     std::string text = {};        ///< of a number or a string
     std::vector<Part> parts = {}; ///< of a container or an instance
-    Range data = {};              ///< the elements of an array, as the next two
+    Range data = {};              ///< This and the next two members describe the elements of an array.
     std::vector<Axis> axes = {};
     std::optional<expression::NumberType> element = {};
 };
 
+/// Reads the objects and frames of a stopped interpreter. The AddressSpace must outlive it.
 class PythonReader {
   public:
     PythonReader(AddressSpace& space, const trace::PythonLayout& layout) : m_space(space), m_layout(layout) {}
@@ -31,7 +32,7 @@ class PythonReader {
     [[nodiscard]] bool isFrozen(Address frame);
     [[nodiscard]] std::vector<PythonObject::Part> localsOf(Address frame);
     [[nodiscard]] Address globalsOf(Address frame);
-    /// Of a dictionary of variables.
+    /// Returns the entries of a dictionary of variables.
     [[nodiscard]] std::vector<PythonObject::Part> variablesIn(Address dictionary);
 
   private:

@@ -18,14 +18,14 @@ struct Root {
     Address live = 0; ///< for contents outside memory, a number that no address has
     Address replayed = 0;
     std::uint64_t size = 0;
-    std::string liveBytes = {}; ///< of contents outside memory, as the next one
+    std::string liveBytes = {}; ///< This and `replayedBytes` hold contents that are not in memory.
     std::string replayedBytes = {};
     std::string name = {};     ///< of the file, the variable or the Python object
     std::string function = {}; ///< of the frame
     std::optional<Dwarf_Die> variable = {};
     Address frame = 0; ///< the stack pointer of the caller of that variable's function
     Surroundings around = {};
-    std::vector<Axis> axes = {}; ///< of an Array, as the next one
+    std::vector<Axis> axes = {}; ///< This and `element` describe an Array.
     std::optional<expression::NumberType> element = {};
     bool elsewhere = false; ///< that variable lies outside its frame, as a dummy argument of Fortran does
 };

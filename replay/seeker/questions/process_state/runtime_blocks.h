@@ -7,7 +7,7 @@
 namespace stopline::verify {
 
 /// The heap blocks of libc and of the languages' runtimes, such as exit handlers and Fortran's units. Their
-/// contents differ in a replay, and the program's stack is full of old pointers to them.
+/// contents differ in a replay, and the program's stack is full of old pointers to them. PairedWalk owns it.
 class RuntimeBlocks {
   public:
     explicit RuntimeBlocks(ProcessView& process);

@@ -11,7 +11,7 @@ namespace stopline::verify {
 struct RestingProbe {
     std::unique_ptr<seek::Probe> probe;
     std::unique_ptr<ProcessView> view;
-    bool rests = true; ///< false: a thread went on computing, and has been stopped where it was
+    bool rests = true; ///< If it is false, a thread went on computing, and has been stopped where it was.
 };
 
 /// Lets the other threads of a stopped probe run until each sleeps or spins, and stops them.

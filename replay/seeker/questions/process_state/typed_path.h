@@ -8,7 +8,7 @@ namespace stopline::verify {
 /// An expression for a part of a variable, or of the memory that it leads to.
 struct TypedPath {
     std::string text;
-    std::optional<Dwarf_Die> type = {}; ///< nothing: `text` only says how the memory is reached
+    std::optional<Dwarf_Die> type = {}; ///< Without a type, `text` only says how the memory is reached.
     Address address = 0;
     Range array = {};      ///< the array of numbers that it is an element of
     bool pointee = false;  ///< `text` is a pointer to the object, whose members therefore follow "->"
@@ -17,7 +17,7 @@ struct TypedPath {
     bool owner = false;    ///< that member is the pointer of a smart pointer
 };
 
-/// Extends paths by the debug information.
+/// Extends paths by the debug information. VariableNames makes one when it needs it.
 class PathFinder {
   public:
     /// Returns the complete type with this name, if there is one.

@@ -6,6 +6,7 @@
 
 namespace stopline::verify {
 
+/// A set of addresses. Ranges may be added in any order, and may overlap.
 class RangeSet {
   public:
     void add(Range range);
@@ -20,6 +21,7 @@ class RangeSet {
 [[nodiscard]] RangeSet usedLocksOf(ProcessView& replayed);
 
 /// The program's memory that MPI may have written in the live rank, before the call at which a replay does.
+/// The live view must outlive it.
 class UnstableMemory : public RangeSet {
   public:
     /// Finds the buffers of pending receives, windows, and a buffer that was attached in `firstSegment` or
@@ -28,7 +30,7 @@ class UnstableMemory : public RangeSet {
 
     /// The live rank is inside this call. `replayed` is about to make it.
     void addOutputs(const trace::CallFacts& call, ProcessView& replayed, const std::vector<Root>& roots);
-    /// The same for the calls in which other threads are blocked.
+    /// Works like addOutputs() for the calls in which other threads are blocked.
     void addOpenCalls(ProcessView& replayed, const std::vector<Root>& roots);
 
   private:

@@ -7,13 +7,14 @@
 
 namespace stopline::verify {
 
-/// With as many digits as tell it from its neighbours.
+/// Prints a number with enough digits to tell it from its neighbours.
 [[nodiscard]] std::string numberText(std::string_view bytes, expression::NumberType type);
 
 /// The modules, namespaces, classes and function around a static variable, each followed by "::".
 [[nodiscard]] std::string qualifierOf(Dwarf_Die variable);
 
-/// Names differing bytes by the way on which the walk has come to them.
+/// Names differing bytes by the way on which the walk has come to them. The arguments of the constructor must
+/// outlive it.
 class VariableNames {
   public:
     static constexpr std::size_t kMostVariables = 64;

@@ -1,5 +1,3 @@
-// Replays an interval between two checkpoints of the live rank, and compares the result with the second one.
-// See resources/docs/internals/verification.md.
 #pragma once
 
 #include "replay/protocol/verify_protocol.h"
@@ -13,6 +11,8 @@ class FrameFiller;
 class MemoryDifferences;
 struct RestingProbe;
 
+/// Replays an interval between two checkpoints of the live rank, and compares the result with the second one.
+/// It lives for one query, which must outlive it. See resources/docs/internals/verification.md.
 class Verifier {
   public:
     Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
@@ -37,7 +37,8 @@ class Verifier {
     void excusePassing(const seek::Root& start, MemoryDifferences& differences);
     [[nodiscard]] std::unique_ptr<seek::Probe> runTo(const seek::Root& start, const seek::Mark& end,
                                                      const FrameFiller& filler);
-    /// The same, with the threads at rest. Throws a SearchError if the replay does not get there.
+    /// Works like runTo(), and brings the threads to rest. Throws a SearchError if the replay does not get
+    /// there.
     [[nodiscard]] RestingProbe replay(const seek::Root& start, const seek::Mark& end,
                                       const FrameFiller& filler);
 

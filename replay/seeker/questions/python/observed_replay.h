@@ -39,7 +39,7 @@ struct PythonRecord {
     }
 };
 
-/// Replays Python code while a script observes it in the probe.
+/// Replays Python code while a script observes it in the probe. It keeps no probe from one call to the next.
 class ObservedReplay {
   public:
     /// Returns false to end the replay.
@@ -56,7 +56,7 @@ class ObservedReplay {
     /// The values of the record's names at the start of its line. They may run code, as properties do.
     [[nodiscard]] std::vector<NamedValue> evaluate(const PythonRecord& record) const;
 
-    /// Any text as a Python expression.
+    /// Quotes any text as a Python expression.
     [[nodiscard]] static std::string literal(const std::string& text);
 
   private:

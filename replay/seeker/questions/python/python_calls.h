@@ -5,7 +5,8 @@
 
 namespace stopline::seek {
 
-/// Finds and walks the calls of Python functions in the main thread.
+/// Finds and walks the calls of Python functions in the main thread. The Inquiry and the HistorySearch must
+/// outlive it.
 class PythonCalls {
   public:
     struct Call {

@@ -4,7 +4,7 @@
 
 namespace stopline::seek {
 
-/// `why` for a Python line.
+/// Answers `why` for a Python line.
 [[nodiscard]] LineReasons findPythonReasons(Inquiry& inquiry, const HistorySearch& search,
                                             const Window& whole, const WhyRequest& request);
 

@@ -5,7 +5,7 @@
 
 namespace stopline::seek {
 
-/// `writes` for a Python variable, attribute or entry, which has this cell at the end of the history.
+/// Answers `writes` for a Python variable, attribute or entry, which has this cell at the end of the history.
 /// Write::bytes is the text of the object.
 [[nodiscard]] WriteList findReferenceWrites(Inquiry& inquiry, const HistorySearch& search,
                                             const Window& history, const Cell& cell);

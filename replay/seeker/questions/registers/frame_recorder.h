@@ -1,4 +1,3 @@
-// Single-steps one activation of a function, and reads its variables wherever they lose their locations.
 #pragma once
 
 #include "replay/protocol/register_protocol.h"
@@ -25,6 +24,8 @@ struct FramePath {
     bool lost = false;                                   ///< the frame is not on the stack, or was left
 };
 
+/// Single-steps one activation of a function, and reads its variables wherever they lose their locations. The
+/// search for last values owns it, and the arguments of the constructor must outlive it.
 class FrameRecorder {
   public:
     /// `variables` has one entry for each of the `parts`. Values that need the registers at the function's

@@ -6,7 +6,7 @@
 
 namespace stopline::seek {
 
-/// One for each part of the request.
+/// Returns one value for each part of the request.
 [[nodiscard]] std::vector<LastValue> findLastValues(Inquiry& inquiry, const HistorySearch& search,
                                                     const Mark& stop, const RegisterRequest& request);
 

@@ -8,6 +8,7 @@
 
 namespace stopline::seek {
 
+/// Recognises a location range that begins too early. FrameRecorder owns it.
 class LocationCheck {
   public:
     LocationCheck(const expression::FrameCode& code, CodeMap& instructions)

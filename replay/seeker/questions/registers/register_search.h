@@ -1,3 +1,4 @@
+// Follows the origin of a HeldValue, which optimised code may keep in registers.
 #pragma once
 
 #include "replay/protocol/register_protocol.h"

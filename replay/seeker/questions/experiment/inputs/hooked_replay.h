@@ -11,7 +11,7 @@ namespace stopline::inputs {
 struct FileHook {
     enum class Action : std::uint8_t { Open, OpenAt, Read, ReadAt, Seek, Close };
     Action action = Action::Open;
-    bool hasStream = false; ///< in place of a descriptor
+    bool hasStream = false; ///< The function takes a stream in place of a descriptor.
 };
 using FileHooks = std::map<seek::Address, FileHook>;
 
@@ -20,7 +20,7 @@ using FileHooks = std::map<seek::Address, FileHook>;
 [[nodiscard]] std::map<seek::Address, std::string> entriesOf(seek::ProgramImage& image, const char* library,
                                                              const char* symbols);
 
-/// A replay that stops whenever one of those functions returns.
+/// A replay that stops whenever one of those functions returns. The Setup and the hooks must outlive it.
 class HookedReplay {
   public:
     enum class Stop : std::uint8_t { Returned, Visit, Segment, End };

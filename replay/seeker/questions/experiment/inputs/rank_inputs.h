@@ -21,13 +21,14 @@ struct Passage {
     bool isOpen = false;
     bool isShort = false;                     ///< the last read has got less than it had room for
     seek::Address stream = 0;                 ///< its FILE, if stdio reads it
-    std::optional<seek::Mark> endOfFile = {}; ///< the read that has found it
+    std::optional<seek::Mark> endOfFile = {}; ///< The read that has found the end of the file.
 
     [[nodiscard]] const Delivery& deliveryOf(std::size_t offset) const;
     [[nodiscard]] bool isText() const;
 };
 
-/// The inputs of a rank. The data log has their bytes, and a replay supplies their names and addresses.
+/// The inputs of a rank. The data log has their bytes, and a replay supplies their names and addresses. A
+/// query makes one, and the Setup and the hooks must outlive it.
 class RankInputs {
   public:
     RankInputs(const experiment::Setup& setup, const FileHooks& hooks) : m_setup(setup), m_hooks(hooks) {}
@@ -40,7 +41,7 @@ class RankInputs {
     [[nodiscard]] const std::deque<Passage>& passages() const { return m_passages; }
     /// Null if there is none.
     [[nodiscard]] const Passage* lastRead() const { return m_lastRead; }
-    /// The first one since the last read.
+    /// Returns the first failed open since the last read.
     [[nodiscard]] const LastRead& failedOpen() const { return m_failedOpen; }
 
     [[nodiscard]] Source sourceOf(const Passage& passage, std::size_t offset) const;
@@ -48,7 +49,7 @@ class RankInputs {
     [[nodiscard]] ReadNumber numberAt(const Passage& passage, std::size_t offset, std::size_t size) const;
     /// The only line of the user's files that has these words.
     [[nodiscard]] Source locate(const std::string& line) const;
-    /// From the file's start up to the first byte that was not read.
+    /// Returns the bytes from the file's start up to the first one that was not read.
     [[nodiscard]] std::string contentsOf(const std::string& name) const;
 
   private:
