@@ -96,6 +96,9 @@ struct FindingSide {
     /// is empty if the side was not made from a call.
     QString label = {};
     bool namesHandle = false; ///< The action names the variable that holds the request.
+    /// The MPI function of `call`. It is empty if the side was not made from a call, and in a wait-for graph
+    /// if the rank has ended.
+    std::optional<trace::FunctionId> function = {};
 
     /// For a side from Evidence::lastSide(): "in MPI_Recv", "after MPI_Send" or "before MPI_Init".
     [[nodiscard]] QString lastCallText() const;

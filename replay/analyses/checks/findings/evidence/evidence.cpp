@@ -103,6 +103,7 @@ FindingSide Evidence::side(CallRef call) const {
     found.after = false;
     found.action = detailsText(arguments(call));
     found.label = nameOf(call);
+    found.function = arguments(call).function;
     found.site += found.label;
     return found;
 }

@@ -136,6 +136,7 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
             const bool finalizes = evidence.finalizes(rank);
             side.action = finalizes ? u"finished"_s : u"exited without MPI_Finalize"_s;
             side.label = finalizes ? u"finished"_s : u"exited"_s;
+            side.function.reset();
             graph.add(side, {});
         }
     }

@@ -58,8 +58,9 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
         }
     }
     std::ranges::stable_sort(found, {}, [this](const Member& one) {
-        return std::tuple(one.awaited.empty(), !isAwaited(one), one.side.action == u"MPI_Finalize",
-                          one.side.ranks.size(), one.side.action == u"MPI_Barrier");
+        return std::tuple(one.awaited.empty(), !isAwaited(one),
+                          one.side.function == trace::FunctionId::Finalize, one.side.ranks.size(),
+                          one.side.function == trace::FunctionId::Barrier);
     });
     return found;
 }
