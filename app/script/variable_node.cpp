@@ -1,5 +1,6 @@
 #include "app/script/variable_node.h"
 
+#include "app/script/module_row.h"
 #include "replay/debugger/session/api/evaluated_value.h"
 
 #include <QRegularExpression>
@@ -63,10 +64,10 @@ QString partName(const VariableNode& whole, const QString& name) {
 QString expressionOf(const VariableNode& node) {
     using Kind = VariableNode::Kind;
     if (node.kind != Kind::Part) {
-        return (node.kind == Kind::Watch || node.kind == Kind::Variable) && !node.name.startsWith(u"module ") ? node.name : QString();
+        return (node.kind == Kind::Watch || node.kind == Kind::Variable) && !isModuleRow(node.name) ? node.name : QString();
     }
     const VariableNode* whole = node.parent;
-    if (whole->name.startsWith(u"module ")) {
+    if (isModuleRow(whole->name)) {
         return whole->name.section(u' ', 1) + QStringLiteral("::") + node.name;
     }
     // A Fortran element has all its subscripts in its name.

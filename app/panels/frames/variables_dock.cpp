@@ -1,5 +1,6 @@
 #include "app/panels/frames/variables_dock.h"
 
+#include "app/script/module_row.h"
 #include "app/widgets/debug_build_choice.h"
 #include "replay/debugger/job/verdicts.h"
 #include "app/widgets/column_share.h"
@@ -183,7 +184,7 @@ void VariablesDock::applyFilter() {
 
 /// The filter applies to variables, also to those of a Fortran module.
 void VariablesDock::filterRows(const QModelIndex& parent, int first, int last) {
-    const auto isModule = [](const QModelIndex& index) { return index.data().toString().startsWith(u"module "); };
+    const auto isModule = [](const QModelIndex& index) { return isModuleRow(index.data().toString()); };
     for (int row = first; row <= last && (!parent.isValid() || isModule(parent)); ++row) {
         const QModelIndex index = m_model->index(row, VariablesModel::Name, parent);
         const bool stays = m_model->isAdd(index) || m_model->isMore(index) || isModule(index) ||

@@ -1,4 +1,5 @@
 // Views across ranks, arrays and Fortran modules.
+#include "app/script/module_row.h"
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
@@ -201,8 +202,7 @@ Task<> modulesVerb(Context& c) {
         }
         co_return Unit{};
     }
-    const auto whole =
-        co_await c.ask(inspector.openValue(rank, FrameId(), u"module "_s + c.line.rest.toLower()));
+    const auto whole = co_await c.ask(inspector.openValue(rank, FrameId(), moduleRowName(c.line.rest)));
     const auto close = qScopeGuard([&] { inspector.closeValue(rank, whole.handle); });
     const auto parts = co_await c.ask(inspector.valueParts(rank, whole.handle, 0, whole.parts));
     QJsonArray& list = c.reply.list(u"variables");
