@@ -1,5 +1,7 @@
 #include "app/dispatch/piece_offer.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 namespace stopline::app {
 
 PieceOffer::PieceOffer(replay::SessionEvents& events) {
@@ -18,6 +20,7 @@ void PieceOffer::withdraw() {
 }
 
 QStringList PieceOffer::command() const {
+    STOPLINE_ASSERT(m_piece.has_value(), "only an offered piece has a command");
     return QStringList(QStringLiteral("stopline")) + m_piece.value().arguments();
 }
 
