@@ -6,7 +6,7 @@
 
 namespace stopline::app {
 
-/// One row for each of a list of calls.
+/// A table model with one row for each call in a list. EventsDock uses it for its page of calls.
 class CallTable : public QAbstractTableModel {
   public:
     using Access = replay::Uses<replay::RecordingApi>;
@@ -16,7 +16,7 @@ class CallTable : public QAbstractTableModel {
     CallTable(Access session, QObject* parent) : QAbstractTableModel(parent), m_session(session) {}
     void setCalls(std::vector<replay::CallRef> calls);
     [[nodiscard]] std::optional<replay::CallRef> callAt(const QModelIndex& index) const;
-    /// Invalid if the call is not listed.
+    /// Returns an invalid index if the call is not listed.
     [[nodiscard]] QModelIndex indexOf(std::optional<replay::CallRef> call) const;
 
     [[nodiscard]] int rowCount(const QModelIndex& parent) const override {

@@ -10,8 +10,9 @@
 
 namespace stopline::app {
 
-/// The calls of all ranks by time, linked to the selection. It holds one page of calls around an anchor, and
-/// turns the page when the user scrolls to its edge.
+/// Lists the calls of all ranks by time, linked to the selection. It holds one page of calls around an
+/// anchor, and turns the page when the user scrolls to its edge. DiagramTools creates it, and its Qt parent
+/// owns it.
 class EventsDock : public RangeDock {
   public:
     using Access = replay::Uses<replay::RecordingApi>;
@@ -37,9 +38,9 @@ class EventsDock : public RangeDock {
     QAbstractItemView::ScrollHint m_anchorPlace = QAbstractItemView::PositionAtCenter;
     std::optional<replay::CallCursor> m_backward;
     std::optional<replay::CallCursor> m_forward;
-    std::vector<replay::CallRef> m_earlier; ///< from the anchor backward
+    std::vector<replay::CallRef> m_earlier; ///< These calls are ordered from the anchor backward.
     std::vector<replay::CallRef> m_later;
-    bool m_updating = false; ///< the view changes without the user
+    bool m_updating = false; ///< It is true while the program, and not the user, changes the view.
 };
 
 } // namespace stopline::app

@@ -10,7 +10,8 @@
 
 namespace stopline::app {
 
-/// Edits the diagram's filter. The communicators are those of the shown rank.
+/// Edits the diagram's filter. The communicators are those of the shown rank. DiagramTools creates it, and
+/// its Qt parent owns it.
 class FilterBar : public QWidget {
     Q_OBJECT
   public:

@@ -18,7 +18,7 @@
 namespace stopline::app {
 
 /// Keeps the iterations of the shown rank on the diagram's ruler, and jumps to them. While it is hidden, the
-/// ruler has the time steps.
+/// ruler has the time steps. DiagramTools creates it, and its Qt parent owns it.
 class IterationBar : public QWidget {
     Q_OBJECT
   public:
@@ -65,9 +65,9 @@ class IterationBar : public QWidget {
     QToolButton* m_next;
     RankId m_rank;
     std::size_t m_loop = 0;
-    std::uint32_t m_wanted = 0; ///< the iteration to jump to after the search
-    bool m_grown = false;       ///< since the search began
-    int m_restMs = 0;           ///< between searches, so that a growing history keeps no core busy
+    std::uint32_t m_wanted = 0; ///< The iteration to jump to after the search.
+    bool m_grown = false;       ///< It is true if the history has grown since the search began.
+    int m_restMs = 0;           ///< The pause between searches, so that a growing history keeps no core busy.
     QElapsedTimer m_searchTime;
     std::shared_ptr<const replay::Iterations> m_iterations;
     std::optional<replay::IterationSearch> m_search;

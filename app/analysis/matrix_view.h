@@ -7,13 +7,13 @@
 namespace stopline::app {
 
 /// A heat map of messages, with a row for each sender and a column for each receiver. Where there are more
-/// ranks than room, a cell sums several.
+/// ranks than room, a cell sums several. MatrixDock creates it, and its Qt parent owns it.
 class MatrixView : public QWidget {
   public:
     explicit MatrixView(QWidget* parent) : QWidget(parent) { setMinimumSize(120, 60); }
     void setTraffic(std::vector<replay::Traffic> traffic, int ranks);
     void setShowsBytes(bool bytes);
-    /// The tooltip of the cell at a point; empty outside the matrix.
+    /// Returns the tooltip of the cell at a point. The result is empty outside the matrix.
     [[nodiscard]] QString textAt(QPoint point) const;
     [[nodiscard]] QRect cellRect(RankId sender, RankId receiver) const;
 
@@ -26,7 +26,7 @@ class MatrixView : public QWidget {
         QPoint origin;
         QSize cell;
         int ranksPerCell = 1;
-        int cells = 0; ///< on each side
+        int cells = 0; ///< The number of cells on each side.
 
         [[nodiscard]] QRect rect(int row, int column) const {
             return {origin + QPoint(column * cell.width(), row * cell.height()), cell};

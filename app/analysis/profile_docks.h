@@ -10,6 +10,7 @@
 
 namespace stopline::app {
 
+/// The base of the panels that compute a RangeProfile. A subclass only presents the finished profile.
 class ProfileDock : public RangeDock {
   public:
     using Access = replay::Uses<replay::RecordingApi>;
@@ -28,6 +29,7 @@ class ProfileDock : public RangeDock {
     std::optional<replay::RangeProfile> m_profile;
 };
 
+/// Shows the messages between the ranks in a MatrixView. DiagramTools creates it, and its Qt parent owns it.
 class MatrixDock : public ProfileDock {
   public:
     using Access = replay::Uses<replay::RecordingApi>;
@@ -43,7 +45,8 @@ class MatrixDock : public ProfileDock {
     MatrixView* m_view;
 };
 
-/// A click on a site selects its longest call.
+/// Lists the time spent at each call site. A click on a site selects its longest call. DiagramTools creates
+/// it, and its Qt parent owns it.
 class CallSitesDock : public ProfileDock {
   public:
     using Access = replay::Uses<replay::RecordingApi>;

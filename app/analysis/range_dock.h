@@ -12,6 +12,7 @@
 namespace stopline::app {
 
 /// A panel about the diagram's selected range and filter. It computes in slices, and only while on screen.
+/// The look and the diagram are borrowed.
 class RangeDock : public QDockWidget {
   public:
     using Access = replay::Uses<>;
@@ -46,7 +47,7 @@ class RangeDock : public QDockWidget {
     QToolButton* m_cancel;
     viewer::IdleTask m_task;
     bool m_onScreen = false;
-    bool m_outdated = true; ///< since the last begin()
+    bool m_outdated = true; ///< It is true if the result has become out of date since the last begin().
     bool m_begun = false;
 };
 

@@ -10,7 +10,8 @@
 namespace stopline::app {
 
 /// Shows the time step of the shown rank, takes all ranks to another one, and lets the user choose the time
-/// loop. It also keeps the time steps of that rank up to date.
+/// loop. It also keeps the time steps of that rank up to date. MainWindow creates it, and its Qt parent owns
+/// it.
 class StepBar : public QWidget {
   public:
     using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::RecordingApi, replay::SearchApi,
@@ -22,7 +23,8 @@ class StepBar : public QWidget {
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
-    /// The first and last of `count` steps that the shown rank can go to. A flight recording has only some.
+    /// Returns the first and last of `count` steps that the shown rank can go to. A flight recording has only
+    /// some.
     [[nodiscard]] std::pair<int, int> reachableSteps(int count) const;
     void refresh();
     void present();
@@ -36,8 +38,8 @@ class StepBar : public QWidget {
     QSpinBox* m_number = new QSpinBox(this);
     QToolButton* m_loops = new QToolButton(this);
     QTimer m_due{this};
-    QString m_loopPlace; ///< of the last loop of the source that was shown
-    int m_wanted = 0;    ///< the step that was chosen during a move
+    QString m_loopPlace; ///< The place of the last source loop that was shown.
+    int m_wanted = 0;    ///< The step that was chosen during a move.
 };
 
 } // namespace stopline::app
