@@ -7,7 +7,7 @@ namespace stopline::app {
 /// The last clause of `array` and `whole-array`: "csv FILE", "npy FILE" or "png FILE".
 struct ArrayExport {
     enum class Format { None, Csv, Npy, Png };
-    /// Gets the percentage written, and cancels by returning false.
+    /// This callback gets the percentage written, and cancels by returning false.
     using Proceed = std::function<bool(int)>;
 
     Format format = Format::None;

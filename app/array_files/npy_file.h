@@ -1,4 +1,4 @@
-// NumPy's format, version 1.0. Its subscripts have the order of the program's, and count from 0.
+// Writes NumPy's format, version 1.0. Its subscripts have the order of the program's, and count from 0.
 #pragma once
 
 #include "app/array_files/array_export.h"

@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// A heat map as in the Array panel, without axes. The result states its scale.
+/// Writes a heat map as in the Array panel, without axes. The result states its scale.
 [[nodiscard]] Result<QString> writePng(const replay::WholeArray& whole, const QString& path,
                                        const ArrayExport::Proceed& proceed);
 
