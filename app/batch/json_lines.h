@@ -7,9 +7,10 @@
 namespace stopline::app {
 
 [[nodiscard]] QString replyJsonLine(const ScriptLine& line, const Reply& reply);
-/// For a line that cannot be parsed.
+/// Use it for a line that cannot be parsed.
 [[nodiscard]] QString invalidJsonLine(int number, const QString& message);
-/// For a failure before the first line or after the last. `request` is the number of a served run's request.
+/// Use it for a failure before the first line or after the last. `request` is the number of a served run's
+/// request.
 [[nodiscard]] QString failureJsonLine(const Error& error, int request = 0);
 
 } // namespace stopline::app

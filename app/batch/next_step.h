@@ -5,12 +5,12 @@
 
 namespace stopline::app {
 
-/// A line that names the state and the verbs that lead on from it. Empty if the state is not the cause of
-/// `refusal`. Scripts match the refusals, so the advice is no part of them.
+/// Returns a line that names the state and the verbs that lead on from it. The result is empty if the state
+/// is not the cause of `refusal`. Scripts match the refusals, so the advice is no part of them.
 [[nodiscard]] QString nextStepAfterRefusal(replay::UsesAll session, const QString& verb,
                                            const Error& refusal);
 
-/// The same for a verb that has succeeded without output, because there is no rank to read.
+/// Returns such advice for a verb that has succeeded without output, because there is no rank to read.
 [[nodiscard]] QString nextStepAfterEmptyRead(replay::UsesAll session, const QString& verb);
 
 } // namespace stopline::app

@@ -7,7 +7,8 @@
 
 namespace stopline::app {
 
-/// Turns the job's output into whole lines that start with their rank, as in "[3] text".
+/// Turns the job's output into whole lines that start with their rank, as in "[3] text". StatusEvents and
+/// JobReporter each own one.
 class OutputLines : public QObject {
     Q_OBJECT
   public:
@@ -16,7 +17,7 @@ class OutputLines : public QObject {
     void flush();
 
   signals:
-    /// Without the last line end. `stream` is 1 or 2.
+    /// The text lacks the last line end. `stream` is 1 or 2.
     void ready(int stream, const QString& lines);
 
   private:
@@ -31,7 +32,7 @@ class OutputLines : public QObject {
 
     replay::Uses<replay::ControlApi> m_session;
     QTimer m_due;
-    std::map<std::pair<RankId, int>, PartialLine> m_partialLines; ///< by rank and stream
+    std::map<std::pair<RankId, int>, PartialLine> m_partialLines; ///< It is indexed by rank and stream.
 };
 
 } // namespace stopline::app

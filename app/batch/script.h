@@ -5,7 +5,7 @@
 
 namespace stopline::app {
 
-/// The text of `stopline --batch --help`.
+/// Returns the text of `stopline --batch --help`.
 [[nodiscard]] QString scriptHelp(const Registry& registry);
 
 } // namespace stopline::app

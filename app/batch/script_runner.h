@@ -10,17 +10,18 @@
 
 namespace stopline::app {
 
+/// The settings of a ScriptRunner, and the callbacks that receive its output.
 struct ScriptOptions {
     bool verbose = false;
     bool interactive = false;
-    bool echoLines = true; ///< prints "> verb …" before each verb
-    bool json = false;     ///< prints one object per verb instead of the echo and the text
+    bool echoLines = true; ///< Print "> verb …" before each verb.
+    bool json = false;     ///< Print one object per verb instead of the echo and the text.
     std::chrono::milliseconds wait{60000};
-    bool canAsk = false;                          ///< a user at a terminal answers the session's questions
-    std::function<void(const QString& line)> out; ///< results
-    std::function<void(const QString& line)> err; ///< warnings, errors, failures
-    std::function<void(const QString& text)> progress; ///< optional; an empty text ends the display
-    std::function<void()> announceStops;               ///< optional; precedes the actions of a stop
+    bool canAsk = false; ///< It is true if a user at a terminal answers the session's questions.
+    std::function<void(const QString& line)> out;      ///< This gets the results.
+    std::function<void(const QString& line)> err;      ///< This gets warnings, errors and failures.
+    std::function<void(const QString& text)> progress; ///< It is optional. An empty text ends the display.
+    std::function<void()> announceStops; ///< It is optional, and is called before the actions of a stop.
     WindowLink* window = nullptr;
     std::shared_ptr<FrontEndState> frontEnd; ///< As in DispatchOptions.
 };
@@ -28,7 +29,8 @@ struct ScriptOptions {
 /// Starts a command and runs the event loop until it has finished. No handler may call this.
 void runToEnd(Invocation& invocation);
 
-/// Performs script lines one after the other, and prints their replies.
+/// Performs script lines one after the other, and prints their replies. The prompt or a main function owns
+/// it, and the session must outlive it.
 class ScriptRunner : public QObject {
   public:
     ScriptRunner(replay::UsesAll session, const Registry& registry, ScriptOptions options);
@@ -63,7 +65,7 @@ class ScriptRunner : public QObject {
     Dispatcher m_dispatcher;
     NoticePrinter m_notices{m_dispatcher};
     StopActor m_actor;
-    std::set<const Command*> m_explained; ///< their difference from gdb has been mentioned
+    std::set<const Command*> m_explained; ///< The commands whose difference from gdb has been mentioned.
     Invocation* m_current = nullptr;
     bool m_aborted = false;
 };

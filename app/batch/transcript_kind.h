@@ -7,8 +7,8 @@ namespace stopline::app {
 
 extern const replay::OutputKind kTranscriptOutput;
 
-/// The line that a transcript needs before its first one to be recognised. It is empty if that line is a verb
-/// or a JSON answer, as it is for most scripts.
+/// Returns the line that a transcript needs before its first one to be recognised. It is empty if that line
+/// is a verb or a JSON answer, as it is for most scripts.
 [[nodiscard]] QByteArray transcriptTitleBefore(const QByteArray& firstLine);
 
 } // namespace stopline::app
