@@ -8,7 +8,7 @@ namespace stopline::app {
 
 /// The options of `stopline check`.
 struct CheckOptions {
-    std::chrono::milliseconds timeout{0}; ///< 0: none
+    std::chrono::milliseconds timeout{0}; ///< Zero means no time limit.
     int explore = 0;
     QString html;
     QString sarif;
@@ -20,7 +20,7 @@ struct CheckOptions {
     bool threads = false;
     bool list = false;
 
-    /// The job runs in the debugger, whose seekers then search its history.
+    /// Returns true if the job runs in the debugger, whose seekers then search its history.
     [[nodiscard]] bool searchesHistory() const { return memory || threads; }
     [[nodiscard]] static QList<QCommandLineOption> ofChecks();
     [[nodiscard]] static QList<QCommandLineOption> ofReport();

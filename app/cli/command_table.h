@@ -13,26 +13,26 @@ struct OptionGroup {
 };
 
 struct Subcommand {
-    QString name;     ///< empty for the debugger itself
-    QString task;     ///< its heading in the list of subcommands
-    QString operands; ///< what follows the options
-    QString summary;  ///< the rest of its line in the list of subcommands
+    QString name;     ///< It is empty for the debugger itself.
+    QString task;     ///< Its heading in the list of subcommands.
+    QString operands; ///< The words that follow the options.
+    QString summary;  ///< The rest of its line in the list of subcommands.
     QStringList paragraphs;
-    QStringList examples; ///< without "stopline"
+    QStringList examples; ///< The examples omit the word "stopline".
     QList<OptionGroup> groups;
 
-    /// "stopline" or "stopline record"
+    /// Returns "stopline" with the subcommand, as in "stopline record".
     [[nodiscard]] QString command() const;
     [[nodiscard]] QList<QCommandLineOption> options() const;
-    /// Its operands are a program or a launcher, with their arguments.
+    /// Returns true if its operands are a program or a launcher, with their arguments.
     [[nodiscard]] bool takesJob() const;
 };
 
-/// The debugger without a subcommand.
+/// Returns the debugger without a subcommand.
 [[nodiscard]] const Subcommand& debuggerCommand();
 /// Subcommands with the same task are adjacent.
 [[nodiscard]] const QList<Subcommand>& subcommandTable();
-/// Null if there is none of this name.
+/// Returns null if there is none of this name.
 [[nodiscard]] const Subcommand* findSubcommand(const QString& name);
 
 /// The events that `stopline info` searches by default. They take about 300 MB.

@@ -4,7 +4,8 @@
 
 namespace stopline::app {
 
-/// --yes, for each command that can run another person's recording, or a job that cannot be contained.
+/// Returns the option --yes, for each command that can run another person's recording, or a job that cannot
+/// be contained.
 [[nodiscard]] QCommandLineOption consentOption();
 
 } // namespace stopline::app

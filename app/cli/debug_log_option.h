@@ -1,4 +1,4 @@
-// --debug-log FILE
+// The option --debug-log FILE.
 #pragma once
 
 #include <QCommandLineOption>

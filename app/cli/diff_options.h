@@ -12,7 +12,7 @@ namespace stopline::app {
 [[nodiscard]] QCommandLineOption noSecondJobsOption();
 /// Reads diffOptions(). Returns what is wrong, or an empty string.
 [[nodiscard]] QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options);
-/// The same with referenceOption(), for a debugging run.
+/// Reads those options and referenceOption(), for a debugging run.
 [[nodiscard]] QString readReferenceOptions(const QCommandLineParser& parser, compare::Options& options);
 
 } // namespace stopline::app

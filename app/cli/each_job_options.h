@@ -5,9 +5,9 @@
 
 namespace stopline::app {
 
-/// Of `check` and `record`.
+/// Returns the option for `check` and `record`.
 [[nodiscard]] QCommandLineOption eachJobOption();
-/// Of the debugger.
+/// Returns the option for the debugger.
 [[nodiscard]] QCommandLineOption chosenJobOption();
 
 /// Call these after the other options have been read. They return what is wrong, or an empty string.

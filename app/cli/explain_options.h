@@ -5,7 +5,7 @@
 
 namespace stopline::app {
 
-/// By its extension or its first bytes.
+/// Decides by the file's extension or its first bytes.
 [[nodiscard]] bool namesRecording(const QString& path);
 
 /// The command line of `stopline explain`.

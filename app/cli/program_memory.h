@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// Keeps the breakpoints and groups of a program in the settings, for the window and the prompt.
+/// Keeps the breakpoints and groups of a program in the settings, for the window and the prompt. MainWindow
+/// and the prompt each own one.
 class ProgramMemory : public QObject {
   public:
     using Access = replay::Uses<replay::RankGroups, replay::BreakpointApi>;
@@ -20,7 +21,7 @@ class ProgramMemory : public QObject {
     void save();
 
     Access m_session;
-    QString m_key; ///< empty while there is no program
+    QString m_key; ///< It is empty while there is no program.
     QJsonObject m_saved;
 };
 

@@ -7,15 +7,15 @@
 namespace stopline::app {
 
 struct RescuedRun {
-    QString file; ///< empty: it could not be saved
-    QString text; ///< sentences for the user
+    QString file; ///< It is empty if the run could not be saved.
+    QString text; ///< These sentences are for the user.
 };
 
-/// The path of a private directory for one run. Creating it may have failed.
+/// Returns the path of a private directory for one run. Creating it may have failed.
 [[nodiscard]] QString createRescueFolder();
 /// Replaces the earlier note on that folder. After a saved run, only the newest three stay on the disk.
 void noteRescuedRun(const QString& folder, const RescuedRun& run);
-/// Those that no start has offered yet, oldest first.
+/// Returns the runs that no start has offered yet, oldest first.
 [[nodiscard]] QList<RescuedRun> takeRescuedRuns();
 
 } // namespace stopline::app

@@ -15,11 +15,11 @@ namespace stopline::app {
 /// Returns an error message, or an empty string.
 [[nodiscard]] QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 
-/// The limits of memory and disk space. readRewindOptions() reads them too.
+/// Returns the limits of memory and disk space. readRewindOptions() reads them too.
 [[nodiscard]] QList<QCommandLineOption> budgetOptions();
 [[nodiscard]] QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 
-/// Options for one rank of a recording.
+/// Returns options for one rank of a recording.
 [[nodiscard]] QList<QCommandLineOption> aloneOptions();
 [[nodiscard]] QCommandLineOption fromSaveOption();
 /// Returns an error message, or an empty string.

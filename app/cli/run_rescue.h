@@ -16,7 +16,7 @@ class RunRescue : public QObject {
   public:
     enum class Cause : std::uint8_t { HangUp, Termination };
 
-    /// From STOPLINE_RESCUE_SIZE. It warns of a bad value.
+    /// Reads STOPLINE_RESCUE_SIZE, and warns of a bad value.
     [[nodiscard]] static quint64 configuredBytes(replay::Uses<replay::NoticeApi> session);
 
     RunRescue(replay::UsesAll session, quint64 mostBytes);

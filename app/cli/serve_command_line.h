@@ -1,3 +1,4 @@
+// Declares and reads the command lines of `serve`, `do`, `join`, `runs` and `mcp`.
 #pragma once
 
 #include "app/cli/command_line.h"

@@ -8,14 +8,14 @@
 namespace stopline::app {
 
 struct ServeOptions {
-    QString name; ///< of the run; a window is served only if it has one
+    QString name; ///< The name of the run. A window is served only if it has one.
     bool foreground = false;
-    std::chrono::seconds idle{3600}; ///< 0: no limit
+    std::chrono::seconds idle{3600}; ///< Zero means no limit.
 
     QStringList verbs;
-    int request = 0; ///< an earlier one, to await or cancel
+    int request = 0; ///< The number of an earlier request to await or cancel.
     bool cancels = false;
-    int page = 1; ///< 0: all
+    int page = 1; ///< Zero selects all pages.
     bool yes = false;
 };
 

@@ -8,16 +8,18 @@
 
 namespace stopline::app {
 
-/// Why the parser has failed. For an unknown option it names the subcommands that have it, or a similar one.
+/// Returns why the parser has failed. For an unknown option it names the subcommands that have it, or a
+/// similar one.
 [[nodiscard]] QString optionErrorText(const QCommandLineParser& parser, const Subcommand& command);
-/// For a command that shares its parser with others. Empty if all given options are its own.
+/// Use it for a command that shares its parser with others. The result is empty if all given options are its
+/// own.
 [[nodiscard]] QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& command);
 
-/// For `stopline help TOPIC`.
+/// Use it for `stopline help TOPIC`.
 [[nodiscard]] QString unknownTopicText(const QString& topic);
 
-/// An error if the program is a recording, or does not exist and looks like a misplaced or mistyped
-/// subcommand. Otherwise an empty string.
+/// Returns an error if the program is a recording, or does not exist and looks like a misplaced or mistyped
+/// subcommand. Otherwise it returns an empty string.
 [[nodiscard]] QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven);
 
 } // namespace stopline::app
