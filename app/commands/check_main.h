@@ -8,16 +8,16 @@
 
 namespace stopline::app {
 
-/// The exit code: 0 clean, 1 errors or warnings, 2 could not run.
+/// Returns the exit code: 0 for a clean run, 1 after errors or warnings, and 2 if the check could not run.
 int runCheck(const CommandLine& line);
-/// The same for `--memory` and `--threads`, in a session that has no job.
+/// Works as runCheck() does for `--memory` and `--threads`, in a session that has no job.
 int runMemoryCheck(replay::UsesAll session, const CommandLine& line);
 
 /// Returns what would spoil the check only after its job had ended, or an empty string.
 [[nodiscard]] QString whyNoCheck(const CommandLine& line);
-/// Gets the report while its recording is loaded, and returns the exit code.
+/// This callback gets the report while its recording is loaded, and returns the exit code.
 using PresentCheck = std::function<int(const replay::CheckReport& report, bool interrupted)>;
-/// As runCheck(), but the caller presents the result. `end` is how the job itself has ended.
+/// Works as runCheck() does, but the caller presents the result. `end` is how the job itself has ended.
 int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present);
 /// Says why if it fails. An empty path needs no file.
 [[nodiscard]] bool writeReport(const QString& path, const replay::OutputKind& kind,

@@ -19,7 +19,7 @@ lastStacks(const replay::LoadedRecording& loaded, const SampledStacks& samples);
 class CheckRun {
   public:
     enum class Output { Direct, Copied, Hidden };
-    /// `timeout` 0 is none.
+    /// A `timeout` of 0 means no limit.
     CheckRun(QString file, std::chrono::milliseconds timeout, Output output);
     ~CheckRun();
     CheckRun(const CheckRun&) = delete;
@@ -58,9 +58,9 @@ class CheckRun {
     bool m_awaitsLauncher = false;
     bool m_ending = false;
     bool m_kept = false;
-    QStringList m_warnings; ///< that were shown while the job ran
+    QStringList m_warnings; ///< The warnings that were shown while the job ran.
     OutputTail m_output;
-    SampledStacks m_stacks; ///< of the local ranks that were outside MPI
+    SampledStacks m_stacks; ///< The stacks of the local ranks that were outside MPI.
     replay::LoadedRecording m_loaded;
     std::vector<replay::Finding> m_findings;
     QStringList m_unchecked;

@@ -6,9 +6,9 @@
 
 namespace stopline::app {
 
-/// The command stays suspended while this exists, so that the files which it has prepared stay too. Then it
-/// is killed, since its job has not run for it. At SIGTERM, make would delete the result, and a script could
-/// go on.
+/// Holds the command whose job the debugger has taken. main() owns it. The command stays suspended while this
+/// exists, so that the files which it has prepared stay too. Then it is killed, since its job has not run for
+/// it. At SIGTERM, make would delete the result, and a script could go on.
 class ChosenJob {
   public:
     /// `arguments` are Stopline's own.
@@ -26,12 +26,12 @@ class ChosenJob {
     void adopt(const QJsonObject& job, replay::LaunchSpec& launch);
 
     JobExchange m_exchange;
-    pid_t m_command = 0; ///< also its process group and its session
+    pid_t m_command = 0; ///< The command's pid, which is also its process group and its session.
     bool m_suspended = false;
     QFile m_input;
 };
 
-/// The launcher's side. If the job is the chosen one, it returns true when the debugger has ended.
+/// The launcher's side calls this. If the job is the chosen one, it returns true when the debugger has ended.
 [[nodiscard]] bool offerJob(const JobPost& post, int number, const QStringList& command,
                             const QString& choice);
 

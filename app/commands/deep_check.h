@@ -5,9 +5,9 @@
 
 namespace stopline::app {
 
-/// The command line with all that the run has to record for those replays.
+/// Returns the command line with all that the run has to record for those replays.
 [[nodiscard]] CommandLine forDeepCheck(CommandLine line);
-/// Adds the results to the recording, where the analysis finds them. False if that did not finish.
+/// Adds the results to the recording, where the analysis finds them. Returns false if that did not finish.
 [[nodiscard]] bool addDeepResults(const QString& path);
 
 } // namespace stopline::app

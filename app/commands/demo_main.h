@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// `stopline demo`. After the build, the process becomes the debugger in the demo's folder. Otherwise it
+/// Runs `stopline demo`. After the build, the process becomes the debugger in the demo's folder. Otherwise it
 /// returns the exit code.
 int runDemo(const CommandLine& line, bool hasWindow);
 

@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// `stopline explain`. Returns the exit code.
+/// Runs `stopline explain`. Returns the exit code.
 int runExplain(replay::UsesAll session, const CommandLine& line);
 
 } // namespace stopline::app

@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// `stopline replay FILE -o PART`: makes a flight recording of a part of a long history.
+/// Runs `stopline replay FILE -o PART`, which makes a flight recording of a part of a long history.
 [[nodiscard]] int runExtraction(const CommandLine& line);
 
 } // namespace stopline::app

@@ -7,7 +7,7 @@
 
 namespace stopline::app {
 
-/// A section of `stopline info`. Empty if the file has no images.
+/// Returns a section of `stopline info`. The result is empty if the file has no images.
 [[nodiscard]] QStringList savedRankLines(const replay::RecordingFile& file);
 
 /// Prints the findings and the command to go on. Writes a page too, unless `html` is empty.

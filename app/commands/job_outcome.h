@@ -5,21 +5,21 @@
 
 namespace stopline::app {
 
-/// What the Stopline of one job tells that of `--each-job`.
+/// The outcome that the Stopline of one job reports to the Stopline of `--each-job`.
 struct JobOutcome {
     enum class State : std::uint8_t {
-        Started,   ///< it has told nothing more, so it was killed
-        Unhandled, ///< the launcher has run without Stopline, or the check has failed
-        NoMpi,     ///< the job has ended well, and no rank has called MPI
+        Started,   ///< It has told nothing more, so it was killed.
+        Unhandled, ///< The launcher has run without Stopline, or the check has failed.
+        NoMpi,     ///< The job has ended well, and no rank has called MPI.
         Done,
     };
     State state = State::Started;
     QString command;
     int code = 0;
-    QString recording; ///< empty: none is kept
+    QString recording; ///< It is empty if no recording is kept.
     QStringList messages;
-    QString totals;     ///< of a check, as the next one
-    QJsonObject report; ///< see replay::portableReport()
+    QString totals;     ///< The totals of the findings. Only a check sets this and `report`.
+    QJsonObject report; ///< See replay::portableReport().
 
     [[nodiscard]] QJsonObject toJson() const {
         using namespace Qt::StringLiterals;

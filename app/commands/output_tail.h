@@ -15,7 +15,7 @@ inline void passOutput(int stream, const QByteArray& bytes) {
     std::fflush(to);
 }
 
-/// The end of a job's output, for a report.
+/// Keeps the last 256 KiB of a job's output for a report. CheckRun and MemoryCheckRun each own one.
 class OutputTail {
   public:
     void add(const QByteArray& bytes) {
@@ -27,7 +27,7 @@ class OutputTail {
             m_omitted += excess;
         }
     }
-    /// The last line is so recent, and differs from those before it.
+    /// Returns true if output has come within this time, and the last line differs from those before it.
     [[nodiscard]] bool hasNewLineWithin(std::chrono::milliseconds time) const {
         QByteArrayList lines = m_bytes.left(m_bytes.lastIndexOf('\n') + 1).trimmed().split('\n');
         const QByteArray last = lines.takeLast();

@@ -8,10 +8,10 @@ namespace stopline::app {
 
 /// Spares the processes that run Stopline.
 void suspendProcessSession(pid_t session);
-/// With SIGKILL. It spares the processes that run Stopline, which end by themselves.
+/// Sends SIGKILL. It spares the processes that run Stopline, which end by themselves.
 void killProcessSessions(const std::vector<pid_t>& sessions);
-/// Those of this process and of its ancestors below the nearest Stopline, outermost first. Without such an
-/// ancestor, only its own.
+/// Returns the sessions of this process and of its ancestors below the nearest Stopline, outermost first.
+/// Without such an ancestor, it returns only its own.
 [[nodiscard]] std::vector<pid_t> sessionsBelowStopline();
 
 } // namespace stopline::app

@@ -10,12 +10,14 @@
 namespace stopline::app {
 
 /// The end of a recorded job that was killed or saved on its way. Its re-execution would run on from there.
+/// MemoryCheckRun owns it.
 class RecordedEnd {
   public:
-    /// For the recording that is shown without a job. Nothing if that job has ended by itself.
+    /// Returns the end of the recording that is shown without a job, or nothing if that job has ended by
+    /// itself.
     [[nodiscard]] static std::optional<RecordedEnd> of(const replay::RankApi& ranks,
                                                        const replay::Timeline& timeline);
-    /// Looks at the re-execution.
+    /// Returns true if the re-execution has reached that end.
     [[nodiscard]] bool isReached(const replay::RankApi& ranks);
 
   private:

@@ -6,7 +6,7 @@
 
 namespace stopline::app {
 
-/// For `info`: the stacks that a flight recorder has stored. Ranks with equal stacks share one.
+/// Returns the stacks that a flight recorder has stored, for `info`. Ranks with equal stacks share one.
 [[nodiscard]] QStringList savedStackLines(const replay::RecordingFile& file);
 
 } // namespace stopline::app

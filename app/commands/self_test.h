@@ -41,7 +41,7 @@ class SelfTest {
     Report m_report;
     QString m_folder;
     QElapsedTimer m_stageClock;
-    std::int64_t m_started = 0; ///< of the recording
+    std::int64_t m_started = 0; ///< The start time of the recording.
     std::uint64_t m_lastSet = 0;
 };
 

@@ -8,17 +8,19 @@ namespace stopline::app {
 
 /// Makes the runs of `check --explore`. They are contained as second jobs are: a supervisor ends a run before
 /// it has an effect outside its file store. Without the supervisor, a run needs the user's consent.
+/// exploreRaces() owns it. The first run must outlive it.
 class TrialRunner {
   public:
     struct Trial {
-        std::unique_ptr<CheckRun> run; ///< null if it has not started, or if the supervisor has ended it
+        /// It is null if it has not started, or if the supervisor has ended it.
+        std::unique_ptr<CheckRun> run;
         RunEnd end = {};
     };
 
     TrialRunner(CommandLine line, const CheckRun& first);
 
     [[nodiscard]] Trial run(const OrderOfRank& order);
-    /// No run can be contained, and the user has not agreed to others.
+    /// Returns true if no run can be contained, and the user has not agreed to others.
     [[nodiscard]] bool isRefused() const { return m_isImpossible && m_consent.refused(); }
 
   private:

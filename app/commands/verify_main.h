@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// `stopline verify`. Returns the exit code.
+/// Runs `stopline verify`. Returns the exit code.
 int runVerify(const CommandLine& line);
 
 } // namespace stopline::app

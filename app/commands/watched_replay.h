@@ -13,9 +13,9 @@ class WatchedReplay {
     WatchedReplay(const QString& path, const replay::RecordingFile& file, RankId rank,
                   const replay::WatchPlan& plan);
 
-    /// Without a header if the file could not be made.
+    /// The tables have no header if the file could not be made.
     [[nodiscard]] const trace::WatchTables& tables() const { return m_tables; }
-    /// Why the replay did not pass the last watch; empty if it did.
+    /// Returns why the replay did not pass the last watch. The result is empty if it did.
     [[nodiscard]] const QString& problem() const { return m_problem; }
     [[nodiscard]] bool interrupted() const { return m_interrupted; }
 
