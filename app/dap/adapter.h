@@ -5,7 +5,7 @@
 
 namespace stopline::app::dap {
 
-/// What all parts of the server share.
+/// The state that all parts of the Debug Adapter Protocol server share. It must outlive those parts.
 struct Adapter {
     Adapter(replay::UsesAll api, const Registry& registry)
         : session(api),

@@ -6,7 +6,7 @@
 namespace stopline::app::dap {
 
 /// Mirrors the client's breakpoints in the session, and reports where they were set. Breakpoints that are
-/// typed in the console stay unknown to the client.
+/// typed in the console stay unknown to the client. The server owns it.
 class Breakpoints : public QObject {
   public:
     Breakpoints(Adapter& adapter, const Frames& frames, const Variables& variables, DeadlockGuard& deadlocks);
@@ -17,12 +17,12 @@ class Breakpoints : public QObject {
   private:
     struct Entry {
         replay::BreakpointSpec spec;
-        QString path{}; ///< of a source breakpoint, as the client names it
+        QString path{}; ///< The file of a source breakpoint, as the client names it.
         int line = 0;
-        std::map<RankId, replay::FrameId> frames{}; ///< of a data breakpoint
-        QString problem{};                          ///< with what the client has sent
-        QString refusal{};                          ///< of the session, for the present job
-        int id = 0;                                 ///< the client's
+        std::map<RankId, replay::FrameId> frames{}; ///< The frames of a data breakpoint.
+        QString problem{}; ///< The problem with the breakpoint as the client has sent it.
+        QString refusal{}; ///< The session's refusal, which holds for the present job.
+        int id = 0;        ///< The id by which the client knows it.
         int sessionId = 0;
         QJsonObject reported{};
     };
@@ -48,7 +48,7 @@ class Breakpoints : public QObject {
     const Frames& m_frames;
     const Variables& m_variables;
     DeadlockGuard& m_deadlocks;
-    std::map<QString, Group> m_groups; ///< each request replaces one group
+    std::map<QString, Group> m_groups; ///< Each request replaces one group.
     QTimer m_due;
     int m_lastId = 0;
 };

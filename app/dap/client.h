@@ -7,7 +7,7 @@
 
 namespace stopline::app::dap {
 
-/// The editor at the other end of standard input and output. Sending never blocks.
+/// The editor at the other end of standard input and output. Sending never blocks. Adapter owns it.
 class Client : public QObject {
     Q_OBJECT
   public:
@@ -15,11 +15,11 @@ class Client : public QObject {
     Client();
     ~Client() override;
 
-    /// The arguments of the `initialize` request.
+    /// Takes the arguments of the `initialize` request.
     void setFeatures(const QJsonObject& features) { m_features = features; }
     [[nodiscard]] bool supports(QStringView feature) const { return m_features[feature].toBool(); }
     [[nodiscard]] bool isVsCode() const { return m_features[u"clientID"].toString() == u"vscode"; }
-    /// The client's numbers of the first line and the first column.
+    /// These return the client's numbers of the first line and the first column.
     [[nodiscard]] int firstLine() const { return int(m_features[u"linesStartAt1"].toBool(true)); }
     [[nodiscard]] int firstColumn() const { return int(m_features[u"columnsStartAt1"].toBool(true)); }
 
@@ -29,7 +29,7 @@ class Client : public QObject {
     void notify(const QString& name, const QJsonObject& body = {});
     /// Writes lines to the debug console.
     void print(const QString& lines, const QString& category = QStringLiteral("console"));
-    /// The client reads more slowly than it is sent to, and much is waiting.
+    /// Returns true if the client reads more slowly than it is sent to, and much is waiting.
     [[nodiscard]] bool congested() const;
 
   signals:

@@ -5,7 +5,7 @@
 
 namespace stopline::app::dap {
 
-/// The debug console: verbs, expressions, completion, and the session's questions.
+/// The debug console: verbs, expressions, completion, and the session's questions. The server owns it.
 class Console {
   public:
     Console(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle, const Frames& frames,
@@ -32,7 +32,7 @@ class Console {
     const Frames& m_frames;
     Variables& m_variables;
     int m_selectedFrameId = 0;
-    replay::NoticeApi::Answer m_answer; ///< of the open question
+    replay::NoticeApi::Answer m_answer; ///< This answers the open question.
 };
 
 } // namespace stopline::app::dap

@@ -4,7 +4,7 @@
 
 namespace stopline::app::dap {
 
-/// Prints the sentence of a deadlock, and pauses the job whenever ranks run inside one.
+/// Prints the sentence of a deadlock, and pauses the job whenever ranks run inside one. The server owns it.
 class DeadlockGuard : public QObject {
   public:
     DeadlockGuard(Adapter& adapter, StopReporter& stops);

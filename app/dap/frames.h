@@ -4,19 +4,22 @@
 
 namespace stopline::app::dap {
 
+/// A rank and one of its frames, as a request names them.
 struct RankFrame {
     RankId rank{0};
-    std::optional<mi::Frame> frame; ///< none if the rank has no process, or if the client names no frame
-    bool innermost = true;          ///< of the program's frames
-    replay::FrameId id = {};        ///< without `frame`, the selected one
+    /// It is empty if the rank has no process, or if the client names no frame.
+    std::optional<mi::Frame> frame;
+    bool innermost = true;   ///< It is true for the innermost of the program's frames.
+    replay::FrameId id = {}; ///< Without `frame`, this is the selected frame.
 };
 
-/// Serves `stackTrace`, and numbers the frames. A number is never used again after its rank has moved.
+/// Serves `stackTrace`, and numbers the frames. A number is never used again after its rank has moved. The
+/// server owns it.
 class Frames : public QObject {
   public:
     Frames(Adapter& adapter, StopReporter& stops);
 
-    /// Without an id, the shown rank's selected frame.
+    /// Without an id, it returns the shown rank's selected frame.
     [[nodiscard]] Result<RankFrame> find(const QJsonValue& frameId) const;
 
   private:
@@ -27,7 +30,7 @@ class Frames : public QObject {
 
     Adapter& m_adapter;
     std::map<int, RankFrame> m_frames;
-    std::map<RankId, std::map<int, int>> m_ids; ///< by rank and FrameId::number()
+    std::map<RankId, std::map<int, int>> m_ids; ///< It is indexed by rank and FrameId::number().
     int m_lastId = 0;
 };
 

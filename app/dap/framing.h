@@ -20,10 +20,11 @@ struct Incoming {
 
 /// Splits a byte stream into messages. After a bad header, it resumes at the next Content-Length. The results
 /// do not depend on how the stream is divided, and an oversized message is skipped without being stored.
+/// Client owns it.
 class MessageReader {
   public:
     void append(const QByteArray& bytes) { m_buffer += bytes; }
-    /// Nothing until more bytes are appended.
+    /// Returns nothing until more bytes are appended.
     [[nodiscard]] std::optional<Incoming> next();
     [[nodiscard]] qsizetype buffered() const { return m_buffer.size() + m_excerpt.size(); }
 
@@ -36,8 +37,8 @@ class MessageReader {
 
     State m_state = State::Header;
     QByteArray m_buffer;
-    qsizetype m_remaining = 0; ///< of the body
-    QByteArray m_excerpt;      ///< both ends of a skipped body
+    qsizetype m_remaining = 0; ///< The number of bytes that remain of the body.
+    QByteArray m_excerpt;      ///< Both ends of a skipped body.
 };
 
 [[nodiscard]] QByteArray framed(const QJsonObject& message);

@@ -10,7 +10,7 @@ namespace stopline::app::dap {
 /// The arguments of `launch` or `attach`. resources/docs/editors.md describes them.
 struct LaunchConfig {
     CommandLine line;
-    QString directory; ///< as the client spells it
+    QString directory; ///< The directory, as the client spells it.
     QVector<std::pair<QString, QString>> sourceMap;
     bool stopOnExit = true;
     bool libraryFrames = false;

@@ -4,13 +4,14 @@
 
 namespace stopline::app::dap {
 
-/// Serves the requests that begin, restart and end the session. The process ends only after the job has.
+/// Serves the requests that begin, restart and end the session. The process ends only after the job has. The
+/// server owns it.
 class Lifecycle : public QObject {
     Q_OBJECT
   public:
     Lifecycle(Adapter& adapter, StopReporter& stops);
 
-    /// The job has run to its end, and only its history is left.
+    /// Returns true if the job has run to its end, and only its history is left.
     [[nodiscard]] bool jobHasFinished() const;
     /// Brings the findings up to date, ends the job and sends `terminated`.
     void finish();

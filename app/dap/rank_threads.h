@@ -13,7 +13,7 @@ namespace stopline::app::dap {
 }
 [[nodiscard]] Result<RankId> rankOfThread(replay::Uses<replay::RankApi> session, const QJsonValue& threadId);
 [[nodiscard]] QVector<RankId> threadRanks(replay::Uses<replay::RankApi> session);
-/// The `threads` of the response, with names such as "rank 1: paused in MPI_Recv, rows.c:45".
+/// Returns the `threads` of the response, with names such as "rank 1: paused in MPI_Recv, rows.c:45".
 [[nodiscard]] QJsonArray threadList(replay::Uses<replay::RankApi, replay::RecordingApi> session);
 
 } // namespace stopline::app::dap

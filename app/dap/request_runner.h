@@ -7,7 +7,8 @@
 
 namespace stopline::app::dap {
 
-/// Runs requests side by side, each as an Invocation. It reports their progress, and serves `cancel`.
+/// Runs requests side by side, each as an Invocation. It reports their progress, and serves `cancel`. Adapter
+/// owns it.
 class RequestRunner : public QObject {
   public:
     RequestRunner(Client& client, Dispatcher& dispatcher);
@@ -16,7 +17,7 @@ class RequestRunner : public QObject {
     void add(RequestType type);
     /// Starts a verb that no response waits for. The invocation deletes itself when it has finished.
     QPointer<Invocation> startVerb(const QString& verb, const std::function<void(const Reply&)>& done);
-    /// Drops all handlers without a response. Not for use inside one.
+    /// Drops all handlers without a response. A handler must not call it.
     void abandonAll();
 
   private:

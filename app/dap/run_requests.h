@@ -4,7 +4,8 @@
 
 namespace stopline::app::dap {
 
-/// Maps the requests that resume and pause to verbs. These act on the focus, whichever thread is named.
+/// Maps the requests that resume and pause to verbs. These act on the focus, whichever thread is named. The
+/// server owns it.
 class RunRequests {
   public:
     RunRequests(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle);
@@ -19,7 +20,7 @@ class RunRequests {
     replay::UsesAll m_session;
     StopReporter& m_stops;
     Lifecycle& m_lifecycle;
-    QPointer<Invocation> m_current; ///< a step lasts for as long as one of its ranks is blocked
+    QPointer<Invocation> m_current; ///< A step lasts for as long as one of its ranks is blocked.
 };
 
 } // namespace stopline::app::dap

@@ -9,16 +9,16 @@
 namespace stopline::app::dap {
 
 /// Translates between the file names of the debug information and those of the client. They differ if the
-/// sources have moved, or if the client reaches them through a symbolic link.
+/// sources have moved, or if the client reaches them through a symbolic link. Adapter owns it.
 class SourcePaths {
   public:
     explicit SourcePaths(const Client& client) : m_client(client) {}
 
     void configure(const LaunchConfig& config);
     [[nodiscard]] const SourceFinder& finder() const { return m_finder; }
-    /// The name by which gdb knows the client's file.
+    /// Returns the name by which gdb knows the client's file.
     [[nodiscard]] QString forGdb(const QString& path);
-    /// The members `source`, `line` and `column`. There is no `source` if the file is not found.
+    /// Returns the members `source`, `line` and `column`. There is no `source` if the file is not found.
     [[nodiscard]] QJsonObject position(const QString& file, int line);
 
   private:
@@ -28,8 +28,8 @@ class SourcePaths {
     SourceFinder m_finder{false};
     QString m_directory;
     QVector<std::pair<QString, QString>> m_sourceMap;
-    QHash<QString, QString> m_clientNames; ///< by canonical path
-    QHash<QString, QString> m_gdbNames;    ///< by canonical path, of files that were found elsewhere
+    QHash<QString, QString> m_clientNames; ///< It is indexed by canonical path.
+    QHash<QString, QString> m_gdbNames; ///< The names of files that were found elsewhere, by canonical path.
 };
 
 } // namespace stopline::app::dap

@@ -7,7 +7,7 @@
 namespace stopline::app::dap {
 
 /// Sends what happens besides stops: output, notices, and Stopline's own events for the focus and the
-/// findings.
+/// findings. The server owns it.
 class StatusEvents : public QObject {
   public:
     explicit StatusEvents(Adapter& adapter);
@@ -24,7 +24,7 @@ class StatusEvents : public QObject {
     QTimer m_due;
     QJsonObject m_status;
     QJsonArray m_findings;
-    std::map<RankId, QString> m_differences; ///< as last announced
+    std::map<RankId, QString> m_differences; ///< The differences as they were last announced.
     bool m_skipping = false;
 };
 

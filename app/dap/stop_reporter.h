@@ -11,7 +11,8 @@
 namespace stopline::app::dap {
 
 /// Keeps the client's picture of the threads equal to the ranks, whichever command moves them. Ranks stop one
-/// by one, so it gathers the stops of a command and lets only the most relevant one move the editor.
+/// by one, so it gathers the stops of a command and lets only the most relevant one move the editor. The
+/// server owns it.
 class StopReporter : public QObject {
     Q_OBJECT
   public:
@@ -53,15 +54,15 @@ class StopReporter : public QObject {
     replay::UsesAll m_session;
     QTimer m_due;
     QTimer m_names;
-    /// For each thread that the client knows, its reported stop. Empty while it runs.
+    /// The reported stop of each thread that the client knows. It is empty while the thread runs.
     std::map<RankId, QString> m_reported;
-    QJsonArray m_listed;        ///< the last answer to `threads`
-    std::set<RankId> m_awaited; ///< were set in motion since the last report
+    QJsonArray m_listed;        ///< The last answer to `threads`.
+    std::set<RankId> m_awaited; ///< The ranks that were set in motion since the last report.
     std::optional<QDeadlineTimer> m_gatherUntil;
-    std::optional<RankId> m_requested; ///< by the last request that resumed
-    int m_leadRelevance = 0;           ///< of the stop that the editor shows; 0 after a command
+    std::optional<RankId> m_requested; ///< The rank that the last resuming request has named.
+    int m_leadRelevance = 0; ///< The relevance of the stop that the editor shows. It is 0 after a command.
     bool m_held = true;
-    bool m_travelled = false; ///< an operation has finished since the last report
+    bool m_travelled = false; ///< It is true if an operation has finished since the last report.
     bool m_reveal = false;
 };
 

@@ -5,7 +5,8 @@
 
 namespace stopline::app::dap {
 
-/// Serves scopes, variables and assignments. The values that it opens in a rank's gdb last for one stop.
+/// Serves scopes, variables and assignments. The values that it opens in a rank's gdb last for one stop. The
+/// server owns it.
 class Variables : public QObject {
   public:
     struct Place {
@@ -18,22 +19,22 @@ class Variables : public QObject {
 
     /// Gives the body of an `evaluate` response.
     Task<QJsonObject> evaluate(Context& c, Place place, Purpose purpose);
-    /// A child of a container that the client has listed.
+    /// Returns a child of a container that the client has listed.
     [[nodiscard]] Result<Place> placeOf(const QJsonValue& reference, const QString& name) const;
     /// Makes gdb read the open values again, after a command that may have assigned to them.
     Task<> refresh(Context& c);
 
   private:
-    /// What a variablesReference stands for.
+    /// The object that a variablesReference stands for.
     struct Container {
         enum class Kind { Locals, Modules, LastValues, Value };
 
         Kind kind = Kind::Value;
         RankFrame frame;
-        std::shared_ptr<VariableNode> node{};     ///< of a value
-        int length = 0;                           ///< of an array, or 0 if it is not known
-        int offset = 0;                           ///< of its first part, if it continues another container
-        std::map<QString, QString> expressions{}; ///< of the listed children, by name
+        std::shared_ptr<VariableNode> node{}; ///< The node of a value.
+        int length = 0;                       ///< The length of an array, or 0 if it is not known.
+        int offset = 0; ///< The index of its first part, if it continues another container.
+        std::map<QString, QString> expressions{}; ///< The expressions of the listed children, by name.
     };
     using Shared = std::shared_ptr<Container>;
     struct Opened {
