@@ -23,7 +23,7 @@ class DiagramService : public QObject {
     replay::UsesAll m_session;
     viewer::DiagramModel m_model;
     QTimer m_changed;
-    bool m_shown = false; ///< the client has an up-to-date picture
+    bool m_shown = false; ///< It is true if the client has an up-to-date picture.
 };
 
 } // namespace stopline::app::dap

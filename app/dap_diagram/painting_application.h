@@ -7,6 +7,7 @@
 
 namespace stopline::app::dap {
 
+/// The application object of `stopline dap`, and the factory of its diagram or the reason why there is none.
 struct PaintingApplication {
     std::unique_ptr<QCoreApplication> application;
     Result<DiagramFactory> diagram;
