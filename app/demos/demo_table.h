@@ -9,22 +9,23 @@ namespace stopline::app {
 struct Demo {
     QString name;
     QString summary;
-    QStringList files; ///< the source comes first
+    QStringList files; ///< The source comes first.
     int ranks = 4;
     QStringList arguments = {};
-    bool hasOldVersion = false; ///< NAME_old is built too, with -DOLD
+    bool hasOldVersion = false; ///< If it is true, NAME_old is built too, with -DOLD.
 
     [[nodiscard]] bool isScript() const { return files.first().endsWith(u".py"); }
     [[nodiscard]] bool isFortran() const { return files.first().endsWith(u".f90"); }
-    /// The program and its arguments, in the demo's folder.
+    /// Returns the program and its arguments, in the demo's folder.
     [[nodiscard]] QStringList command() const;
 };
 
 /// The first one is the default.
 [[nodiscard]] const QList<Demo>& allDemos();
-/// Null if there is none of this name.
+/// Returns null if there is none of this name.
 [[nodiscard]] const Demo* findDemo(const QString& name);
-/// The variables that let Open MPI start more ranks than there are cores, unless the user has set them.
+/// Returns the variables that let Open MPI start more ranks than there are cores, unless the user has set
+/// them.
 [[nodiscard]] QList<std::pair<QString, QString>> demoEnvironment();
 
 } // namespace stopline::app
