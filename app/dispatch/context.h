@@ -15,8 +15,8 @@ namespace stopline::app {
     return timeout(QStringLiteral("no answer from gdb"));
 }
 
-/// All that a handler works with: the session, its line, its reply, and the ways to wait. An Invocation owns
-/// it.
+/// Provides all that a handler works with: the session, its line, its reply, and the ways to wait. An
+/// Invocation owns it.
 ///
 /// A handler suspends only in the waits of this class. They resume it from the event loop, so it never runs
 /// inside a signal or a callback of the session. Nothing is polled: a condition is tested again only after
@@ -40,13 +40,13 @@ class Context : public QObject {
     [[nodiscard]] RunTracker& tracker() const { return dispatcher.tracker(); }
 
     void print(const QString& text) { reply.text << text; }
-    /// "[3] text"
+    /// Prints "[3] text".
     void print(RankId rank, const QString& text);
     /// Lets the front end show the reply so far, which from then on may only grow.
     void publish() { emit published(); }
     /// An empty text withdraws the last report.
     void progress(const QString& text) { emit progressed(text); }
-    /// Goes to the user at once, and is no part of the reply.
+    /// Sends the text to the user at once. It is no part of the reply.
     void warn(const QString& text) const;
     /// Hides addresses, unless the output is verbose or interactive.
     [[nodiscard]] QString tidy(QString text) const;
@@ -57,10 +57,10 @@ class Context : public QObject {
 
     /// Each wait has this limit anew.
     [[nodiscard]] Limit limit() const { return line.within ? line.within : options().wait; }
-    /// "not so after 60 s", with the operation that is under way.
+    /// Returns the error "not so after 60 s", with the operation that is under way.
     [[nodiscard]] Error timedOut() const;
 
-    /// Has the condition of the present wait tested from the event loop.
+    /// Schedules a test of the present wait's condition in the event loop.
     void wake();
     template <typename Sender, typename Signal>
     void wakeOn(const Sender* sender, Signal signal) {
@@ -96,12 +96,12 @@ class Context : public QObject {
         }
         co_return Result<Result<T>>(std::move(*result));
     }
-    /// As resultOf(), for a request that gdb answers.
+    /// Works as resultOf() does, for a request that gdb answers.
     template <typename T>
     Task<Result<T>> tryAsk(Task<T> request) {
         return resultOf(std::move(request), noAnswerFromGdb());
     }
-    /// As tryAsk(), but an error in the answer ends the command.
+    /// Works as tryAsk() does, but an error in the answer ends the command.
     template <typename T>
     Task<T> ask(Task<T> request) {
         Result<T> result = co_await tryAsk(std::move(request));

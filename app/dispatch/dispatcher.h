@@ -11,24 +11,24 @@ namespace stopline::app {
 class FrontEndState;
 class WindowLink;
 
-/// What differs between front ends.
+/// The settings that differ between front ends.
 struct DispatchOptions {
     bool verbose = false;
-    bool interactive = false; ///< shows addresses and notes, and uses the settings
-    bool longLists = false;   ///< also fills lists that grow with the recording into the data
-    bool actsAtStops = false; ///< performs `display` and `commands` when ranks stop
+    bool interactive = false; ///< It shows addresses and notes, and uses the settings.
+    bool longLists = false;   ///< It also fills lists that grow with the recording into the data.
+    bool actsAtStops = false; ///< It performs `display` and `commands` when ranks stop.
     /// `run`, `replay` and `take` leave the user's "Stop before main" as it is.
     bool keepsStopAtStart = false;
     /// The limit of each wait in a line without "within". Nothing means no limit.
     std::optional<std::chrono::milliseconds> wait{};
     std::function<void(const QString&)> warn{};
     WindowLink* window = nullptr;
-    /// That of the window. If it is null, the dispatcher creates its own.
+    /// The state of the window. If it is null, the dispatcher creates its own.
     std::shared_ptr<FrontEndState> frontEnd{};
 };
 
 /// Joins a registry to a session for one front end, and keeps the state that lasts from command to command.
-/// The session must outlive it, and it must outlive its invocations.
+/// The session must outlive it, and it must outlive its invocations. The front end owns it.
 class Dispatcher {
   public:
     Dispatcher(replay::UsesAll session, Registry registry, DispatchOptions options = {});
@@ -40,12 +40,12 @@ class Dispatcher {
     [[nodiscard]] RunTracker& tracker() { return m_tracker; }
 
     [[nodiscard]] Result<ScriptLine> parse(const QString& text, VerbHelp help = VerbHelp::BatchOption) const;
-    /// A line for a verb that the caller knows to exist.
+    /// Returns a line for a verb that the caller knows to exist.
     [[nodiscard]] ScriptLine line(const QString& verb, const QString& rest = {}) const;
-    /// Why the line cannot run now; empty if it can.
+    /// Returns why the line cannot run now. The result is empty if it can.
     [[nodiscard]] QString whyNot(const ScriptLine& line);
 
-    /// A feature's own state, constructed from this dispatcher at its first use.
+    /// Returns a feature's own state, constructed from this dispatcher at its first use.
     template <typename State>
     State& state() {
         std::shared_ptr<void>& slot = m_states[typeid(State)];

@@ -7,10 +7,10 @@
 
 namespace stopline::app {
 
-/// What `extract` does once the part is open.
+/// The work that `extract` does once the part is open.
 struct PieceSequel {
     std::optional<ScriptLine> line = {};
-    std::optional<replay::OriginChoice> choice = {}; ///< it extends `links`
+    std::optional<replay::OriginChoice> choice = {}; ///< It extends `links`.
     QVector<replay::OriginLink> links = {};
 };
 
@@ -26,7 +26,7 @@ class PieceOffer : public QObject {
 
     [[nodiscard]] const std::optional<replay::HistoryPiece>& piece() const { return m_piece; }
     [[nodiscard]] const PieceSequel& sequel() const { return m_sequel; }
-    /// The command line that extracts the piece. There must be one.
+    /// Returns the command line that extracts the piece. There must be one.
     [[nodiscard]] QStringList command() const;
 
   signals:

@@ -7,15 +7,15 @@ namespace stopline::app {
 
 [[nodiscard]] QVector<RankId> allRanks(replay::Uses<replay::RankApi> session);
 [[nodiscard]] QVector<RankId> focusRanks(replay::Uses<replay::RankApi> session);
-/// "all", "0-3,7" or a group. An empty text is the focus.
+/// Reads "all", "0-3,7" or a group. An empty text is the focus.
 [[nodiscard]] Result<QVector<RankId>> readRanks(replay::Uses<replay::RankApi, replay::RankGroups> session,
                                                 const QString& text);
-/// As readRanks(), but it fails before the first launch.
+/// Works as readRanks() does, but it fails before the first launch.
 [[nodiscard]] Result<QVector<RankId>> readJobRanks(replay::Uses<replay::RankApi, replay::RankGroups> session,
                                                    const QString& text);
 [[nodiscard]] Result<RankId> readRank(replay::Uses<replay::RankApi, replay::RankGroups> session,
                                       const QString& text);
-/// The call to which an event belongs.
+/// Returns the call to which an event belongs.
 [[nodiscard]] Result<replay::CallRef>
 readCall(replay::Uses<replay::RankApi, replay::RankGroups, replay::RecordingApi> session, const QString& rank,
          const QString& event);

@@ -8,7 +8,8 @@
 
 namespace stopline::app {
 
-/// The declared commands, in the order of the help. Copies share the declarations.
+/// The declared commands, in the order of the help. Copies share the declarations. Each Dispatcher has its
+/// own copy.
 class Registry {
   public:
     using Entry = std::shared_ptr<const Command>;
@@ -17,11 +18,11 @@ class Registry {
     void add(Command command);
 
     [[nodiscard]] const std::vector<Entry>& commands() const { return m_commands; }
-    /// By its documented name. Null if there is none.
+    /// Finds a command by its documented name. Returns null if there is none.
     [[nodiscard]] Entry find(const QString& name) const { return m_byName.value(name); }
-    /// The verbs that work without the window.
+    /// Returns the verbs that work without the window.
     [[nodiscard]] QStringList names() const;
-    /// Each alias with its expansion, such as "step over" for "n".
+    /// Returns each alias with its expansion, such as "step over" for "n".
     [[nodiscard]] const QMap<QString, QString>& aliases() const { return m_aliases; }
 
   private:

@@ -13,12 +13,12 @@ namespace stopline::app {
 /// The result of a command. One that fails keeps the text and data that it has produced until then.
 class Reply {
   public:
-    QStringList text; ///< as scripts print it
+    QStringList text; ///< The lines as scripts print them.
     std::optional<Error> error;
-    std::optional<int> exitCode; ///< the front end is asked to quit
+    std::optional<int> exitCode; ///< If it is set, the front end is asked to quit.
 
     void set(QStringView key, const QJsonValue& value) { m_values.insert(key, value); }
-    /// A list in the data, at first empty. The reference stays valid.
+    /// Returns a list in the data, at first empty. The reference stays valid.
     QJsonArray& list(QStringView key) { return m_lists[key.toString()]; }
     [[nodiscard]] QJsonObject data() const {
         QJsonObject all = m_values;

@@ -12,27 +12,27 @@ namespace stopline::app {
 
 class Context;
 
-/// Adds the field `trust` to a reply that rests on a replay, and warns
-/// of a doubt that the user has not seen yet.
+/// Adds the field `trust` to a reply that rests on a replay, and warns of a doubt that the user has not seen
+/// yet. It lasts for one command.
 class ReplyTrust : public QObject {
 
   public:
     /// The context owns it.
     explicit ReplyTrust(Context& context);
-    /// When the handler has ended.
+    /// Call it when the handler has ended.
     void finish();
 
   private:
     void add(const replay::Trust& replays);
     void warn();
-    /// Adds them to `trust`, and prints a note that the user has not seen yet.
+    /// Adds the unsearched parts to `trust`, and prints a note that the user has not seen yet.
     void reportUnsearched(QJsonObject& trust);
 
     Context& m_context;
     const replay::TrustLedger* m_ledger;
     std::optional<replay::Trust> m_worst;
-    std::map<RankId, QString>
-        m_unsearched; ///< the parts that a check has left out; each completes "rank N ..."
+    /// The parts that a check has left out; each completes "rank N ...".
+    std::map<RankId, QString> m_unsearched;
     bool m_hasSearched = false;
     QStringList m_said;
 };

@@ -7,7 +7,7 @@
 namespace stopline::app {
 
 [[nodiscard]] bool hasEnded(replay::RankPhase phase);
-/// With its launcher and its checkpoints.
+/// The job counts as gone only when its launcher and its checkpoints are gone too.
 [[nodiscard]] bool jobIsGone(replay::Uses<replay::RankApi> session);
 
 /// Follows requests that outlive their command. Right after `continue` or `run`, the session still shows the
@@ -27,31 +27,32 @@ class RunTracker : public QObject {
     void dropLaunch();
     void dropResume();
 
-    /// No rank of the requested launch has been seen yet.
+    /// Returns true if no rank of the requested launch has been seen yet.
     [[nodiscard]] bool launching() const { return m_launching; }
-    /// A rank of the last launch has run.
+    /// Returns true if a rank of the last launch has run.
     [[nodiscard]] bool hasBegun() const { return m_begun; }
-    /// The last launch has come to nothing: no rank has run, and none will.
+    /// Returns true if the last launch has come to nothing: no rank has run, and none will.
     [[nodiscard]] bool neverBegan() const;
-    /// Whether a launch that comes to nothing fails the script.
+    /// Returns whether a launch that comes to nothing fails the script.
     [[nodiscard]] bool launchRequired() const { return m_launchRequired; }
     void setLaunchRequired(bool required) { m_launchRequired = required; }
 
-    /// The rank was told to run, and has not been seen running.
+    /// Returns true if the rank was told to run, and has not been seen running.
     [[nodiscard]] bool resuming(RankId rank) const { return m_resuming.contains(rank); }
     [[nodiscard]] bool anyResuming() const { return !m_resuming.empty(); }
-    /// The ranks that the last resume was to move.
+    /// Returns the ranks that the last resume was to move.
     [[nodiscard]] const QVector<RankId>& moved() const { return m_moved; }
-    /// Some of those have not gone on.
+    /// Returns true if some of those ranks have not gone on.
     [[nodiscard]] bool someStayed() const { return m_stayed; }
 
-    /// The requested operation has not finished. ControlApi::operation() may not show it yet.
+    /// Returns true if the requested operation has not finished. ControlApi::operation() may not show it yet.
     [[nodiscard]] bool operationPending() const { return m_operationInLaunch == m_session.job().launches(); }
 
-    /// The `commands` of a breakpoint or a `display` are due or under way, so a stop is not final yet.
+    /// Returns true if the `commands` of a breakpoint or a `display` are due or under way, so a stop is not
+    /// final yet.
     [[nodiscard]] bool acting() const { return m_acting; }
     void setActing(bool acting);
-    /// A question waits for the user's answer. No wait times out meanwhile.
+    /// Returns true if a question waits for the user's answer. No wait times out meanwhile.
     [[nodiscard]] bool asking() const { return m_asking; }
     void setAsking(bool asking);
 
@@ -68,7 +69,7 @@ class RunTracker : public QObject {
     Access m_session;
     bool m_launching = false;
     bool m_launchRequired = false;
-    bool m_begun = false; ///< a rank of the last launch has run
+    bool m_begun = false; ///< It is true if a rank of the last launch has run.
     std::uint32_t m_launchesBefore = 0;
     std::set<RankId> m_resuming;
     QVector<RankId> m_moved;

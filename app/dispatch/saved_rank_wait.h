@@ -7,7 +7,7 @@ namespace stopline::app {
 
 /// Does nothing unless the rank is saved in a flight recording, and not restored.
 Task<> restoreIfSaved(Context& c, RankId rank);
-/// The same for the rank of "print x rank 3" and the like.
+/// Does the same for the rank of "print x rank 3" and the like.
 Task<> restoreRankOfExpression(Context& c);
 
 } // namespace stopline::app

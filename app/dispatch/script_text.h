@@ -13,8 +13,8 @@ struct ScriptError {
 
 struct Script {
     QVector<ScriptLine> lines;
-    QVector<ScriptError> errors; ///< a script that has any is not begun
-    bool inBlock = false;        ///< the last error is a missing "end"
+    QVector<ScriptError> errors; ///< A script that has errors is not started.
+    bool inBlock = false;        ///< It is true if the last error is a missing "end".
 };
 
 /// Unless `inWindow`, verbs that need the window are errors.

@@ -4,8 +4,8 @@
 
 namespace stopline::app {
 
-/// Set, also by a signal handler, when Stopline is told to end. From then on no verb starts, goes on or
-/// finishes.
+/// It is set, possibly by a signal handler, when Stopline is told to end. From then on no verb starts, goes
+/// on or finishes.
 inline std::atomic<bool> verbsAreFrozen{false};
 
 } // namespace stopline::app

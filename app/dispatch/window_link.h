@@ -25,6 +25,7 @@ class ScriptedDiagram {
     virtual QString savePicture(const QString& path) = 0;
 };
 
+/// The part of the window that such commands use. DispatchOptions borrows it; WindowScript implements it.
 class WindowLink {
   public:
     virtual ~WindowLink() = default;
