@@ -21,8 +21,8 @@ struct RpcError {
 };
 
 struct RpcMessage {
-    QJsonValue id{};  ///< null in a notification, a response, or a message without a valid one
-    QString method{}; ///< empty in a response
+    QJsonValue id{};  ///< It is null in a notification, a response, or a message without a valid one.
+    QString method{}; ///< It is empty in a response.
     QJsonObject parameters{};
     std::optional<RpcError> error{};
 

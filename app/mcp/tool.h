@@ -18,10 +18,11 @@ struct ToolParameter {
 /// The work for one call of a tool.
 struct ToolPlan {
     RunRequest request{};
-    QString run{}; ///< its name; empty for the only one, or for a new one without a given name
+    /// The name of the run. It is empty for the only run, or for a new one without a given name.
+    QString run{};
     int page = 1;
-    QStringList serve{}; ///< unless empty, `stopline serve` first starts the run with these arguments
-    QString directory{}; ///< of that command
+    QStringList serve{}; ///< Unless it is empty, `stopline serve` first starts the run with these arguments.
+    QString directory{}; ///< The working directory of that command.
 };
 
 struct Tool {
@@ -29,18 +30,18 @@ struct Tool {
     QStringView name;
     Effect effect;
     QStringView description;
-    std::vector<ToolParameter> parameters; ///< without `run`, which all tools have
+    std::vector<ToolParameter> parameters; ///< The list omits `run`, which all tools have.
     /// The arguments have the declared types.
     Result<ToolPlan> (*translate)(const QJsonObject& arguments);
 
-    /// For tools/list.
+    /// Returns the tool's entry in tools/list.
     [[nodiscard]] QJsonObject declaration() const;
     /// The request of a read-only tool is read-only, which the run's server enforces.
     [[nodiscard]] Result<ToolPlan> plan(const QJsonObject& arguments) const;
 };
 
 [[nodiscard]] const std::vector<Tool>& assistantTools();
-/// The method, for the assistant.
+/// Returns the text that tells the assistant how to use the tools.
 [[nodiscard]] QString assistantInstructions();
 
 } // namespace stopline::app

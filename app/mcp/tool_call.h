@@ -9,10 +9,10 @@
 
 namespace stopline::app {
 
-/// Carries out a plan, and words its result.
+/// Carries out a plan, and puts its result into words. The MCP server creates it, and its Qt parent owns it.
 class ToolCall : public QObject {
   public:
-    /// Called once, from the event loop.
+    /// This callback is called once, from the event loop.
     using Done = std::function<void(const QString& text, bool failed)>;
 
     ToolCall(ToolPlan plan, QObject* parent, Done done);
@@ -27,7 +27,7 @@ class ToolCall : public QObject {
 
     ToolPlan m_plan;
     Done m_done;
-    QDeadlineTimer m_deadline{std::chrono::seconds(40)}; ///< some clients give up after 60 s
+    QDeadlineTimer m_deadline{std::chrono::seconds(40)}; ///< Some clients give up after 60 s.
     AnswerPager m_pager;
     QPointer<RunClient> m_client;
     int m_number = 0;
