@@ -9,16 +9,16 @@ namespace stopline::app {
 class VariablesModel;
 
 /// Appears below variables that are optimised out, and puts their last values into the model. During the
-/// search it shows the progress, and cancels.
+/// search it shows the progress, and cancels. VariablesDock creates it, and its Qt parent owns it.
 class LastValuesButton : public QPushButton {
   public:
     using Access = replay::Uses<replay::NoticeApi, replay::PastValuesApi>;
 
     LastValuesButton(Access session, VariablesModel* model, QWidget* parent);
 
-    /// The model has got the variables of this frame.
+    /// Call it when the model has got the variables of this frame.
     void offer(RankId rank, replay::FrameId frame, const QVector<mi::Variable>& variables);
-    /// They are no longer current. It ends a search.
+    /// Call it when the variables are no longer current. It ends a search.
     void withdraw();
 
   private:

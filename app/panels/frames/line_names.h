@@ -9,16 +9,17 @@
 
 namespace stopline::app {
 
-/// Finds the names that a source line uses. It keeps the last file.
+/// Finds the names that a source line uses. It keeps the last file. VariablesDock owns it.
 class LineNames {
   public:
-    /// Of the statements that cover the line, without members and literals. Fortran's are in lower case.
+    /// Returns the names in the statements that cover the line, without members and literals. Fortran's are
+    /// in lower case.
     [[nodiscard]] QSet<QString> at(const QString& debugPath, int line);
 
   private:
     std::pair<QString, QDateTime> m_version;
     std::optional<source::SourceFile> m_file;
-    std::vector<source::Statement> m_statements; ///< of `m_file`
+    std::vector<source::Statement> m_statements; ///< The statements of `m_file`.
 };
 
 } // namespace stopline::app

@@ -7,7 +7,8 @@
 
 namespace stopline::app {
 
-/// The first values that the selected call moves, with a link to the array viewer.
+/// The first values that the selected call moves, with a link to the array viewer. CallDock creates it, and
+/// its Qt parent owns it.
 class PayloadPreview : public QLabel {
   public:
     using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::SearchApi>;

@@ -13,6 +13,7 @@ namespace stopline::app {
 
 /// Finds the lines of output that ranks in the past have not printed yet. In a short run, replays tell when a
 /// line was printed. In a long one they would hold up the user's searches, so the line's arrival counts.
+/// OutputDock owns it. The log must outlive it.
 class FutureOutput {
   public:
     using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::RecordingApi, replay::SearchApi,
@@ -39,12 +40,12 @@ class FutureOutput {
     const OutputLog& m_log;
     std::function<void()> m_changed;
     std::map<Stream, std::vector<qsizetype>> m_lines;
-    std::deque<EventIndex> m_arrivals; ///< by line
-    qint64 m_dropped = 0;              ///< by the log, before those
+    std::deque<EventIndex> m_arrivals; ///< It is indexed by line.
+    qint64 m_dropped = 0; ///< The number of lines that the log has dropped before those in `m_arrivals`.
     std::map<qsizetype, seek::Spot> m_printed;
-    std::map<Stream, qsizetype> m_borders; ///< the first line that is ahead
+    std::map<Stream, qsizetype> m_borders; ///< The first line that is ahead.
     bool m_isSearching = false;
-    bool m_isOutdated = false; ///< that search has to begin again
+    bool m_isOutdated = false; ///< It is true if the running search has to begin again.
     TaskGroup m_tasks;
 };
 

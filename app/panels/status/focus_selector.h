@@ -9,7 +9,7 @@
 namespace stopline::app {
 
 /// One button that names the focus, with a menu that changes it. It stands out unless all ranks have the
-/// focus.
+/// focus. MainWindow creates it, and its Qt parent owns it.
 class FocusSelector : public QToolButton {
     Q_OBJECT
 

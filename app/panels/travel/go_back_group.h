@@ -8,7 +8,7 @@ class Actions;
 class DiagramPane;
 
 /// The buttons that take the job back, as one group of the tool bar. It has the tint of the banner that shows
-/// the past.
+/// the past. MainWindow creates it, and its Qt parent owns it.
 class GoBackGroup : public Banner {
   public:
     /// `diagram` previews the targets of Undo and Roll back.

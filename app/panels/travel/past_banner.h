@@ -13,7 +13,7 @@ namespace stopline::app {
 class Actions;
 
 /// Stands above the source while ranks are in the past, and offers the way back. It also says when a finished
-/// job keeps its allocation.
+/// job keeps its allocation. MainWindow creates it, and its Qt parent owns it.
 class PastBanner : public Banner {
   public:
     using Access = replay::Uses<replay::RankApi, replay::MemoryApi, replay::RecordingApi, replay::SearchApi,
@@ -23,7 +23,7 @@ class PastBanner : public Banner {
 
   private:
     void refresh();
-    /// The time step and the bookmark at which the shown rank stands.
+    /// Returns the time step and the bookmark at which the shown rank stands.
     [[nodiscard]] QString momentText() const;
 
     Access m_session;
