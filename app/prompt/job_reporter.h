@@ -7,7 +7,8 @@
 
 namespace stopline::app {
 
-/// Turns the output and the stops of a job into lines as they happen. Ranks that stop alike share a line.
+/// Turns the output and the stops of a job into lines as they happen. Ranks that stop alike share a line. The
+/// prompt and RunWatchers each own one.
 class JobReporter : public QObject {
     Q_OBJECT
   public:
@@ -32,7 +33,7 @@ class JobReporter : public QObject {
     QTimer m_due;
     std::function<bool()> m_held;
     OutputLines m_output;
-    std::map<RankId, QString> m_reported; ///< of the ranks that have not run since
+    std::map<RankId, QString> m_reported; ///< The reported stops of the ranks that have not run since.
 };
 
 } // namespace stopline::app

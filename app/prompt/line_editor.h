@@ -9,7 +9,8 @@
 namespace stopline::app {
 
 /// Reads lines with GNU Readline from the event loop. Ctrl+C arrives as a key, because a SIGINT from the
-/// terminal would also reach the launcher. Readline has global state, so there can be only one editor.
+/// terminal would also reach the launcher. Readline has global state, so there can be only one editor. The
+/// prompt owns it.
 class LineEditor : public QObject {
     Q_OBJECT
   public:
@@ -46,10 +47,11 @@ class LineEditor : public QObject {
     QByteArray m_historyFile;
     Completer m_completer;
     QSocketNotifier m_notifier;
-    std::optional<termios> m_terminal; ///< its original mode; nothing if the input is not a terminal
+    /// The terminal's original mode. It is empty if the input is not a terminal.
+    std::optional<termios> m_terminal;
     QByteArray m_input;
     QStringList m_completions;
-    std::optional<QString> m_prompt; ///< of the read() that is under way
+    std::optional<QString> m_prompt; ///< The prompt of the read() that is under way.
     std::function<void(const QString&)> m_answer;
     bool m_reading = false;
     bool m_endOfInput = false;

@@ -20,7 +20,7 @@ class ProgressLine {
 
     QTimer m_timer;
     QString m_text;
-    int m_drawn = 0; ///< columns on the screen
+    int m_drawn = 0; ///< The number of columns that are drawn on the screen.
 };
 
 } // namespace stopline::app

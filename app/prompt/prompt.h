@@ -7,7 +7,7 @@
 
 namespace stopline::app {
 
-/// Creates its folder.
+/// Returns the path of the prompt's history, and creates its folder.
 [[nodiscard]] QString promptHistoryFile();
 
 /// Reads and performs verbs until `quit` or the end of the input. Returns the exit code.
