@@ -5,7 +5,7 @@
 namespace stopline::app {
 
 /// Selects one page of an answer while its lines arrive. A page ends at a line end, unless one line exceeds
-/// it.
+/// it. Each answer needs a pager of its own.
 class AnswerPager {
   public:
     /// Some assistants' clients cut a result at 10 KB, and the notes and places need room too.
@@ -14,24 +14,24 @@ class AnswerPager {
     /// Pages count from 1, and 0 selects all.
     explicit AnswerPager(int wanted) : m_wanted(wanted) {}
 
-    /// The part of these lines that is on the wanted page. Only the result has a last line end.
+    /// Returns the part of these lines that is on the wanted page. Only the result has a last line end.
     [[nodiscard]] QString take(const QString& lines);
-    /// Something was left out, or the page does not exist.
+    /// Returns true if something was left out, or the page does not exist.
     [[nodiscard]] bool isCut() const { return m_wanted > 1 || (m_wanted == 1 && m_page > 1); }
     [[nodiscard]] bool lacksPage() const { return m_wanted > m_page; }
-    /// 0 after the last page.
+    /// Returns 0 after the last page.
     [[nodiscard]] int nextPage() const { return m_wanted < m_page ? m_wanted + 1 : 0; }
-    /// "Page 1 of 3; the answer has 412 lines."
+    /// Returns a text such as "Page 1 of 3; the answer has 412 lines".
     [[nodiscard]] QString totalText() const;
 
   private:
     int m_wanted;
     int m_page = 1;
-    qsizetype m_used = 0; ///< bytes on that page
+    qsizetype m_used = 0; ///< The number of bytes on that page.
     qsizetype m_lines = 0;
 };
 
-/// The longest start of UTF-8 text that has whole characters and at most `most` bytes.
+/// Returns the longest start of UTF-8 text that has whole characters and at most `most` bytes.
 [[nodiscard]] QByteArray utf8Prefix(QByteArrayView text, qsizetype most);
 
 } // namespace stopline::app

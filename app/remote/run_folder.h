@@ -18,11 +18,11 @@ struct RunAddress {
     [[nodiscard]] QString log() const { return folder + u'/' + name + QStringLiteral(".log"); }
 };
 
-/// Those whose server lives, sorted by name.
+/// Returns the runs whose server is alive, sorted by name.
 [[nodiscard]] Result<QList<RunAddress>> servedRuns();
 /// An empty name means the only run.
 [[nodiscard]] Result<RunAddress> findRun(const QString& name);
-/// A valid name that no run has, made from the path of a program or recording.
+/// Returns a valid name that no run has, made from the path of a program or recording.
 [[nodiscard]] QString unusedRunName(const QString& path);
 [[nodiscard]] bool peerIsSameUser(qintptr socket);
 
@@ -38,7 +38,7 @@ class RunClaim {
     [[nodiscard]] const RunAddress& address() const { return m_address; }
     [[nodiscard]] int listener() const { return m_listener; }
     /// Makes the folder, the lock and the socket again if somebody has deleted them, unless another run has
-    /// the name by now. True if listener() has changed.
+    /// the name by now. Returns true if listener() has changed.
     [[nodiscard]] bool renew();
     /// Frees the name for another run.
     void release();

@@ -14,45 +14,47 @@ inline constexpr int kOpeningRequest = 1;
 
 struct RunRequest {
     enum class Kind {
-        Perform, ///< the verbs
-        Follow,  ///< an earlier request, from its first line
-        Cancel,  ///< an earlier request, and follow it
-        Status,  ///< of the run and its requests
-        Watch,   ///< the job's output and stops, until the connection ends
-        Decide,  ///< the question that a request has asked
+        Perform, ///< Performs the verbs.
+        Follow,  ///< Follows an earlier request from its first line.
+        Cancel,  ///< Cancels an earlier request, and follows it.
+        Status,  ///< Reports the status of the run and its requests.
+        Watch,   ///< Sends the job's output and stops until the connection ends.
+        Decide,  ///< Answers the question that a request has asked.
     };
     Kind kind = Kind::Perform;
     QStringList verbs{};
-    int number = 0;  ///< of the earlier request
-    int seconds = 0; ///< until the server answers with Pending; 0 means never
+    int number = 0;  ///< The number of the earlier request.
+    int seconds = 0; ///< The time until the server answers with Pending. Zero means never.
     bool json = false;
-    bool echo = false; ///< "> verb" precedes each answer
+    bool echo = false; ///< It is true if "> verb" precedes each answer.
     bool readOnly = false;
-    bool attended = false;       ///< comes from a prompt, which watches the run and answers questions
-    bool yes = false;            ///< the answer to questions
-    bool pausesDeadlock = false; ///< after the verbs
+    bool attended = false;       ///< It comes from a prompt, which watches the run and answers questions.
+    bool yes = false;            ///< The answer to questions.
+    bool pausesDeadlock = false; ///< If it is true, a deadlock is paused after the verbs.
 
     friend bool operator==(const RunRequest&, const RunRequest&) = default;
     [[nodiscard]] QByteArray encode() const;
     [[nodiscard]] static Result<RunRequest> decode(const QByteArray& line);
 };
 
+/// One message from the server to a client.
 struct RunEvent {
     enum class Kind {
         Accepted,
         Text,
         Json,
-        Note, ///< for standard error
+        Note, ///< The text is for standard error.
         Progress,
         Question,
         // One of these is the last event.
         Done,
-        Pending, ///< the request goes on
-        Refused, ///< also made by the client, when the connection fails
+        Pending, ///< The request goes on.
+        Refused, ///< The client also makes this event when the connection fails.
     };
     Kind kind = Kind::Text;
-    QString text{}; ///< without the last line end; in Done and Pending, the places of the ranks
-    int number = 0; ///< in Accepted the request's number, and in Done its exit code
+    /// The text lacks the last line end. In Done and Pending, it gives the places of the ranks.
+    QString text{};
+    int number = 0; ///< In Accepted it is the request's number, and in Done its exit code.
     QJsonObject trust{};
     QString focus{};
 
