@@ -10,11 +10,11 @@ namespace stopline::app {
 /// `verb` is break, tbreak, log, watch or catch.
 [[nodiscard]] Result<replay::BreakpointSpec> parseBreakpoint(const QString& verb, QString text,
                                                              const replay::RankGroups& groups);
-/// A whole command that parseBreakpoint() reads back.
+/// Returns a whole command that parseBreakpoint() reads back.
 [[nodiscard]] QString breakpointCommand(const replay::BreakpointSpec& spec);
-/// The command without ranks and condition, and without the word "break".
+/// Returns the command without ranks and condition, and without the word "break".
 [[nodiscard]] QString breakpointTitle(replay::BreakpointSpec spec);
-/// "0-3,7" or the name of a group.
+/// Reads "0-3,7" or the name of a group.
 [[nodiscard]] std::optional<QVector<RankId>> parseRanks(const QString& text,
                                                         const replay::RankGroups& groups);
 

@@ -28,7 +28,7 @@ class BuildSources : public QObject {
     void refresh();
     /// Puts the copy in place if the file has changed.
     void check(const QString& file);
-    /// The path of the user's file, also if `path` is a copy.
+    /// Returns the path of the user's file, also if `path` is a copy.
     [[nodiscard]] static QString originalOf(const QString& path);
 
   private:
@@ -41,11 +41,11 @@ class BuildSources : public QObject {
     void checkAll();
     void forget();
 
-    QSet<QString> m_binaries;     ///< whose sources have been asked for in this run
-    QHash<QString, Text> m_texts; ///< of the files that are unchanged so far
+    QSet<QString> m_binaries;     ///< The binaries whose sources have been asked for in this run.
+    QHash<QString, Text> m_texts; ///< The texts of the files that are unchanged so far.
     std::optional<QTemporaryDir> m_folder;
     int m_run = 0;
-    replay::BackgroundTasks m_readers; ///< last, so that they end first
+    replay::BackgroundTasks m_readers; ///< This member comes last, so that the readers end first.
 };
 
 } // namespace stopline::app

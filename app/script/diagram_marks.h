@@ -12,7 +12,7 @@ diagramRows(replay::Uses<replay::RankApi, replay::RecordingApi, replay::UndoApi,
                 session);
 [[nodiscard]] std::vector<viewer::StopPost> diagramStops(replay::Uses<replay::UndoApi> session);
 [[nodiscard]] std::vector<viewer::RaceMark> diagramRaces(replay::Uses<replay::RaceApi> session);
-/// The links of the value that is being followed.
+/// Returns the links of the value that is being followed.
 [[nodiscard]] std::vector<viewer::ChainLink> diagramChain(replay::Uses<replay::OriginApi> session);
 
 } // namespace stopline::app

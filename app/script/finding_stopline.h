@@ -5,7 +5,7 @@
 
 namespace stopline::app {
 
-/// Sets the stopline just before a finding. False if it has no place in the recording.
+/// Sets the stopline just before a finding. Returns false if it has no place in the recording.
 bool setStoplineBefore(replay::Uses<replay::RecordingApi, replay::StoplineApi> session,
                        const replay::Finding& finding);
 

@@ -5,9 +5,9 @@
 
 namespace stopline::app {
 
-/// Where `keep-good` keeps the good run of this program. The file need not exist.
+/// Returns the path where `keep-good` keeps the good run of this program. The file need not exist.
 [[nodiscard]] QString goodRunPath(const replay::LaunchSpec& launch);
-/// A sentence that says how this run has failed or hangs. Empty if it has not.
+/// Returns a sentence that says how this run has failed or hangs. The result is empty if it has not.
 [[nodiscard]] QString
 whyRunIsNotGood(replay::Uses<replay::RankApi, replay::FindingApi, replay::RecordingApi> session);
 /// Gives a recording a second name that is not in use yet, and returns it.

@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// The absolute path of the launched program, or empty if it is not found.
+/// Returns the absolute path of the launched program, or empty if it is not found.
 [[nodiscard]] QString programPath(const replay::LaunchSpec& launch);
 
 } // namespace stopline::app

@@ -6,7 +6,7 @@
 
 namespace stopline::app {
 
-/// The icon of a rank's state, in the rank strip and in the diagram.
+/// Returns the icon of a rank's state, in the rank strip and in the diagram.
 [[nodiscard]] viewer::StateIcon rankIcon(const replay::RankView& view);
 /// Marks the view if its rank runs and is part of `deadlock`, which may be null.
 [[nodiscard]] replay::RankView withDeadlock(replay::RankView view, const replay::Finding* deadlock);

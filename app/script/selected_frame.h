@@ -10,12 +10,13 @@ namespace stopline::app {
 /// not.
 int addBreakpointHere(replay::Uses<replay::RankApi, replay::BreakpointApi, replay::InspectorApi> session,
                       replay::BreakpointSpec spec);
-/// The location of the shown rank's selected frame.
+/// Returns the location of the shown rank's selected frame.
 [[nodiscard]] replay::SourceLocation
 selectedLocation(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 [[nodiscard]] const replay::Language&
 selectedLanguage(replay::Uses<replay::RankApi, replay::InspectorApi> session);
-/// The function in which views across ranks evaluate. Empty while the shown rank is in its innermost frame.
+/// Returns the function in which views across ranks evaluate. The result is empty while the shown rank is in
+/// its innermost frame.
 [[nodiscard]] QString selectedFunction(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 
 } // namespace stopline::app
