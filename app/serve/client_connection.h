@@ -28,7 +28,7 @@ class ClientConnection : public QObject {
 
     QLocalSocket m_socket;
     LineReader m_reader{kMostRequestBytes};
-    Handler m_handler; ///< empty once no request is expected
+    Handler m_handler; ///< It is empty once no request is expected.
     bool m_ended = false;
 };
 

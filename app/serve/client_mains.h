@@ -13,7 +13,7 @@ int joinRun(const Registry& registry, const CommandLine& line);
 
 /// Sends a request, and prints a page of its answer, or with 0 all of it.
 int printAnswer(const RunAddress& run, const RunRequest& request, int page = 0);
-/// For a run that cannot be reached or started.
+/// Use it for a run that cannot be reached or started.
 int reportNoRun(const Error& error);
 
 } // namespace stopline::app

@@ -7,7 +7,8 @@
 namespace stopline::app {
 
 /// The places, frames and shown rank before a read-only request. `origin` names operands by taking a rank to
-/// their statement, so the ranks must return afterwards.
+/// their statement, so the ranks must return afterwards. RequestPerformer keeps it for the time of that
+/// request.
 class KeptPlaces {
   public:
     explicit KeptPlaces(replay::UsesAll session);
@@ -15,7 +16,7 @@ class KeptPlaces {
     Task<> restore(Context& c) const;
 
   private:
-    qsizetype m_commands; ///< in the history
+    qsizetype m_commands; ///< The number of commands in the history.
     RankId m_shown;
     std::map<RankId, std::optional<mi::Frame>> m_frames;
 };

@@ -9,6 +9,7 @@
 namespace stopline::app {
 
 /// Performs the verbs of several requests on one dispatcher, as a script would. The requests take turns.
+/// RunServer owns it.
 class RequestPerformer : public QObject {
     Q_OBJECT
   public:
@@ -17,9 +18,9 @@ class RequestPerformer : public QObject {
 
     /// The request must exist until it has finished.
     void start(ServedRequest& request, const Script& script);
-    /// The request whose turn it is, or null.
+    /// Returns the request whose turn it is, or null.
     [[nodiscard]] ServedRequest* current() const { return m_turns.value(0); }
-    /// For a stop between two requests.
+    /// Call it for a stop between two requests.
     void showDisplays();
 
   signals:
@@ -33,7 +34,7 @@ class RequestPerformer : public QObject {
 
   private:
     Task<> perform(Context& c, ServedRequest& request, Script script);
-    /// For a read-only request: the ranks end where they began.
+    /// Performs a read-only request, after which the ranks are where they began.
     Task<int> performInPlace(Context& c, ServedRequest& request, const Script& script, QJsonObject& trust);
     Task<int> performLines(Context& c, ServedRequest& request, const Script& script, QJsonObject& trust);
     Task<> awaitTurn(Context& c, ServedRequest& request, const ScriptLine& line);

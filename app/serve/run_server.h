@@ -12,7 +12,8 @@
 
 namespace stopline::app {
 
-/// Accepts the clients of a run, and keeps their requests. After `quit`, it ends the event loop.
+/// Accepts the clients of a run, and keeps their requests. After `quit`, it ends the event loop. `stopline
+/// serve` or a served window owns it.
 class RunServer : public QObject {
   public:
     /// It completes `options` for its dispatcher.
@@ -24,7 +25,7 @@ class RunServer : public QObject {
     [[nodiscard]] RequestPerformer& performer() { return m_performer; }
     /// Makes a request of the server's own.
     ServedRequest& perform(const QVector<ScriptLine>& lines);
-    /// No client is connected, and nothing is under way.
+    /// Returns true if no client is connected, and nothing is under way.
     [[nodiscard]] bool isUnused() const;
     [[nodiscard]] std::chrono::steady_clock::time_point lastRequestTime() const { return m_lastRequestTime; }
 
@@ -37,22 +38,23 @@ class RunServer : public QObject {
     [[nodiscard]] Script parse(const RunRequest& request) const;
     ServedRequest& add(const RunRequest& request);
     void dropOldAnswers();
-    /// For text that belongs to no request. Requests for JSON get `json` instead, unless it is empty.
+    /// Announces text that belongs to no request. Requests for JSON get `json` instead, unless it is empty.
     void announce(const RunEvent& event, const QString& json = {});
 
     replay::UsesAll m_session;
     std::shared_ptr<RunClaim> m_claim;
     QSocketNotifier m_listener;
-    QTimer m_renewal; ///< cleaners of /tmp delete sockets
+    QTimer m_renewal; ///< The socket needs renewal because cleaners of /tmp delete sockets.
     Dispatcher m_dispatcher;
     NoticePrinter m_notices{m_dispatcher};
     std::map<int, ServedRequest> m_requests;
     int m_nextNumber = kOpeningRequest;
-    std::deque<QString> m_unheard; ///< announced while nobody listened; the next client gets them
-    qint64 m_dropped = 0;          ///< from the front of those
+    /// These texts were announced while nobody listened. The next client gets them.
+    std::deque<QString> m_unheard;
+    qint64 m_dropped = 0; ///< The number of texts that were dropped from the front of `m_unheard`.
     RequestPerformer m_performer{m_dispatcher};
     RunWatchers m_watchers;
-    QObject m_clients; ///< the parent of the connections
+    QObject m_clients; ///< The parent of the connections.
     std::chrono::steady_clock::time_point m_lastRequestTime;
 };
 

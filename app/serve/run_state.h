@@ -8,8 +8,8 @@
 
 namespace stopline::app {
 
-/// A dispatcher's state, which must exist before a recording is opened. Restored ranks look like a first
-/// execution.
+/// Notes when a recording is opened, because restored ranks look like a first execution. The dispatcher owns
+/// it; see Dispatcher::state(). It must exist before a recording is opened.
 class RecordingUse : public QObject {
   public:
     explicit RecordingUse(const Dispatcher& dispatcher);
@@ -20,16 +20,16 @@ class RecordingUse : public QObject {
 
 /// Ranks in the same state and at the same line share a line. The smallest groups come first.
 [[nodiscard]] QString placesOfRanks(replay::UsesAll session);
-/// A job lives that opening a file again would not bring back.
+/// Returns true if a job lives that opening a file again would not bring back.
 [[nodiscard]] bool holdsLiveJob(Dispatcher& dispatcher);
 
-/// The reply's own field `trust`, or else one that follows from the ranks. `searched` says that the answer
-/// may come from other replays than those on show.
+/// Returns the reply's own field `trust`, or else one that follows from the ranks. `searched` says that the
+/// answer may come from other replays than those on show.
 [[nodiscard]] QJsonObject trustOfReply(Dispatcher& dispatcher, const Reply& reply, bool searched);
 /// An empty object counts as the best.
 [[nodiscard]] QJsonObject worseTrust(const QJsonObject& one, const QJsonObject& other);
 
-/// Done or Pending. Without a trust, it gets that of the places.
+/// Returns a Done or Pending event. Without a trust, it gets that of the places.
 [[nodiscard]] RunEvent closingEvent(Dispatcher& dispatcher, RunEvent::Kind kind, int code,
                                     const QJsonObject& trust);
 

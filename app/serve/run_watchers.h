@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// The prompts that have joined a run. They get the job's output and its stops as they happen.
+/// The prompts that have joined a run. They get the job's output and its stops as they happen. RunServer owns
+/// it.
 class RunWatchers : public QObject {
   public:
     /// `stopped` is called after stops have been reported.
@@ -22,7 +23,7 @@ class RunWatchers : public QObject {
 
     Dispatcher& m_dispatcher;
     std::function<void()> m_stopped;
-    std::map<ClientConnection*, bool> m_clients; ///< true while one lags behind, and misses events
+    std::map<ClientConnection*, bool> m_clients; ///< It is true while one lags behind, and misses events.
     std::unique_ptr<JobReporter> m_reporter;
 };
 

@@ -9,7 +9,7 @@ namespace stopline::app {
 /// `stopline serve` makes two processes: the server, and a client that waits until the run is ready.
 struct ServeRole {
     RunAddress address;
-    std::shared_ptr<RunClaim> claim; ///< null in the client
+    std::shared_ptr<RunClaim> claim; ///< It is null in the client.
 };
 
 /// Claims the run's name and forks. Call it before there is a thread or a QCoreApplication.

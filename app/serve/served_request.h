@@ -9,7 +9,8 @@
 
 namespace stopline::app {
 
-/// A client's verbs, and their answer so far. It does not depend on the client's connection.
+/// A client's verbs, and their answer so far. It does not depend on the client's connection. RunServer owns
+/// it.
 class ServedRequest : public QObject {
     Q_OBJECT
   public:
@@ -28,7 +29,7 @@ class ServedRequest : public QObject {
     void ask(const QString& question, const QString& action, const std::function<void(bool)>& answer);
     /// Does nothing unless a question is open.
     void decide(bool yes);
-    /// Whether a question got the answer no since the last call.
+    /// Returns whether a question got the answer no since the last call.
     [[nodiscard]] bool takeRefusal() { return std::exchange(m_refused, false); }
 
     [[nodiscard]] bool isFinished() const { return !m_events.empty() && m_events.back().isLast(); }
@@ -36,7 +37,7 @@ class ServedRequest : public QObject {
     [[nodiscard]] bool isAsking() const { return static_cast<bool>(m_answer); }
     [[nodiscard]] bool isFollowed() const { return m_followers > 0; }
     [[nodiscard]] qsizetype characters() const { return m_characters; }
-    /// "request 3, under way: origin u[3]; operand auto"
+    /// Returns a text such as "request 3, under way: origin u[3]; operand auto".
     [[nodiscard]] QString summary() const;
 
   signals:

@@ -7,16 +7,16 @@
 namespace stopline::app {
 
 enum class Turn {
-    Holds,     ///< the verbs of other requests wait until its request has finished
-    Yields,    ///< it only waits, so other requests go on meanwhile
-    Overtakes, ///< it starts at once
+    Holds,     ///< The verbs of other requests wait until its request has finished.
+    Yields,    ///< It only waits, so other requests go on meanwhile.
+    Overtakes, ///< It starts at once.
 };
 
 [[nodiscard]] Turn turnOf(const ScriptLine& line);
 [[nodiscard]] bool startsJob(const ScriptLine& line);
 /// Unless it starts a search, its answer comes only from the trace and from the ranks on show.
 [[nodiscard]] bool readsShownRanks(const ScriptLine& line);
-/// Empty if a read-only request may perform the line now, under an mi::EffectBan.
+/// The result is empty if a read-only request may perform the line now, under an mi::EffectBan.
 [[nodiscard]] QString whyNotReadOnly(replay::UsesAll session, const ScriptLine& line);
 
 } // namespace stopline::app
