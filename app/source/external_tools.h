@@ -7,13 +7,14 @@
 
 namespace stopline::app {
 
-/// The words that open a file at a line. In `editor`, %f and %l stand for those. Without them, the usual form
-/// for that editor is added.
+/// Returns the words that open a file at a line. In `editor`, %f and %l stand for those. Without them, the
+/// usual form for that editor is added.
 [[nodiscard]] QStringList editorCommand(const QString& editor, const QString& file, int line);
 /// Uses STOPLINE_EDITOR, or the command that it has asked for once.
 void openInEditor(const QString& file, int line, QWidget* parent);
 
-/// Runs a shell command, which is remembered for the directory, and shows its output.
+/// Runs a shell command, which is remembered for the directory, and shows its output. MainWindow creates it,
+/// and its Qt parent owns it.
 class BuildDialog : public QDialog {
   public:
     /// It is accepted when the command succeeds. Closing it ends the command.

@@ -8,7 +8,8 @@
 
 namespace stopline::app {
 
-/// The source files of the program by folder, with their functions.
+/// The source files of the program by folder, with their functions. MainWindow creates it, and its Qt parent
+/// owns it.
 class FilesDock : public QDockWidget {
     Q_OBJECT
   public:
@@ -16,7 +17,7 @@ class FilesDock : public QDockWidget {
     using IndexSource = std::function<std::shared_ptr<const replay::SourceIndex>()>;
 
     FilesDock(IndexSource source, QWidget* parent);
-    /// The program may have changed.
+    /// Call it when the program may have changed.
     void refresh();
 
   signals:

@@ -8,13 +8,15 @@ namespace stopline::app {
 /// The counts of a file's lines, as the margin shows them.
 struct LineCounts {
     replay::FileVisits visits;
-    RankId rank{0};         ///< whose counts are shown
-    bool isPartial = false; ///< they cover only a part of the run, so a line without visits may have run
-    /// Where the ranks have saved different times: the counts of the time steps that they all have.
+    RankId rank{0}; ///< The rank whose counts are shown.
+    /// It is true if they cover only a part of the run, so a line without visits may have run.
+    bool isPartial = false;
+    /// If the ranks have saved different times, these are the counts of the time steps that they all have.
     replay::FileVisits shared = {};
-    QString sharedSteps = {}; ///< "time steps 3 to 9"; empty if there are none
+    /// Those steps in words, such as "time steps 3 to 9". It is empty if there are none.
+    QString sharedSteps = {};
 
-    /// The ranks with each count, over a range that they all have.
+    /// Returns the ranks with each count, over a range that they all have.
     [[nodiscard]] std::map<quint64, QVector<int>> ranksByCount(int line) const;
     [[nodiscard]] bool ranksDiffer(int line) const;
 };

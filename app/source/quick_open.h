@@ -10,6 +10,7 @@
 namespace stopline::app {
 
 /// Finds a file or function of the program by a few of its letters. A trailing ":LINE" selects the line.
+/// MainWindow creates it, and its Qt parent owns it.
 class QuickOpen : public QDialog {
     Q_OBJECT
   public:

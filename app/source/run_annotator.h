@@ -13,7 +13,8 @@ namespace stopline::app {
 
 class CommandLauncher;
 
-/// Fills the RunOverlay of the file in front, while the session has nothing else to do.
+/// Fills the RunOverlay of the file in front, while the session has nothing else to do. MainWindow creates
+/// it, and its Qt parent owns it.
 class RunAnnotator : public QObject {
     Q_OBJECT
   public:
@@ -22,14 +23,14 @@ class RunAnnotator : public QObject {
                      replay::InspectorApi, replay::NoticeApi, replay::RecordingApi, replay::CheckpointApi>;
 
     RunAnnotator(Access session, Look* look, CommandLauncher* commands, SourceView* view);
-    /// The switch for all of it, and that of the counts.
+    /// Returns the switch for all of it, and that of the counts.
     [[nodiscard]] QList<QAction*> actions() const { return {m_enabled, m_counts}; }
     /// Restores the switches, and saves their changes.
     void keepSettings();
     [[nodiscard]] bool busy() const { return m_due.isActive() || m_tasks.active() || m_search.active(); }
 
   private:
-    /// In the order of the work.
+    /// The parts are listed in the order of the work.
     enum class Part : std::uint8_t { Recent, Call, Counts, GoodRun };
     struct Remark {
         QString headline;
@@ -65,15 +66,16 @@ class RunAnnotator : public QObject {
     std::map<int, quint64> m_iterations;
     std::set<Part> m_missing;
     std::map<Part, Remark> m_remarks;
-    bool m_hasCall = false;            ///< from its start
-    int m_whyLine = 0;                 ///< whose reasons are shown or awaited
-    QString m_followed;                ///< whose origin is wanted after the move under way
-    std::set<QString> m_slowFunctions; ///< even their latest values have taken too long
+    bool m_hasCall = false; ///< It is true if the call is known from its start.
+    int m_whyLine = 0;      ///< The line whose reasons are shown or awaited.
+    QString m_followed;     ///< The expression whose origin is wanted after the move under way.
+    /// The functions for which even the latest values have taken too long.
+    std::set<QString> m_slowFunctions;
     QTimer m_due;
     QTimer m_budget;
     std::shared_ptr<replay::RunReader> m_reader;
     TaskGroup m_tasks;
-    TaskGroup m_search; ///< for the place of a value
+    TaskGroup m_search; ///< This group searches for the place of a value.
 };
 
 } // namespace stopline::app

@@ -21,7 +21,7 @@ class RunOverlay : public QWidget {
         Kind kind;
         QString text;
         QRect area = {};
-        replay::NotedValue value = {}; ///< of a value, an operand or the value at the stop
+        replay::NotedValue value = {}; ///< It is set for a value, an operand or the value at the stop.
     };
     struct Assignment {
         int line = 0;
@@ -37,18 +37,19 @@ class RunOverlay : public QWidget {
 
     [[nodiscard]] QVector<Piece> piecesOf(int line) const;
     [[nodiscard]] bool isDimmed(int line) const;
-    /// "iteration 2 of 5" if the line shows an earlier iteration than the latest; else empty.
+    /// Returns a text such as "iteration 2 of 5" if the line shows an earlier iteration than the latest; else
+    /// empty.
     [[nodiscard]] QString momentOf(int line) const;
-    /// The label for a value of the stop, if the line shows those of another moment; else empty.
+    /// Returns the label for a value of the stop, if the line shows those of another moment; else empty.
     [[nodiscard]] QString stopLabelOf(int line) const;
     [[nodiscard]] bool showsEarlierIteration() const;
-    /// The last assignment to `name` in that earlier iteration, up to and including the line.
+    /// Returns the last assignment to `name` in that earlier iteration, up to and including the line.
     [[nodiscard]] std::optional<Assignment> assignmentBefore(int line, const QString& name) const;
 
     /// These two ask for a move. `name` is empty, or what the line assigns or uses.
     void visit(int line, const QString& name);
     void follow(int line, const QString& name);
-    /// For the context menu of a line in an earlier iteration.
+    /// Use it for the context menu of a line in an earlier iteration.
     void addIterationActions(QMenu& menu, int line, const QString& expression);
 
   signals:
@@ -66,10 +67,10 @@ class RunOverlay : public QWidget {
     [[nodiscard]] std::optional<Piece> pieceAt(const QPoint& point) const;
     [[nodiscard]] QString tipOfCount(int line) const;
     [[nodiscard]] QString tipOf(int line, Piece::Kind kind) const;
-    /// False if the piece is no control.
+    /// Returns false if the piece is no control.
     bool click(int line, const Piece& piece);
     [[nodiscard]] seek::WantedPlace placeOf(int line, const QString& name) const;
-    /// False if the piece has no menu.
+    /// Returns false if the piece has no menu.
     bool openMenu(int line, const Piece& piece, const QPoint& point);
     void choose(int line, quint64 iteration);
     void openChooser(int line, const QPoint& corner);

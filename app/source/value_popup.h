@@ -11,12 +11,12 @@
 namespace stopline::app {
 
 /// The value under the pointer, as a tree with buttons. It deletes itself when the pointer goes elsewhere, a
-/// key is pressed, or the frame changes.
+/// key is pressed, or the frame changes. ValueHover creates it, and its Qt parent owns it.
 class ValuePopup : public QFrame {
   public:
     using Access = replay::Uses<replay::InspectorApi>;
 
-    /// For a line that shows another moment than the rank's place.
+    /// Describes a line that shows another moment than the rank's place.
     struct Moment {
         QString text;
         /// Both are set if the value is of that moment, and not of the rank's place.
