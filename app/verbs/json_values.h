@@ -9,7 +9,7 @@
 
 namespace stopline::app {
 
-/// A number, or a name such as "1:0" for a spawned rank. Null for a rank that is not known.
+/// Returns a number, or a name such as "1:0" for a spawned rank. Returns null for a rank that is not known.
 [[nodiscard]] QJsonValue toJson(RankId rank);
 [[nodiscard]] QJsonValue toJson(EventIndex event);
 [[nodiscard]] QJsonArray toJson(const QVector<RankId>& ranks);
@@ -19,9 +19,9 @@ namespace stopline::app {
 [[nodiscard]] QJsonArray toJson(const QVector<replay::AnswerGroup>& groups);
 [[nodiscard]] QJsonObject toJson(const verify::Verdict& verdict);
 [[nodiscard]] QString whyName(replay::StopWhy why);
-/// Null if there is no call.
+/// Returns null if there is no call.
 [[nodiscard]] QJsonValue callJson(replay::Uses<replay::RecordingApi> session, replay::MaybeCall call);
-/// "before", "inside" or "after"
+/// Returns "before", "inside" or "after".
 [[nodiscard]] QString sideName(const replay::Timeline& timeline, RankId rank, const replay::Place& place);
 [[nodiscard]] QJsonObject placeJson(const replay::Timeline& timeline, RankId rank,
                                     const replay::Place& place);

@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// The lines of `help`: the verbs that most sessions need, grouped by task.
+/// Returns the lines of `help`: the verbs that most sessions need, grouped by task.
 [[nodiscard]] QStringList verbOverview();
 
 } // namespace stopline::app

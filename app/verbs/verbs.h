@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// All commands that work without the window.
+/// Returns all commands that work without the window.
 [[nodiscard]] const Registry& standardCommands();
 
 // Each of these is defined in the file of its name, with the handlers of its verbs.

@@ -16,7 +16,8 @@ class LastMessage : public QObject {
     QString m_text;
 };
 
-/// Without the ranks that have yet to be spawned again, and without the peers of a rank that runs alone.
+/// Returns the ranks without those that have yet to be spawned again, and without the peers of a rank that
+/// runs alone.
 [[nodiscard]] QVector<RankId> awaitedRanks(replay::Uses<replay::RankApi> session, QVector<RankId> ranks);
 [[nodiscard]] Status checkLaunchBegan(const Context& c);
 

@@ -4,13 +4,15 @@
 
 namespace stopline::app {
 
-/// What the user wants done when ranks stop. StopActor does it.
+/// The actions that the user wants when ranks stop. StopActor performs them. The dispatcher owns this object;
+/// see Dispatcher::state().
 struct StopActions {
     explicit StopActions(const Dispatcher& /*dispatcher*/) {}
 
-    std::map<int, QString> displays; ///< expressions by number; one may start with a format such as "/x "
+    /// The expressions by number. One may start with a format such as "/x ".
+    std::map<int, QString> displays;
     int lastDisplay = 0;
-    std::map<int, QVector<ScriptLine>> commands; ///< by breakpoint id
+    std::map<int, QVector<ScriptLine>> commands; ///< It is indexed by breakpoint id.
 };
 
 } // namespace stopline::app

@@ -7,9 +7,9 @@ namespace stopline::app {
 
 [[nodiscard]] QString whyNoMove(const Context& c);
 
-/// The cut nearest to the same collective or iteration as the point.
+/// Returns the cut nearest to the same collective or iteration as the point.
 Task<replay::Line> findNearestCut(Context& c, replay::Point point);
-/// For a verb that compares these ranks: says which of them are in another iteration than the shown one.
+/// Says which of these ranks are in another iteration than the shown one. It is for verbs that compare them.
 Task<> noteIterations(Context& c, QVector<RankId> ranks);
 
 } // namespace stopline::app

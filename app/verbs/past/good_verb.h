@@ -1,3 +1,4 @@
+// The verb `good`, which asks the good run.
 #pragma once
 
 #include "app/dispatch/context.h"
@@ -7,10 +8,11 @@ namespace stopline::app {
 
 struct GoodReply {
     QJsonObject data;
-    Dispatcher* dispatcher = nullptr; ///< of the good run, until the next question
+    /// The dispatcher of the good run. It is valid until the next question.
+    Dispatcher* dispatcher = nullptr;
 };
 
-/// For a verb that needs no place.
+/// Asks the good run with a verb that needs no place.
 Task<GoodReply> askWholeGoodRun(Context& c, RankId rank, const QString& verb);
 
 void addGoodVerb(Registry& registry);

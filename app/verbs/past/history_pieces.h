@@ -9,9 +9,10 @@ namespace stopline::app {
 
 /// Fails if the open recording cannot replay the rank. `extract` then repeats the line.
 Task<> requireReplayOf(Context& c, RankId rank);
-/// If the chain has ended at the start of the saved time, or at a rank that is not saved.
+/// Offers a part if the chain has ended at the start of the saved time, or at a rank that is not saved.
 Task<> offerPieceForChain(Context& c);
-/// For a list of writes that begins with the saved time. `unwritten` is the cell if the list is empty.
+/// Offers a part for a list of writes that begins with the saved time. `unwritten` is the cell if the list is
+/// empty.
 Task<> offerPieceForWrites(Context& c, RankId rank, std::optional<seek::Cell> unwritten);
 /// Returns the notes, for the end of the search.
 Task<QStringList> offerPieceForNan(Context& c);

@@ -8,7 +8,8 @@
 
 namespace stopline::app {
 
-/// The ranks that keep their line or frame: the shown one and the next ones, as far as they are stopped.
+/// Returns the ranks that keep their line or frame: the shown one and the next ones, as far as they are
+/// stopped.
 [[nodiscard]] QVector<RankId> ranksNearShown(replay::UsesAll session);
 
 /// Takes each of those ranks to its present line in another time step, after as many MPI calls of the step if

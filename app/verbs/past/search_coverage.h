@@ -6,11 +6,11 @@
 
 namespace stopline::app {
 
-/// How much of these ranks' past a replay can reach.
+/// Returns how much of these ranks' past a replay can reach.
 [[nodiscard]] replay::Coverage coverageOfPast(const Context& c, const QVector<RankId>& ranks);
-/// Of the ranks that the chain has passed.
+/// Returns the coverage of the ranks that the chain has passed.
 [[nodiscard]] replay::Coverage coverageOfChain(const Context& c);
-/// As awaitSearch(). The reply has the coverage "none" until the search has a result.
+/// Works as awaitSearch() does. The reply has the coverage "none" until the search has a result.
 Task<> awaitCoveredSearch(Context& c, Status begun, std::function<replay::Coverage()> ofResult);
 
 } // namespace stopline::app

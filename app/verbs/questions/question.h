@@ -12,13 +12,13 @@ namespace stopline::app {
 
 using RankRanges = std::map<RankId, seek::ScanRange>;
 
-/// The ranks of a question, each with the part of its past.
+/// Returns the ranks of a question, each with the part of its past.
 Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& defaultRanks = {});
 
 /// Waits while a scan is under way, and shows its progress. Cancelling the command cancels it.
 Task<> awaitScan(Context& c, std::function<bool()> isOver);
 
-/// The same for a task of ScanApi, which ends with the command.
+/// Does the same for a task of ScanApi, which ends with the command.
 template <typename T>
 Task<Result<T>> awaitScanTask(Context& c, Task<T> task) {
     std::optional<Result<T>> result;
@@ -29,16 +29,17 @@ Task<Result<T>> awaitScanTask(Context& c, Task<T> task) {
     co_return Result<Result<T>>(std::move(*result));
 }
 
-/// Asks the ranks, and collects the notes and rows of the reply.
+/// Asks the ranks, and collects the notes and rows of the reply. It lives within one command, whose context
+/// must outlive it.
 class Question {
   public:
     /// The reply states how much of these ranges was examined.
     explicit Question(Context& c, RankRanges ranges = {}) : m_context(c), m_ranges(std::move(ranges)) {}
 
-    /// In place of those of the constructor.
+    /// Replaces the ranges that the constructor was given.
     void setRanges(RankRanges ranges) { m_ranges = std::move(ranges); }
     void add(RankId rank, seek::Query query, replay::ScanApi::End end = replay::ScanApi::End::Present);
-    /// The answers to the added queries. The error of a rank becomes a note, unless no rank answers.
+    /// Returns the answers to the added queries. The error of a rank becomes a note, unless no rank answers.
     template <typename Data>
     Task<std::map<RankId, Data>> ask() {
         const std::map<RankId, wire::Box> encoded = co_await askForData();
@@ -53,19 +54,19 @@ class Question {
         co_return std::move(answers);
     }
 
-    /// A place for `goto-visit`. Returns its number.
+    /// Adds a place for `goto-visit`. Returns its number.
     qint64 addRow(RankId rank, const seek::Spot& spot, const QString& value = {});
     void note(const QString& text) { m_notes << text; }
-    /// Words a negative answer of one rank.
+    /// Returns the wording of a negative answer of one rank.
     [[nodiscard]] QString negative(RankId rank, const QString& claim);
-    /// The same for all ranks that were asked.
+    /// Does the same for all ranks that were asked.
     [[nodiscard]] QString negative(const QString& claim);
     /// Prints the notes, and hands the rows to the session.
     void finish();
 
-    /// Without its indentation; empty if the file cannot be read.
+    /// Returns the source line without its indentation. It is empty if the file cannot be read.
     [[nodiscard]] QString sourceOf(const seek::Spot& spot) const;
-    /// "n = 3, x = 0.5"
+    /// Returns a text such as "n = 3, x = 0.5".
     [[nodiscard]] QString textOf(const std::vector<seek::NamedValue>& values) const;
 
   private:
@@ -84,10 +85,10 @@ class Question {
 };
 
 [[nodiscard]] replay::SourceLocation locationOfSpot(const seek::Spot& spot);
-/// With the member "value" or "error".
+/// The object has the member "value" or "error".
 [[nodiscard]] QJsonObject valueJson(const seek::VisitValue& value);
 [[nodiscard]] QJsonArray namedValuesJson(const std::vector<seek::NamedValue>& values);
-/// "once", "3 times"
+/// Returns a text such as "once", "3 times".
 [[nodiscard]] QString timesText(std::uint64_t count);
 
 } // namespace stopline::app

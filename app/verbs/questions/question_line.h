@@ -19,12 +19,12 @@ struct QuestionLine {
     [[nodiscard]] static QuestionLine parse(const QString& text);
 };
 
-/// The elements before and after an array's element, for up to three of its final subscripts.
+/// Returns the elements before and after an array's element, for up to three of its final subscripts.
 [[nodiscard]] QStringList neighboursOf(const QString& element);
 
 /// "EXPRESSION, ... at FILE:LINE if CONDITION"
 struct ValuesLine {
-    QStringList expressions; ///< Python's are one tuple
+    QStringList expressions; ///< Python's expressions form one tuple.
     QString file;
     int line = 0;
     QString condition;

@@ -6,7 +6,7 @@
 
 namespace stopline::app {
 
-/// One entry for each expression of a summary. Both are empty for other answers.
+/// These two return one entry for each expression of a summary. Both are empty for other answers.
 [[nodiscard]] QStringList statisticsLines(const replay::VisitQuery& query, const replay::RankVisits& rank);
 [[nodiscard]] QJsonArray statisticsJson(const replay::VisitQuery& query, const replay::RankVisits& rank);
 

@@ -8,12 +8,12 @@ namespace stopline::app {
 
 using OptimisedByRank = std::map<RankId, replay::OptimisedVariables>;
 
-/// For `print`, in the selected frames. It finds nothing unless the expression names a variable or a member,
-/// never fails, and gives up on a long replay.
+/// Asks for `print`, in the selected frames. It finds nothing unless the expression names a variable or a
+/// member, never fails, and gives up on a long replay.
 Task<OptimisedByRank> askAboutPrinted(Context& c, QVector<RankId> ranks, QString expression);
-/// The same for the operands of an expression; see withLastOperands().
+/// Does the same for the operands of an expression; see withLastOperands().
 Task<OptimisedByRank> askAboutOperands(Context& c, RankId rank, const QString& expression);
-/// About all variables of the selected frames. A rank whose gdb cannot answer is left out.
+/// Asks about all variables of the selected frames. A rank whose gdb cannot answer is left out.
 Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks);
 Task<replay::OptimisedVariables> askAboutFrame(Context& c, RankId rank, replay::FrameId frame);
 

@@ -8,10 +8,10 @@ namespace stopline::app {
 
 /// Asks the agents of running ranks where they are, and gives them a moment to answer.
 Task<> lookAtRunning(Context& c, QVector<RankId> ranks);
-/// During an operation, it is the agent's latest report.
+/// During an operation, the view is the agent's latest report.
 [[nodiscard]] replay::RankView shownView(replay::Uses<replay::RankApi, replay::ControlApi> session,
                                          RankId rank);
-/// "rows.c:36 deal_rows", or what a running rank is doing.
+/// Returns a text such as "rows.c:36 deal_rows", or what a running rank is doing.
 [[nodiscard]] QString whereText(const Context& c, RankId rank);
 /// Sets the list "ranks" in the data.
 void listRanks(Context& c, const QVector<RankId>& ranks);

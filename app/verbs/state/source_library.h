@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// The program's source files, as the commands of one dispatcher know them.
+/// The program's source files, as the commands of one dispatcher know them. The dispatcher owns it; see
+/// Dispatcher::state().
 class SourceLibrary {
   public:
     using Access = replay::Uses<replay::RankApi, replay::JobApi, replay::InspectorApi, replay::OriginApi>;
@@ -15,17 +16,17 @@ class SourceLibrary {
 
     /// Sources that were compiled below `from` are found below `to`, also by `origin`.
     void map(const QString& from, const QString& to);
-    /// The files and functions that match, best first. It fails if there are none.
+    /// Returns the files and functions that match, best first. It fails if there are none.
     Task<QVector<replay::SourceLocation>> search(Context& c, QString pattern);
 
     struct Line {
         int number = 0;
         QString text;
-        bool current = false; ///< the selected frame is here
+        bool current = false; ///< It is true if the selected frame is here.
 
         [[nodiscard]] QString numbered() const;
     };
-    /// Empty if the file is not found or is too short.
+    /// The result is empty if the file is not found or is too short.
     [[nodiscard]] QVector<Line> excerpt(const replay::SourceLocation& location, int around);
 
   private:

@@ -5,7 +5,8 @@
 
 namespace stopline::app {
 
-/// "solve solver.c:80"; if `verbose`, with the level, the address and the full path.
+/// Returns a text such as "solve solver.c:80". With `verbose`, it also has the level, the address and the
+/// full path.
 [[nodiscard]] QString stackFrameText(const mi::Frame& frame, bool verbose);
 /// Prints each frame with its variables. Ranks whose frames are equal share their lines.
 Task<> printFullStacks(Context& c, QString ranks);

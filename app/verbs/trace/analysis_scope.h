@@ -5,14 +5,15 @@
 
 namespace stopline::app {
 
-/// The range and the filter of the analysis verbs. In a window they follow the diagram.
+/// The range and the filter of the analysis verbs. In a window they follow the diagram. The dispatcher owns
+/// it; see Dispatcher::state().
 class AnalysisScope : public QObject {
   public:
     explicit AnalysisScope(const Dispatcher& dispatcher);
 
     replay::RunRange range;
     replay::CallFilter filter;
-    ScriptedDiagram* const diagram; ///< null without a window
+    ScriptedDiagram* const diagram; ///< It is null without a window.
 };
 
 [[nodiscard]] QString whyNoHistory(const Context& c);

@@ -8,15 +8,17 @@
 namespace stopline::app {
 
 struct ShownCommunicator {
-    QString text; ///< `communicator 2 "row" of ranks 0,1`; empty for none
+    /// A text such as `communicator 2 "row" of ranks 0,1`. It is empty if there is no communicator.
+    QString text;
     QJsonObject json;
 };
 
-/// With the name that it had after the event. None for a window or file.
+/// Shows the communicator with the name that it had after the event. The result is empty for a window or
+/// file.
 [[nodiscard]] ShownCommunicator showCommunicator(const replay::Timeline& timeline,
                                                  const replay::CommunicatorLog& log, RankId rank,
                                                  CommIndex comm, EventIndex event);
-/// The communicator whose handle is `value`, which the expression has in the rank's selected frame.
+/// Returns the communicator whose handle is `value`, which the expression has in the rank's selected frame.
 Task<ShownCommunicator> communicatorIn(Context& c, RankId rank, QString expression, QString value);
 
 } // namespace stopline::app

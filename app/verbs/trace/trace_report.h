@@ -5,7 +5,7 @@
 
 namespace stopline::app {
 
-/// Of an analysis of the session's events.
+/// Returns the coverage of an analysis of the session's events.
 [[nodiscard]] replay::Coverage coverageOfEvents(const Context& c);
 
 /// Ends the list of such an analysis with its coverage. `claim` is the answer if the list `isEmpty`.
