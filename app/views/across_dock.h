@@ -11,7 +11,7 @@
 
 namespace stopline::app {
 
-/// One expression on all ranks.
+/// Shows the value of one expression on all ranks. InspectionPanels creates it, and its Qt parent owns it.
 class AcrossDock : public FollowingDock {
   public:
     using Access =

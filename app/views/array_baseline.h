@@ -5,7 +5,7 @@
 
 namespace stopline::app {
 
-/// Supplies what the picture of a whole array can be compared with.
+/// Supplies the values with which the picture of a whole array can be compared. ArrayDock owns it.
 class ArrayBaseline {
   public:
     using Access = replay::Uses<replay::PastValuesApi>;
@@ -13,7 +13,7 @@ class ArrayBaseline {
 
     explicit ArrayBaseline(Access session) : m_session(session) {}
 
-    /// The slices of a reading. The last ones of an earlier stop are kept too.
+    /// Notes the slices of a reading. The last ones of an earlier stop are kept too.
     void note(const replay::Arrays& arrays, const QString& expression, const QString& function);
     void noteMove() { m_hasMoved = true; }
     void forget() { m_expression.clear(); }

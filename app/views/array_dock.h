@@ -21,7 +21,7 @@ namespace stopline::app {
 
 class MomentNotice;
 
-/// A slice of an array on one or more ranks.
+/// A slice of an array on one or more ranks. InspectionPanels creates it, and its Qt parent owns it.
 class ArrayDock : public FollowingDock {
   public:
     using Access = replay::Uses<replay::OriginApi, replay::RankApi, replay::RankGroups, replay::ControlApi,
@@ -35,7 +35,7 @@ class ArrayDock : public FollowingDock {
     void showPlot();
     /// `text` is a slice with the clauses of `whole-array`.
     void showWhole(QString text, const QString& ranks);
-    /// The whole array, as it is named in a function, with one cell selected.
+    /// Shows the whole array, as it is named in a function, with one cell selected.
     void showCell(const QString& array, const QString& function, const SelectedCell& cell);
 
   private:
@@ -49,7 +49,7 @@ class ArrayDock : public FollowingDock {
     [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
     void read(const QVector<RankId>& ranks, const QString& function);
     void startReader(const QVector<RankId>& ranks, const QString& function);
-    /// A move has left the array's scope. `problems` are those of the selected frame.
+    /// Call it when a move has left the array's scope. `problems` are those of the selected frame.
     Task<> readInCallers(QVector<RankId> ranks, QStringList problems);
     void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
@@ -64,14 +64,15 @@ class ArrayDock : public FollowingDock {
     Access m_session;
     QString m_expression;
     QString m_ranks;
-    bool m_isNew = false; ///< the expression has not been read since the user gave it
+    bool m_isNew = false; ///< It is true if the expression has not been read since the user gave it.
     /// The stack from the selected frame outwards, when the whole array was first read. Later it is read
     /// in the innermost of these functions that is still active.
     QStringList m_scopes;
-    QString m_shownIn;     ///< the function in which the expression last had a value
-    QPoint m_cell{-1, -1}; ///< the table's current column and row, which outlast a move
+    QString m_shownIn;     ///< The function in which the expression last had a value.
+    QPoint m_cell{-1, -1}; ///< The table's current column and row, which outlast a move.
     std::optional<SelectedCell> m_selected;
-    std::optional<EventIndex> m_triedAt; ///< where the length of that cell's array was last sought
+    /// The event at which the length of that cell's array was last sought.
+    std::optional<EventIndex> m_triedAt;
     std::unique_ptr<replay::ArrayReader> m_reader;
     replay::Arrays m_arrays;
     ArrayTable m_model;
@@ -86,7 +87,7 @@ class ArrayDock : public FollowingDock {
     WholeArrayView* m_whole = new WholeArrayView(this);
     QLabel* m_status = new QLabel(this);
     MomentNotice* m_notice = nullptr;
-    QComboBox* m_compared = new QComboBox(this); ///< its index is an ArrayBaseline::Kind
+    QComboBox* m_compared = new QComboBox(this); ///< Its index is an ArrayBaseline::Kind.
     QString m_ghostNote;
     ArrayBaseline m_baseline{m_session};
     TaskGroup m_tasks;

@@ -9,28 +9,28 @@
 namespace stopline::app {
 
 /// One plane of a distributed array, with axes, a colour scale and the borders of the ranks. Subscripts grow
-/// to the right and upwards.
+/// to the right and upwards. WholeArrayView creates it, and its Qt parent owns it.
 class ArrayPicture : public QWidget {
     Q_OBJECT
   public:
     struct Style {
-        bool logarithmic = false; ///< of the absolute values
+        bool logarithmic = false; ///< If it is true, the scale is the logarithm of the absolute values.
         bool trueProportions = true;
         bool borders = true;
-        bool keepsScale = false; ///< the scale covers all scans since it was turned on
+        bool keepsScale = false; ///< It is true if the scale covers all scans since it was turned on.
     };
 
     using QWidget::QWidget;
-    /// A complete scan of a plane, or null.
+    /// Takes a complete scan of a plane, or null.
     void setScan(std::shared_ptr<const replay::ArrayScan> scan);
     void setOptions(const Style& style);
-    /// For the next scan.
+    /// The mark applies to the next scan.
     void setMark(const std::optional<ArrayMark>& mark) { m_mark = mark; }
     void setStaleGhosts(std::vector<replay::ArrayPoint> points) { m_staleGhosts = std::move(points); }
     [[nodiscard]] const std::optional<ArrayMark>& mark() const { return m_mark; }
 
     [[nodiscard]] const replay::ArrayScan* scan() const { return m_scan.get(); }
-    /// Where the plane is drawn.
+    /// Returns the area in which the plane is drawn.
     [[nodiscard]] QRectF plotRect() const;
     [[nodiscard]] replay::ArrayCell cellAt(const QPointF& position) const;
 
@@ -49,7 +49,7 @@ class ArrayPicture : public QWidget {
     [[nodiscard]] QStringList scaleLabels() const;
     [[nodiscard]] qint64 firstOf(std::size_t side) const;
     [[nodiscard]] qint64 lengthOf(std::size_t side) const;
-    /// Of subscripts, which need not be whole.
+    /// Returns the position of two subscripts, which need not be whole numbers.
     [[nodiscard]] QPointF pointAt(const QRectF& plot, double x, double y) const;
     void drawAxes(QPainter& painter, const QRectF& plot) const;
     void drawScale(QPainter& painter, const QRectF& plot) const;
@@ -65,7 +65,7 @@ class ArrayPicture : public QWidget {
     replay::ValueRange m_values;
     replay::ValueRange m_magnitudes;
     QImage m_image;
-    QVector<QPoint> m_nonFinite; ///< cells
+    QVector<QPoint> m_nonFinite; ///< The cells that hold a NaN or an infinity.
 };
 
 } // namespace stopline::app

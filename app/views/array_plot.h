@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// One tile per rank on a common scale. NaN and infinity are red.
+/// One tile per rank on a common scale. NaN and infinity are red. ArrayDock creates it, and its Qt parent
+/// owns it.
 class ArrayPlot : public QWidget {
     Q_OBJECT
   public:
@@ -31,7 +32,7 @@ class ArrayPlot : public QWidget {
     Style m_style;
     replay::Arrays m_arrays;
     ValueAxis m_axis{replay::ValueRange{}};
-    QVector<QImage> m_images; ///< made when first painted
+    QVector<QImage> m_images; ///< The images are made when they are first painted.
 };
 
 } // namespace stopline::app

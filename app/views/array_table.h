@@ -6,7 +6,7 @@
 
 namespace stopline::app {
 
-/// The slices of several ranks, side by side.
+/// The slices of several ranks, side by side. ArrayDock owns it.
 class ArrayTable : public QAbstractTableModel {
   public:
     /// Qt's headers keep a record for each row and column.
@@ -16,7 +16,7 @@ class ArrayTable : public QAbstractTableModel {
     [[nodiscard]] bool truncated() const {
         return m_rows > kMaxSections || m_ends.value(m_ends.size() - 1) > kMaxSections;
     }
-    /// The array and element of a cell. The array is null beyond its end.
+    /// Returns the array and element of a cell. The array is null beyond its end.
     [[nodiscard]] std::pair<const replay::ArrayData*, qint64> elementAt(const QModelIndex& index) const;
     [[nodiscard]] QModelIndex indexOf(qsizetype array, qint64 element) const;
 
@@ -29,7 +29,7 @@ class ArrayTable : public QAbstractTableModel {
     [[nodiscard]] qsizetype arrayOf(int column) const;
 
     replay::Arrays m_arrays;
-    QVector<qint64> m_ends; ///< the column after each array
+    QVector<qint64> m_ends; ///< The column after each array.
     qint64 m_rows = 0;
 };
 

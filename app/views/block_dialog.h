@@ -12,6 +12,7 @@ namespace stopline::app {
 class Look;
 
 /// The block to which a pointer leads, with the call stacks of its allocation and its release.
+/// InspectionPanels creates it, and its Qt parent owns it.
 class BlockDialog : public QDialog {
   public:
     using Access = replay::Uses<replay::OriginApi, replay::FindingApi, replay::NoticeApi>;

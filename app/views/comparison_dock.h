@@ -14,7 +14,7 @@
 namespace stopline::app {
 
 /// The differences from a recording of a good run. It compares when the job ends, and at stops while it is on
-/// screen and has found no difference yet.
+/// screen and has found no difference yet. InspectionPanels creates it, and its Qt parent owns it.
 class ComparisonDock : public QDockWidget {
   public:
     using Access =
@@ -26,7 +26,7 @@ class ComparisonDock : public QDockWidget {
     void showEvent(QShowEvent* event) override;
 
   private:
-    /// An entry for an option of compare::Options::set(). `browses` adds a button that chooses a file.
+    /// Adds an entry for an option of compare::Options::set(). `browses` adds a button that chooses a file.
     QLineEdit* addEntry(QLayout* row, const QString& option, const QString& label, bool browses);
     /// Takes the options from the entries. Gives what is wrong with them, or an empty string.
     QString applyOptions();
@@ -40,8 +40,8 @@ class ComparisonDock : public QDockWidget {
 
     Access m_session;
     Look* m_look;
-    QMap<QString, QLineEdit*> m_entries; ///< by option
-    compare::Options m_shown;            ///< in the entries
+    QMap<QString, QLineEdit*> m_entries; ///< It is indexed by option.
+    compare::Options m_shown;            ///< The options that the entries show.
     QPushButton* m_compare = new QPushButton(this);
     QPushButton* m_go = new QPushButton(this);
     QPushButton* m_ignore = new QPushButton(tr("Ignore this line"), this);

@@ -9,7 +9,8 @@
 
 namespace stopline::app {
 
-/// gdb commands for the focused ranks. Up and Down recall earlier ones.
+/// Sends gdb commands to the focused ranks. Up and Down recall earlier ones. MainWindow creates it, and its
+/// Qt parent owns it.
 class ConsoleDock : public QDockWidget {
   public:
     using Access =

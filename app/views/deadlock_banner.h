@@ -7,7 +7,8 @@ namespace stopline::app {
 
 class Look;
 
-/// Stands above the source while ranks are in a proven deadlock.
+/// Stands above the source while ranks are in a proven deadlock. MainWindow creates it, and its Qt parent
+/// owns it.
 class DeadlockBanner : public Banner {
   public:
     using Access = replay::Uses<replay::RankApi, replay::FindingApi>;

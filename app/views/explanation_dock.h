@@ -12,7 +12,7 @@
 namespace stopline::app {
 
 /// The first page of the Causes panel. It sums up what is known about the run, and shows the facts and steps
-/// of `explain`. A click on a step goes there.
+/// of `explain`. A click on a step goes there. InspectionPanels creates it, and its Qt parent owns it.
 class ExplanationDock : public QDockWidget {
     Q_OBJECT
   public:
@@ -31,7 +31,7 @@ class ExplanationDock : public QDockWidget {
   private:
     void reload();
     [[nodiscard]] QString overview() const;
-    /// The good run's statement follows the cause, and has no place in this run.
+    /// Returns true if the good run's statement follows the cause, and has no place in this run.
     [[nodiscard]] bool showsEdit() const;
     /// Marks where a statement differs from that of the good run.
     void markEdit(const QString& bad, const QString& good);
@@ -44,7 +44,7 @@ class ExplanationDock : public QDockWidget {
     bool m_showsAllFacts = false;
 };
 
-/// For the banner of a failure.
+/// Creates the button for the banner of a failure.
 [[nodiscard]] QPushButton* newExplainButton(Look* look, QWidget* parent);
 
 } // namespace stopline::app

@@ -15,7 +15,8 @@ class Look;
 class NoteView;
 class WaitGraphView;
 
-/// Lists the findings, each with its places, beside the wait-for graph of the selected one.
+/// Lists the findings, each with its places, beside the wait-for graph of the selected one. InspectionPanels
+/// creates it, and its Qt parent owns it.
 class FindingsDock : public QDockWidget {
     Q_OBJECT
   public:
@@ -28,10 +29,10 @@ class FindingsDock : public QDockWidget {
     void buildActions();
     void fill();
     void updateControls();
-    /// A frame of a side's stack, or with -1 its place in the user's sources.
+    /// Shows a frame of a side's stack. With -1, it shows the side's place in the user's sources.
     void showPlace(int index, int frame);
     void suppress();
-    /// Null if nothing is selected.
+    /// Returns null if nothing is selected.
     [[nodiscard]] const replay::Finding* current() const;
 
     Access m_session;
@@ -47,7 +48,7 @@ class FindingsDock : public QDockWidget {
     QPushButton* m_threads = new QPushButton(tr("Check threads"), this);
     QAction* m_update;
     QCheckBox* m_checks;
-    QLabel* m_coverage = new QLabel(this); ///< of the memory search
+    QLabel* m_coverage = new QLabel(this); ///< This label shows the coverage of the memory search.
 };
 
 /// Takes the ranks to the moment before a finding, which has this index in the session's list.

@@ -17,24 +17,24 @@ class FollowingDock : public QDockWidget {
     using Access = replay::Uses<replay::RankApi, replay::ControlApi>;
 
     FollowingDock(const QString& title, const QString& name, Access session, Look* look, QWidget* parent);
-    /// On screen, and its answer has not arrived yet.
+    /// Returns true if the panel is on screen and its answer has not arrived yet.
     [[nodiscard]] bool busy() const { return m_onScreen && (m_outdated || m_waiting); }
 
   protected:
-    /// Must lead to a call of requestLast() or of answered().
+    /// An override must lead to a call of requestLast() or of answered().
     virtual void reload() = 0;
     void invalidate();
     /// Also reloads after a change of frame or an assignment.
     void followValues();
     void answered() { m_waiting = false; }
-    /// A further answer is needed.
+    /// Call it when a further answer is needed.
     void awaitAnswer() { m_waiting = true; }
     /// Runs a request until it has answered, or until the next reload begins.
     template <typename T, typename Handler>
     void request(Task<T> task, const Handler& handler) {
         m_requests.start(std::move(task), handler);
     }
-    /// The same for the last answer of a reload.
+    /// Does the same for the last answer of a reload.
     template <typename T, typename Handler>
     void requestLast(Task<T> task, const Handler& handler) {
         request(std::move(task), [this, handler](const Result<T>& answer) {
@@ -43,7 +43,7 @@ class FollowingDock : public QDockWidget {
         });
     }
     [[nodiscard]] Look& look() const { return *m_look; }
-    /// A row of controls above the content. Its first control takes the spare width.
+    /// Puts a row of controls above the content. Its first control takes the spare width.
     void setContent(const QList<QWidget*>& controls, QWidget* content);
 
   private:
@@ -52,7 +52,7 @@ class FollowingDock : public QDockWidget {
     Access m_session;
     Look* m_look;
     QTimer m_due;
-    QHash<int, QString> m_states; ///< by rank
+    QHash<int, QString> m_states; ///< It is indexed by rank.
     TaskGroup m_requests;
     bool m_onScreen = false;
     bool m_outdated = true;

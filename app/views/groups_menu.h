@@ -7,7 +7,7 @@
 
 namespace stopline::app {
 
-/// Focuses, creates and removes named groups.
+/// Focuses, creates and removes named groups. InspectionPanels creates it, and its Qt parent owns it.
 class GroupsMenu : public QMenu {
   public:
     using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::RecordingApi>;

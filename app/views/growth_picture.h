@@ -7,7 +7,7 @@
 
 namespace stopline::app {
 
-/// In the colours and the resolution of the widget that shows it.
+/// Draws the plot in the colours and the resolution of the widget that shows it.
 [[nodiscard]] QImage growthPicture(const explain::GrowthPlot& plot, const QWidget& owner);
 
 } // namespace stopline::app

@@ -19,7 +19,7 @@ class MomentNotice : public Banner {
 
     /// It joins the box layout of the panel's widget, and works only while the panel is on screen.
     MomentNotice(Access session, Look* look, QDockWidget* panel);
-    /// The ranks that the view compares. By default these are all.
+    /// Sets the ranks that the view compares. By default these are all.
     void setRanks(const QVector<RankId>& ranks);
 
   private:

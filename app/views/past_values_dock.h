@@ -15,6 +15,7 @@
 namespace stopline::app {
 
 /// Plots or lists expressions at the past visits of a line. A click on a visit takes its rank there.
+/// InspectionPanels creates it, and its Qt parent owns it.
 class PastValuesDock : public QDockWidget {
   public:
     using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::SearchApi,
@@ -24,9 +25,9 @@ class PastValuesDock : public QDockWidget {
     /// `text` is "EXPRESSION at FILE:LINE". Without an expression, it only fills in the line.
     void plot(const QString& text);
 
-    /// The same as a table. It adds the expression to those that the line already has.
+    /// Shows the values as a table. It adds the expression to those that the line already has.
     void print(const QString& text);
-    /// Of the shown rank at FILE:LINE.
+    /// Lists the visits of the shown rank at FILE:LINE.
     void listVisits(const QString& place);
 
   private:
@@ -42,8 +43,9 @@ class PastValuesDock : public QDockWidget {
     void exportCsv();
 
     Access m_session;
-    replay::VisitQuery m_shown; ///< in the entries
-    bool m_searching = false;   ///< for values, and not for another panel
+    replay::VisitQuery m_shown; ///< The query that the entries show.
+    /// It is true while the search is for this panel's values, and not for another panel.
+    bool m_searching = false;
     QLineEdit* m_expression = new QLineEdit(this);
     QLineEdit* m_line = new QLineEdit(this);
     QLineEdit* m_ranks = new QLineEdit(this);

@@ -12,6 +12,7 @@ namespace stopline::app {
 class PieceOffer;
 
 /// Offers the part of a long history in which the last search can go on. It is hidden while there is none.
+/// OriginDock creates it, and its Qt parent owns it.
 class PieceOfferBar : public QWidget {
   public:
     PieceOfferBar(Look* look, QWidget* parent);

@@ -7,7 +7,8 @@
 
 namespace stopline::app {
 
-/// One number per rank. Outliers are squares; NaN and infinity are crosses on a band.
+/// One number per rank. Outliers are squares; NaN and infinity are crosses on a band. AcrossDock creates it,
+/// and its Qt parent owns it.
 class RankPlot : public QWidget {
     Q_OBJECT
   public:

@@ -11,7 +11,8 @@
 
 namespace stopline::app {
 
-/// The page of the Comparison panel that compares an array section.
+/// The page of the Comparison panel that compares an array section. ComparisonDock creates it, and its Qt
+/// parent owns it.
 class SectionView : public QWidget {
   public:
     using Access = replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::ControlApi>;
@@ -27,8 +28,8 @@ class SectionView : public QWidget {
     Access m_session;
     Look* m_look;
     std::function<QString()> m_applyOptions;
-    compare::SectionQuery m_shown; ///< in the entries
-    QStringList m_listed;          ///< the lines of the report that is shown
+    compare::SectionQuery m_shown; ///< The query that the entries show.
+    QStringList m_listed;          ///< The lines of the report that is shown.
     QLineEdit* m_section = new QLineEdit(this);
     QLineEdit* m_line = new QLineEdit(this);
     QComboBox* m_grouping = new QComboBox(this);

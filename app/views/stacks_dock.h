@@ -10,7 +10,7 @@
 
 namespace stopline::app {
 
-/// The merged stacks of all ranks.
+/// The merged stacks of all ranks. InspectionPanels creates it, and its Qt parent owns it.
 class StacksDock : public FollowingDock {
     Q_OBJECT
   public:
@@ -34,7 +34,7 @@ class StacksDock : public FollowingDock {
     QStandardItemModel m_rows;
     QAction m_allThreads;
     NoteView* m_view;
-    TaskGroup m_selections; ///< a reload does not cancel them
+    TaskGroup m_selections; ///< A reload does not cancel them.
 };
 
 } // namespace stopline::app

@@ -8,7 +8,8 @@
 
 namespace stopline::app {
 
-/// The threads of the shown rank. A click selects the one to inspect and step.
+/// The threads of the shown rank. A click selects the one to inspect and step. InspectionPanels creates it,
+/// and its Qt parent owns it.
 class ThreadsDock : public FollowingDock {
   public:
     using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::ThreadApi>;
@@ -21,7 +22,7 @@ class ThreadsDock : public FollowingDock {
     Access m_session;
     QStandardItemModel m_rows;
     NoteView* m_view;
-    TaskGroup m_selections; ///< a reload does not cancel them
+    TaskGroup m_selections; ///< A reload does not cancel them.
 };
 
 } // namespace stopline::app

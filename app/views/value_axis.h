@@ -12,15 +12,15 @@ namespace stopline::app {
 class ValueAxis {
   public:
     explicit ValueAxis(const replay::ValueRange& range) : m_range(range) {}
-    /// From 0 at the minimum to 1 at the maximum.
+    /// Returns 0 at the minimum and 1 at the maximum.
     [[nodiscard]] double fraction(double value) const;
     [[nodiscard]] double y(double value, const QRectF& area) const {
         return area.bottom() - fraction(value) * area.height();
     }
     [[nodiscard]] int labelWidth(const QFontMetrics& metrics) const;
-    /// To the left of `area`.
+    /// Draws the labels to the left of `area`.
     void drawLabels(QPainter& painter, const QRectF& area) const;
-    /// Of the minimum and, unless it is equal, the maximum.
+    /// Returns the labels of the minimum and, unless it is equal, of the maximum.
     [[nodiscard]] QStringList labels() const;
 
   private:

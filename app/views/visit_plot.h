@@ -8,6 +8,7 @@
 namespace stopline::app {
 
 /// The values at the visits of a line, as one curve per rank. NaN and infinity are crosses above the curves.
+/// PastValuesDock creates it, and its Qt parent owns it.
 class VisitPlot : public QWidget {
     Q_OBJECT
   public:
@@ -17,7 +18,7 @@ class VisitPlot : public QWidget {
     void reload();
     /// Plots the magnitudes on a logarithmic axis. Zeros are left out.
     void setLogarithmic(bool on);
-    /// Nothing if the visit is not drawn.
+    /// Returns nothing if the visit is not drawn.
     [[nodiscard]] std::optional<QPointF> pointOf(const seek::Visit& visit) const;
 
   signals:
@@ -31,7 +32,7 @@ class VisitPlot : public QWidget {
   private:
     using Pick = std::pair<const replay::RankVisits*, std::size_t>;
 
-    /// What the vertical axis shows for a visit.
+    /// Returns the value that the vertical axis shows for a visit.
     [[nodiscard]] std::optional<double> heightOf(const seek::Visit& visit) const;
     [[nodiscard]] double xOf(std::uint64_t number) const;
     [[nodiscard]] QStringList labels() const;
@@ -43,7 +44,7 @@ class VisitPlot : public QWidget {
 
     const replay::PastValues& m_values;
     bool m_logarithmic = false;
-    bool m_outdated = true; ///< the next three are
+    bool m_outdated = true; ///< It is true while `m_range`, `m_lastNumber` and `m_area` are out of date.
     replay::ValueRange m_range;
     std::uint64_t m_lastNumber = 1;
     QRectF m_area;

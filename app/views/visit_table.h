@@ -10,7 +10,7 @@ class TimeSteps;
 
 namespace stopline::app {
 
-/// The visits of a line, rank after rank, with a column for each expression.
+/// The visits of a line, rank after rank, with a column for each expression. PastValuesDock owns it.
 class VisitTable : public QAbstractTableModel {
   public:
     /// The expression of a query that only lists the visits. It gets no column.
@@ -22,7 +22,8 @@ class VisitTable : public QAbstractTableModel {
     void reload();
     /// The rank is null if the values have lost the row.
     [[nodiscard]] std::pair<const replay::RankVisits*, std::size_t> visitAt(int row) const;
-    /// The row of the rank's last visit up to an event, or of its first one. It is -1 without a visit.
+    /// Returns the row of the rank's last visit up to an event, or of its first one. It is -1 without a
+    /// visit.
     [[nodiscard]] int rowNear(RankId rank, EventIndex event) const;
 
     [[nodiscard]] int rowCount(const QModelIndex& /*parent*/) const override { return m_rows; }
@@ -35,7 +36,7 @@ class VisitTable : public QAbstractTableModel {
   private:
     const replay::PastValues& m_values;
     const replay::TimeSteps& m_steps;
-    bool m_hasSteps = false; ///< they take the place of the event numbers
+    bool m_hasSteps = false; ///< If it is true, time steps take the place of the event numbers.
     int m_rows = 0;
     QStringList m_titles;
 };

@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// Draws who waits for whom. A node is a rank, or all ranks at one call site.
+/// Draws who waits for whom. A node is a rank, or all ranks at one call site. FindingsDock creates it, and
+/// its Qt parent owns it.
 class WaitGraphView : public QWidget {
     Q_OBJECT
   public:

@@ -13,7 +13,7 @@
 namespace stopline::app {
 
 /// The controls for the placement, the plane and the colours of a distributed array. The owner places
-/// picture().
+/// picture(). ArrayDock creates it, and its Qt parent owns it.
 class WholeArrayView : public QWidget {
     Q_OBJECT
   public:
@@ -29,7 +29,7 @@ class WholeArrayView : public QWidget {
 
   signals:
     void requestChanged();
-    /// The progress, or the statistics of the plane.
+    /// The text is the progress, or the statistics of the plane.
     void described(const QString& text);
 
   private:
@@ -42,14 +42,14 @@ class WholeArrayView : public QWidget {
     QLineEdit* m_offsets = new QLineEdit(this);
     QLineEdit* m_ghosts = new QLineEdit(this);
     QAction* m_transposed = nullptr;
-    QComboBox* m_plane = new QComboBox(this); ///< its data is the fixed axis
+    QComboBox* m_plane = new QComboBox(this); ///< Its data is the fixed axis.
     QSpinBox* m_depth = new QSpinBox(this);
     ArrayPicture* m_picture = new ArrayPicture(this);
     QLabel* m_doubts = new QLabel(this);
-    replay::PlacementRequest m_typed; ///< before the values filled in the fields
+    replay::PlacementRequest m_typed; ///< The request as it was before the values filled in the fields.
     replay::PlacementRequest m_found;
     replay::WholeArrayPtr m_array;
-    std::shared_ptr<replay::ArrayScan> m_scan; ///< under way
+    std::shared_ptr<replay::ArrayScan> m_scan; ///< The scan that is under way.
     QTimer m_due;
 };
 
