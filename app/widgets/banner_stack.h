@@ -8,7 +8,7 @@ class QToolButton;
 namespace stopline::app {
 
 /// Shows one of the banners that want to be seen: the one that has appeared last. A button leads to the
-/// others. The banners show and hide themselves as usual.
+/// others. The banners show and hide themselves as usual. MainWindow creates it, and its Qt parent owns it.
 class BannerStack : public QWidget {
   public:
     /// Takes ownership of `messages`, which covers no banner: it appears below one, or in place of the hint.
@@ -29,7 +29,7 @@ class BannerStack : public QWidget {
     QToolButton* m_more;
     QLabel* m_hint = new QLabel(this);
     QList<QWidget*> m_all;
-    QList<QWidget*> m_wanted; ///< the first is on show
+    QList<QWidget*> m_wanted; ///< The first is on show.
 };
 
 } // namespace stopline::app

@@ -8,7 +8,8 @@ namespace stopline::app {
 class DiscardGuard;
 
 /// Starts commands for the window, without a time limit. The panels show their effects, so the replies are
-/// not used. A command that discards a past waits for the consent of the user.
+/// not used. A command that discards a past waits for the consent of the user. Actions creates it, and its Qt
+/// parent owns it.
 class CommandLauncher : public QObject {
     Q_OBJECT
   public:
@@ -19,13 +20,13 @@ class CommandLauncher : public QObject {
 
     /// `command` is a verb of the standard commands, in its documented spelling, and its arguments.
     void start(const QString& command);
-    /// For arguments that may contain blanks or quotes, such as file names.
+    /// Use it for arguments that may contain blanks or quotes, such as file names.
     void start(const QString& verb, const QStringList& words);
     [[nodiscard]] QString whyNot(const QString& command);
-    /// A command with this verb has started and not yet replied.
+    /// Returns true if a command with this verb has started and not yet replied.
     [[nodiscard]] bool isAtWork(const QString& verb) const;
 
-    /// The latest report of a command that is still at work; empty if there is none.
+    /// Returns the latest report of a command that is still at work. The result is empty if there is none.
     [[nodiscard]] const QString& progress() const { return m_progress; }
     /// Cancels the session's operation, or else the command that reports progress.
     void cancel();
@@ -44,8 +45,8 @@ class CommandLauncher : public QObject {
     DiscardGuard* m_guard;
     QString m_progress;
     QPointer<Invocation> m_reporting;
-    QObject m_invocations;                         ///< their parent, which is destroyed before the dispatcher
-    QHash<QString, QPointer<Invocation>> m_latest; ///< by verb
+    QObject m_invocations; ///< The parent of the invocations. It is destroyed before the dispatcher.
+    QHash<QString, QPointer<Invocation>> m_latest; ///< It is indexed by verb.
 };
 
 } // namespace stopline::app

@@ -10,6 +10,7 @@ class QWidget;
 namespace stopline::app {
 
 /// Asks before a button, a key or a menu item discards a past. Verbs that the user types do not pass here.
+/// Actions creates it, and its Qt parent owns it.
 class DiscardGuard : public QObject {
     Q_OBJECT
   public:
@@ -17,7 +18,7 @@ class DiscardGuard : public QObject {
 
     DiscardGuard(replay::UsesAll session, QWidget* window);
 
-    /// The checkable menu item. Its state is kept in the settings.
+    /// Returns the checkable menu item. Its state is kept in the settings.
     [[nodiscard]] QAction* toggle() const { return m_toggle; }
     /// A window without a user never asks, whatever the settings say.
     void setAttended(bool attended) { m_attended = attended; }
@@ -39,7 +40,7 @@ class DiscardGuard : public QObject {
     replay::UsesAll m_session;
     QWidget* m_window;
     QAction* m_toggle;
-    QPointer<QWidget> m_dialog; ///< null unless a question waits for its answer
+    QPointer<QWidget> m_dialog; ///< It is null unless a question waits for its answer.
     bool m_attended = true;
 };
 

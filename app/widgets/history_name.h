@@ -7,7 +7,7 @@
 
 namespace stopline::app {
 
-/// The name of a command in the tool bar, the menus and the manual.
+/// Returns the name of a command in the tool bar, the menus and the manual.
 [[nodiscard]] inline QString actionName(replay::Verb verb) {
     switch (verb) {
     case replay::Verb::Rollback:
@@ -21,7 +21,7 @@ namespace stopline::app {
     }
 }
 
-/// The object of "Undo". Explain is made of several searches, whose names the user has never seen.
+/// Returns the object of "Undo". Explain is made of several searches, whose names the user has never seen.
 [[nodiscard]] inline QString historyName(replay::Verb verb) {
     using replay::Verb;
     const bool isSearch =

@@ -10,14 +10,15 @@ namespace stopline::app {
 class CommandLauncher;
 
 /// Lets keys and clicks add up while the ranks are being moved. A move that fails or is cancelled drops those
-/// that wait behind it.
+/// that wait behind it. Actions creates it, and its Qt parent owns it.
 class MoveQueue : public QObject {
   public:
     explicit MoveQueue(CommandLauncher* commands);
 
-    /// The command leads from wherever the ranks are to a neighbouring place, as `rollback` does.
+    /// Returns true if the command leads from wherever the ranks are to a neighbouring place, as `rollback`
+    /// does.
     [[nodiscard]] static bool isRelativeMove(const QString& command);
-    /// The command would have to wait for its turn.
+    /// Returns true if the command would have to wait for its turn.
     [[nodiscard]] bool defers(const QString& command) const;
     /// Calls `start` at once, or in the command's turn.
     void perform(const QString& command, std::function<void()> start);

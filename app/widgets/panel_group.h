@@ -12,7 +12,7 @@ class PanelGroup : public QDockWidget {
     /// Takes ownership of the pages.
     PanelGroup(const QString& title, const QString& name, const QList<QDockWidget*>& pages, QWidget* parent);
 
-    /// Null unless the panel is a page.
+    /// Returns null unless the panel is a page.
     [[nodiscard]] static PanelGroup* of(const QDockWidget* page);
     void turnTo(QDockWidget* page) { m_pages->setCurrentWidget(page); }
 
@@ -20,7 +20,7 @@ class PanelGroup : public QDockWidget {
     QTabWidget* m_pages = new QTabWidget(this);
 };
 
-/// For a panel whose tab already names it.
+/// Use it for a panel whose tab already names it.
 void setTitleBarHidden(QDockWidget* panel, bool hidden);
 
 } // namespace stopline::app

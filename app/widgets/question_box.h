@@ -7,7 +7,7 @@ class QWidget;
 
 namespace stopline::app {
 
-/// A dialog in which Enter and Esc both answer no. The caller opens it, and it deletes itself.
+/// Creates a dialog in which Enter and Esc both answer no. The caller opens it, and it deletes itself.
 [[nodiscard]] QMessageBox* newQuestionBox(const replay::Question& question,
                                           const replay::NoticeApi::Answer& answer, QWidget* parent);
 

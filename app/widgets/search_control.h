@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-/// Why no search can begin in this installation, as a sentence. Otherwise empty.
+/// Returns why no search can begin in this installation, as a sentence. Otherwise the result is empty.
 [[nodiscard]] inline QString noSeekerSentence() {
     const QString why = replay::whyNoSeeker();
     return why.isEmpty() ? why : why.left(1).toUpper() + why.mid(1) + u'.';
