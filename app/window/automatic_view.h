@@ -21,8 +21,8 @@ class AutomaticView : public QObject {
     MainWindow* m_window;
     QTimer m_due{this};
     QTimer m_stoplineDue{this};
-    bool m_knowsDeadlock = false; ///< a user who continues from it is not stopped again
-    bool m_hasAxis = false;       ///< one has been chosen, by the user or here
+    bool m_knowsDeadlock = false; ///< A user who continues from it is not stopped again.
+    bool m_hasAxis = false;       ///< It is true once the user or this class has chosen an axis.
 };
 
 } // namespace stopline::app

@@ -12,7 +12,7 @@
 namespace stopline::app {
 
 /// Finds a menu item or a verb by name, and runs typed command lines. It lies over the window, and stays open
-/// while a command runs or has a reply to show.
+/// while a command runs or has a reply to show. MainWindow creates it, and its Qt parent owns it.
 class CommandPalette : public QFrame {
     Q_OBJECT
   public:
@@ -35,7 +35,7 @@ class CommandPalette : public QFrame {
     MainWindow* m_window;
     WindowScript m_link;
     Dispatcher m_dispatcher;
-    std::unique_ptr<Invocation> m_running; ///< after the dispatcher, which must outlive it
+    std::unique_ptr<Invocation> m_running; ///< It is declared after the dispatcher, which must outlive it.
     QList<PaletteEntry> m_entries;
     QPointer<QWidget> m_focusBefore;
     QStandardItemModel* m_rows = new QStandardItemModel(0, 3, this);

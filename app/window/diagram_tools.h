@@ -17,7 +17,8 @@ class MainWindow;
 class PanelLayout;
 class RangeDock;
 
-/// Adds the analysis bar and the panels about a range to the window, and lets scripts use them.
+/// Adds the analysis bar and the panels about a range to the window, and lets scripts use them. MainWindow
+/// creates it, and its Qt parent owns it.
 class DiagramTools : public QObject, public ScriptedDiagram {
   public:
     DiagramTools(MainWindow* window, PanelLayout* layout);

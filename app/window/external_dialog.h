@@ -12,7 +12,7 @@ class QFormLayout;
 namespace stopline::app {
 
 /// Asks for a running job, or for core files, and finds their ranks in the background. It deletes itself when
-/// it closes.
+/// it closes. MainWindow creates it, and its Qt parent owns it.
 class ExternalDialog : public QDialog {
     Q_OBJECT
   public:
@@ -28,7 +28,7 @@ class ExternalDialog : public QDialog {
     void addFileField(QFormLayout* form, const QString& label, QLineEdit* field);
 
     Kind m_kind;
-    QLineEdit* m_program = nullptr; ///< only for core files
+    QLineEdit* m_program = nullptr; ///< It exists only for core files.
     QLineEdit* m_words = new QLineEdit(this);
     QLabel* m_status = new QLabel(this);
     QDialogButtonBox* m_buttons = new QDialogButtonBox(QDialogButtonBox::Ok | QDialogButtonBox::Cancel, this);

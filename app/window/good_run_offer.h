@@ -7,16 +7,17 @@
 
 namespace stopline::app {
 
-/// Confirms that a run is kept as the good one, and offers to compare each later run with it.
+/// Confirms that a run is kept as the good one, and offers to compare each later run with it. MainWindow
+/// creates it, and its Qt parent owns it.
 class GoodRunOffer : public MessageBar {
   public:
     using Access = replay::Uses<replay::RankApi, replay::JobApi, replay::ComparisonApi>;
 
-    /// `remembers`: a run that an earlier window has kept counts too.
+    /// With `remembers`, a run that an earlier window has kept counts too.
     GoodRunOffer(Access session, Actions* actions, bool remembers, QWidget* parent);
 
   private:
-    /// Empty if there is none.
+    /// The result is empty if there is none.
     [[nodiscard]] QString goodRun() const;
     void offerIfDue();
     void compare();
@@ -24,7 +25,7 @@ class GoodRunOffer : public MessageBar {
     Access m_session;
     Actions* m_actions;
     bool m_remembers;
-    std::uint32_t m_launch = 0; ///< the last one that was kept, or has had its offer
+    std::uint32_t m_launch = 0; ///< The last launch that was kept, or has had its offer.
 };
 
 } // namespace stopline::app

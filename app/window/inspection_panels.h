@@ -17,7 +17,8 @@ class PageArea;
 class PanelLayout;
 class StacksDock;
 
-/// Makes the panels for causes, ranks and arrays, and opens any panel by its name.
+/// Makes the panels for causes, ranks and arrays, and opens any panel by its name. MainWindow creates it, and
+/// its Qt parent owns it.
 class InspectionPanels : public QObject {
   public:
     InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window, PanelLayout* layout,

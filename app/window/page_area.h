@@ -8,7 +8,7 @@ class QSplitter;
 namespace stopline::app {
 
 /// The lower part of the window's centre. Arrays and prints open here as tabs beside the diagram, so that the
-/// source stays in sight.
+/// source stays in sight. MainWindow creates it, and its Qt parent owns it.
 class PageArea : public QTabWidget {
   public:
     /// It becomes the splitter's second widget.
@@ -31,7 +31,8 @@ class PageArea : public QTabWidget {
 
     QWidget* m_diagram;
     QSplitter* m_splitter;
-    QList<int> m_sizesBefore; ///< of the splitter; empty unless a page has changed them
+    /// The splitter's earlier sizes. The list is empty unless a page has changed them.
+    QList<int> m_sizesBefore;
 };
 
 } // namespace stopline::app

@@ -11,15 +11,15 @@ namespace stopline::app {
 /// An item of the menus, or a line for the command registry.
 struct PaletteEntry {
     QString name;
-    QString help; ///< or why it is not available
+    QString help; ///< The help text, or the reason why the entry is not available.
     QString key{};
     bool available = true;
     QPointer<QAction> action{};
-    QString line{};          ///< used if there is no action
-    bool incomplete = false; ///< `line` needs arguments
+    QString line{};          ///< It is used if there is no action.
+    bool incomplete = false; ///< It is true if `line` needs arguments.
 };
 
-/// The entries that match `text`, best first. An empty text matches all. `actions` may be in no menu.
+/// Returns the entries that match `text`, best first. An empty text matches all. `actions` may be in no menu.
 [[nodiscard]] QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus,
                                                  const QList<QAction*>& actions, Dispatcher& dispatcher);
 

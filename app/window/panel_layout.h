@@ -47,7 +47,7 @@ class PanelLayout : public QObject {
     /// The values are stored in the settings.
     enum class Mode {
         Inherited = 0,
-        Arranged = 1, ///< the user has moved or resized a panel, so the sizes stay
+        Arranged = 1, ///< The user has moved or resized a panel, so the sizes stay.
         Automatic = 2,
     };
 

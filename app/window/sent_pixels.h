@@ -1,4 +1,4 @@
-// What an X server holds in one pixmap, as far as this process has sent it.
+// Tracks the pixels that an X server holds in one pixmap, as far as this process has sent them.
 #pragma once
 
 #include <QImage>
@@ -10,7 +10,8 @@ namespace stopline::app {
 
 class SentPixels {
   public:
-    static constexpr QImage::Format kFormat = QImage::Format_ARGB32; ///< stands for any layout of four bytes
+    /// It stands for any layout of four bytes.
+    static constexpr QImage::Format kFormat = QImage::Format_ARGB32;
     static constexpr qsizetype kPixelBytes = 4;
 
     explicit SentPixels(QSize size) : m_bounds(QPoint(), size) {}
@@ -19,16 +20,16 @@ class SentPixels {
     /// coordinates.
     [[nodiscard]] std::vector<QRect> update(const QImage& image, QPoint place);
 
-    /// Something else has drawn there.
+    /// Call it when something else has drawn in the area.
     void forget(const QRect& area) { m_known -= area; }
 
   private:
-    /// Whether that changed a pixel.
+    /// Returns whether that changed a pixel.
     bool storeTile(const QImage& image, const QRect& tile, QPoint place);
 
     QRect m_bounds;
     QRegion m_known;
-    std::vector<uchar> m_bytes; ///< empty until the first image, which never comes with shared memory
+    std::vector<uchar> m_bytes; ///< It is empty until the first image, which never comes with shared memory.
 };
 
 } // namespace stopline::app

@@ -11,6 +11,7 @@ class Actions;
 class CommandLauncher;
 class Reply;
 
+/// Adds the menu entries for sharing a run. MainWindow creates it, and its Qt parent owns it.
 class SharingActions : public QObject {
     Q_OBJECT
   public:
@@ -43,7 +44,7 @@ class SharingActions : public QObject {
     std::vector<Entry> m_entries;
     QMenu* m_bookmarks;
     QAction* m_addBookmark;
-    QString m_started; ///< the verb whose reply is awaited
+    QString m_started; ///< The verb whose reply is awaited.
     bool m_starting = false;
 };
 

@@ -8,9 +8,10 @@ namespace stopline::app {
 
 class MainWindow;
 
+/// Implements WindowLink for a MainWindow, which it borrows. It also saves the screenshots of a script.
 class WindowScript : public WindowLink {
   public:
-    /// `directory` is made when it does not exist; empty: the current one.
+    /// `directory` is made when it does not exist. If it is empty, the current directory is used.
     WindowScript(MainWindow* window, const QString& directory);
 
     void showPanel(const QString& name, const QString& text, const QVector<RankId>& ranks) override;
@@ -20,7 +21,8 @@ class WindowScript : public WindowLink {
     [[nodiscard]] MainWindow& window() const { return *m_window; }
     /// Saves the window as NAME.png, and returns the path.
     Result<QString> saveScreenshot(const QString& name);
-    [[nodiscard]] const QStringList& pictures() const { return m_pictures; } ///< paths saved so far
+    /// Returns the paths that were saved so far.
+    [[nodiscard]] const QStringList& pictures() const { return m_pictures; }
 
   private:
     MainWindow* m_window;
@@ -28,8 +30,8 @@ class WindowScript : public WindowLink {
     QStringList m_pictures;
 };
 
-/// The standard commands and those of the window. Without a WindowScript, the latter only say that they need
-/// the window.
+/// Returns the standard commands and those of the window. Without a WindowScript, the latter only say that
+/// they need the window.
 [[nodiscard]] Registry commandsWithWindow();
 /// Lets the window load stack and variables, complete the diagram and paint. The wait is bounded, and runs
 /// the event loop.
