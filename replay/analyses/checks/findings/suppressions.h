@@ -8,7 +8,7 @@ namespace stopline::replay {
 /// function or a library in any frame. Both parts may contain shell wildcards.
 class Suppressions {
   public:
-    /// Read from the job's working directory.
+    /// This file is read from the job's working directory.
     static constexpr QStringView kDefaultFile = u".stopline-suppressions";
 
     /// These return what is wrong, or an empty string.
@@ -20,7 +20,7 @@ class Suppressions {
 
     /// Removes the suppressed findings and returns their number.
     std::size_t apply(std::vector<Finding>& findings) const;
-    /// The rule for just this finding.
+    /// Returns the rule for just this finding.
     [[nodiscard]] static QString ruleFor(const Finding& finding);
 
   private:

@@ -4,8 +4,8 @@
 
 namespace stopline::replay {
 
-/// The calls around a finding as an SVG element, in logical time. It needs the report's style sheet. Empty if
-/// the finding has no call.
+/// Returns the calls around a finding as an SVG element, in logical time. It needs the report's style sheet.
+/// The result is empty if the finding has no call.
 [[nodiscard]] QString diagramExcerpt(const Timeline& timeline, const Finding& finding);
 
 } // namespace stopline::replay

@@ -1,11 +1,11 @@
-// What all report pages share.
+// The parts that all report pages share.
 #pragma once
 
 #include "replay/analyses/checks/report/report.h"
 
 namespace stopline::replay {
 
-/// Everything up to the page's heading and the job's command.
+/// Returns everything up to the page's heading and the job's command.
 [[nodiscard]] QString htmlHead(const QString& title, const QStringList& command);
 [[nodiscard]] QString htmlText(const QString& text);
 [[nodiscard]] QString sourceExcerpt(const FindingSource& source);

@@ -8,20 +8,21 @@
 
 namespace stopline::replay {
 
-/// The findings as text, HTML and SARIF, so that they need their recording no more.
+/// Returns the findings as text, HTML and SARIF, so that they need their recording no more.
 [[nodiscard]] QJsonObject portableReport(const CheckReport& report, int job);
 
-/// A finding at the same lines in several jobs is one finding.
+/// Collects the portable reports for `--each-job`. A finding at the same lines in several jobs is one
+/// finding.
 class MergedReport {
   public:
     explicit MergedReport(QStringList command) : m_command(std::move(command)) {}
 
     /// `summary` is the job's line in the list of jobs. `portable` may be empty.
     void add(int job, const QString& summary, const QJsonObject& portable);
-    /// Something that no check has covered.
+    /// Adds something that no check has covered.
     void addUnchecked(const QString& text);
 
-    /// Like a compiler's, errors first.
+    /// Returns lines like those of a compiler, errors first.
     [[nodiscard]] QStringList lines() const;
     [[nodiscard]] const QStringList& unchecked() const { return m_unchecked; }
     [[nodiscard]] QString totals() const;
@@ -40,7 +41,7 @@ class MergedReport {
     [[nodiscard]] std::vector<Entry> sorted() const;
 
     QStringList m_command;
-    std::map<QString, Entry> m_entries; ///< by kind and places
+    std::map<QString, Entry> m_entries; ///< It is indexed by kind and places.
     std::map<int, QString> m_jobs;
     QStringList m_unchecked;
     std::size_t m_suppressed = 0;

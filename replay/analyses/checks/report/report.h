@@ -10,20 +10,20 @@ struct CheckReport {
     const Timeline* timeline = nullptr;
     std::vector<Finding> findings;
     std::size_t suppressed = 0;
-    QStringList unchecked; ///< features that the program has used
-    QString program;       ///< its path, for findings without any other place
-    QString recording;     ///< empty: it was not kept
-    QString output;        ///< of the program, both streams
-    /// By rank, outermost frame first. Empty unless the job ended early.
+    QStringList unchecked; ///< The unchecked features that the program has used.
+    QString program;       ///< Its path, for findings without any other place.
+    QString recording;     ///< It is empty if the recording was not kept.
+    QString output;        ///< Both output streams of the program.
+    /// The stack of each rank, outermost frame first. It is empty unless the job ended early.
     std::vector<std::vector<FindingSource>> stacks;
-    QString savedRanks;    ///< their restored stacks and variables; empty in a check
-    QString circumstances; ///< the date, the run time and the time step; empty in a check
-    QString variables;     ///< of the most important saved rank
+    QString savedRanks;    ///< Their restored stacks and variables; empty in a check.
+    QString circumstances; ///< The date, the run time and the time step; empty in a check.
+    QString variables;     ///< The variables of the most important saved rank.
 };
 
-/// A page that needs no other file and no script.
+/// Returns a page that needs no other file and no script.
 [[nodiscard]] QByteArray htmlReport(const CheckReport& report);
-/// SARIF 2.1.0.
+/// Returns the report in SARIF 2.1.0.
 [[nodiscard]] QByteArray sarifReport(const CheckReport& report);
 
 } // namespace stopline::replay

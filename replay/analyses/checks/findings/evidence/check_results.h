@@ -8,7 +8,7 @@
 
 namespace stopline::replay {
 
-/// The check records of one rank, tied to the calls of the timeline.
+/// The check records of one rank, tied to the calls of the timeline. The evidence must outlive it.
 class CheckResults {
   public:
     CheckResults(const Evidence& evidence, RankId rank);
@@ -17,17 +17,17 @@ class CheckResults {
         trace::TypeSignature sent;
         trace::TypeSignature received;
         std::uint8_t operation = 0;
-        std::string_view pieces = {}; ///< see trace::PieceField
+        std::string_view pieces = {}; ///< See trace::PieceField.
         friend bool operator==(const Types&, const Types&) = default;
     };
-    /// All unknown if the rank ran without checks.
+    /// All types are unknown if the rank ran without checks.
     [[nodiscard]] const Types& typesOf(CallRef call) const;
-    /// The call has an invalid argument.
+    /// Returns true if the call has an invalid argument.
     [[nodiscard]] bool rejected(CallRef call) const { return m_rejected.contains(call.call); }
     [[nodiscard]] const std::vector<trace::CheckRecord>& problems() const { return m_problems; }
-    /// The Buffer and Place records.
+    /// Returns the Buffer and Place records.
     [[nodiscard]] const std::vector<trace::CheckRecord>& buffers() const { return m_buffers; }
-    /// What a record from Kind::End on holds.
+    /// The contents of a record of Kind::End or a later kind.
     struct Note {
         trace::CallMark call;
         std::uint64_t count;
@@ -49,10 +49,10 @@ class CheckResults {
         }
     }
     [[nodiscard]] RankId rank() const { return m_rank; }
-    /// The rank ran with checks.
+    /// Returns true if the rank ran with checks.
     [[nodiscard]] bool checked() const { return m_checked; }
     [[nodiscard]] FindingSide side(const trace::CallMark& mark) const;
-    /// The last event that was checked, if the log filled up.
+    /// Returns the last event that was checked, if the log filled up.
     [[nodiscard]] std::optional<EventIndex> cutOff() const { return m_cutOff; }
 
   private:
@@ -60,13 +60,13 @@ class CheckResults {
 
     struct TypeChange {
         CallIndex from;
-        std::uint32_t types; ///< index in m_types
+        std::uint32_t types; ///< The index in `m_types`.
     };
     const Evidence& m_evidence;
     RankId m_rank;
     std::vector<Types> m_types{Types()};
-    std::map<std::pair<CodeAddress, std::uint16_t>, std::vector<TypeChange>>
-        m_changes; ///< by site and thread
+    /// It is indexed by site and thread.
+    std::map<std::pair<CodeAddress, std::uint16_t>, std::vector<TypeChange>> m_changes;
     std::set<CallIndex> m_rejected;
     std::vector<trace::CheckRecord> m_problems;
     std::vector<trace::CheckRecord> m_buffers;
@@ -75,9 +75,9 @@ class CheckResults {
     bool m_checked = false;
 };
 
-/// True if the rank may have a thread that has not called MPI yet and is allowed to.
+/// Returns true if the rank may have a thread that has not called MPI yet and is allowed to.
 [[nodiscard]] bool mayGetHelpFromThread(const Evidence& evidence, RankId rank);
-/// What the rank's checks say of the polls since its last event.
+/// Returns the state of the rank's polls since its last event, according to its checks.
 [[nodiscard]] trace::PollState pollStateOf(const Evidence& evidence, RankId rank);
 [[nodiscard]] QString basicTypeName(const trace::TypeSignature::Run& run);
 

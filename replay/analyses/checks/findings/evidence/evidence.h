@@ -10,15 +10,16 @@ namespace stopline::replay {
 class RaceAnalysis;
 struct LoadedRecording;
 
-/// What is known of an execution. The timeline and the races must outlive it and stay unchanged.
+/// The facts that are known of an execution. The timeline and the races must outlive it and stay unchanged.
 struct Evidence {
     using Activity = RankActivity;
     struct Rank {
         Activity activity = Activity::Free;
-        QByteArray values; ///< its value log, with the results of its own checks
-        int signal = 0;    ///< a fatal one at which gdb has stopped it
+        QByteArray values; ///< Its value log, with the results of its own checks.
+        int signal = 0;    ///< The fatal signal at which gdb has stopped the rank.
         CallStack stackAtSignal = {};
-        trace::LibraryPart faultyPart = trace::LibraryPart::None; ///< of the preloaded library
+        /// The part of the preloaded library that is at fault.
+        trace::LibraryPart faultyPart = trace::LibraryPart::None;
     };
 
     explicit Evidence(const Timeline& of) : timeline(of), ranks(std::size_t(of.rankCount())) {}
@@ -27,7 +28,7 @@ struct Evidence {
     std::vector<Rank> ranks;
     /// The path of the program or library with this return address.
     std::function<QString(RankId, CodeAddress)> moduleAt = [](RankId, CodeAddress) { return QString(); };
-    /// Its frame, and those into which that was inlined. It can take long.
+    /// Gives the frame of the address, and those into which that was inlined. It can take long.
     std::function<CallStack(RankId, CodeAddress)> framesAt = [](RankId, CodeAddress) { return CallStack(1); };
     const RaceAnalysis* races = nullptr;
     bool timedOut = false;
@@ -36,7 +37,7 @@ struct Evidence {
     [[nodiscard]] const QByteArray& valuesOf(RankId rank) const {
         return ranks[std::size_t(rank.value())].values;
     }
-    /// Equal for the calls of one rank from one place in the user's sources.
+    /// Returns an address that is equal for the calls of one rank from one place in the user's sources.
     [[nodiscard]] CodeAddress siteOf(CallRef call) const;
     [[nodiscard]] trace::EventDetails arguments(CallRef call) const;
     [[nodiscard]] trace::EventDetails results(CallRef call) const;
@@ -46,17 +47,17 @@ struct Evidence {
     [[nodiscard]] QString nameOf(CallRef call) const;
     [[nodiscard]] bool finished(CallRef call) const { return timeline.call(call).end.value() != 0; }
     [[nodiscard]] MaybeCall lastCall(RankId rank) const;
-    /// The rank has reached MPI_Finalize.
+    /// Returns true if the rank has reached MPI_Finalize.
     [[nodiscard]] bool finalizes(RankId rank) const;
 
     [[nodiscard]] FindingSide side(CallRef call) const;
-    /// A place that is not a traced call. `event` is the last one before it.
+    /// Returns a place that is not a traced call. `event` is the last one before it.
     [[nodiscard]] FindingSide side(RankId rank, EventIndex event, CodeAddress site,
                                    std::uint32_t stack = 0) const;
     [[nodiscard]] FindingSide side(RankId rank, EventIndex event, const UserStack& stack) const;
-    /// The rank's last call, if it has made one.
+    /// Returns the rank's last call, if it has made one.
     [[nodiscard]] FindingSide lastSide(RankId rank) const;
-    /// A stack of the rank's check records. Without its number, only the site is known.
+    /// Returns a stack of the rank's check records. Without its number, only the site is known.
     [[nodiscard]] const UserStack& stackOf(RankId rank, CodeAddress site, std::uint32_t number) const;
     [[nodiscard]] const UserStack& stackOf(CallRef call) const;
     /// The frames have an address, or are those of a script.
@@ -80,7 +81,7 @@ inline constexpr std::string_view kEndedByTimeout = "killed by stopline at the t
 void useRecordedSites(Evidence& evidence, const LoadedRecording& loaded);
 /// Fills in the ranks as the file leaves them.
 void addRecordedRanks(Evidence& evidence, const LoadedRecording& loaded);
-/// Without races.
+/// The evidence has no races.
 [[nodiscard]] Evidence evidenceOf(const LoadedRecording& loaded);
 
 } // namespace stopline::replay

@@ -8,23 +8,24 @@
 
 namespace stopline::replay {
 
-/// One pass over the events of a rank. It finds leaks and concurrent collectives.
+/// One pass over the events of a rank. It finds leaks and concurrent collectives. FindingAnalysis owns one
+/// for each rank. The evidence must outlive it.
 class RankScan {
   public:
     RankScan(const Evidence& evidence, RankId rank, const CheckResults& results);
 
-    /// Examines some more events. True when it has reported everything.
+    /// Examines some more events. Returns true when it has reported everything.
     bool advance(FindingList& findings);
-    /// The call with the arguments of this rank's half of a message: `call` itself, or the one that made its
-    /// persistent request. Empty if several could have.
+    /// Returns the call with the arguments of this rank's half of a message: `call` itself, or the one that
+    /// made its persistent request. The result is empty if several could have.
     [[nodiscard]] MaybeCall origin(CallRef call, const Message& message, bool sending) const;
-    /// The rank still has requests after this wait.
+    /// Returns true if the rank still has requests after this wait.
     [[nodiscard]] bool leavesRequests(CallRef call) const { return m_leavesRequests[call.call.value()]; }
-    /// The calls that made the persistent requests which are neither started nor freed.
+    /// Returns the calls that made the persistent requests which are neither started nor freed.
     [[nodiscard]] std::vector<CallRef> idleRequests() const;
     [[nodiscard]] const std::vector<CallRef>& failedFileCalls() const { return m_failedFileCalls; }
     [[nodiscard]] const UncheckedFeatures& unchecked() const { return m_unchecked; }
-    /// A callback has communicated, so some messages and completions are not in the trace.
+    /// Returns true if a callback has communicated, so some messages and completions are not in the trace.
     [[nodiscard]] bool hasHiddenCalls() const { return m_hiddenCalls; }
 
   private:
@@ -43,7 +44,7 @@ class RankScan {
     RankId m_rank;
     std::uint64_t m_next;
     bool m_threads;
-    bool m_listsCut = false; ///< a call completed more requests than its event can list
+    bool m_listsCut = false; ///< It is true if a call completed more requests than its event can list.
     bool m_hiddenCalls;
     std::set<CommIndex> m_freedInCallbacks;
     std::vector<CallRef> m_failedFileCalls;
@@ -54,14 +55,17 @@ class RankScan {
         std::uint64_t count;
     };
     std::vector<Overwrite> m_overwrites;
-    std::set<CallRef> m_unfreed; ///< their requests outlast MPI_Finalize, as far as the checks know
+    /// The calls whose requests outlast MPI_Finalize, as far as the checks know.
+    std::set<CallRef> m_unfreed;
     RequestTracker m_requests;
-    std::vector<bool> m_leavesRequests;              ///< by call
-    std::set<EventIndex> m_failed;                   ///< calls that made no request after all
-    std::map<CommIndex, CallRef> m_handles;          ///< not freed yet
-    std::map<std::uint16_t, CallRef> m_inCollective; ///< by thread
+    std::vector<bool> m_leavesRequests;              ///< It is indexed by call.
+    std::set<EventIndex> m_failed;                   ///< The calls that made no request after all.
+    std::map<CommIndex, CallRef> m_handles;          ///< The handles that are not freed yet.
+    std::map<std::uint16_t, CallRef> m_inCollective; ///< It is indexed by thread.
     std::map<Envelope, MaybeCall> m_persistent;
-    std::size_t m_idleFreed = 0; ///< the trace does not say which request it was, if it was not on
+    /// The number of freed idle requests. The trace does not say which request was freed if it was not
+    /// active.
+    std::size_t m_idleFreed = 0;
 };
 
 } // namespace stopline::replay

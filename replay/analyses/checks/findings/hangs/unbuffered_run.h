@@ -7,20 +7,21 @@ namespace stopline::replay {
 /// Simulates the recorded calls on an MPI that buffers nothing: a standard send waits for its receive, and a
 /// collective for all members. Each cycle of waits is a potential deadlock. Calls that have a choice, such as
 /// wildcard receives and MPI_Waitany, wait for nobody, because another match could break the cycle.
+/// FindingAnalysis owns it.
 class UnbufferedRun {
   public:
-    /// The `scans` are finished, by rank.
+    /// `scans` has a finished scan for each rank. It must outlive this object, as must the evidence.
     UnbufferedRun(const Evidence& evidence, const std::vector<RankScan>& scans);
-    /// Simulates some more calls. True at the end.
+    /// Simulates some more calls. Returns true at the end.
     bool advance(FindingList& findings);
 
   private:
     struct Need {
-        CallRef call;  ///< must have begun
-        bool optional; ///< buffering can remove the need
+        CallRef call;  ///< This call must have begun.
+        bool optional; ///< Buffering can remove the need.
     };
     struct Rank {
-        std::uint32_t call = 0; ///< it has begun this one
+        std::uint32_t call = 0; ///< It has begun this one.
         std::uint32_t end = 0;
         std::vector<Need> needs;
         std::vector<RankId> waiters;
@@ -32,7 +33,7 @@ class UnbufferedRun {
     void run(RankId rank);
     void wake(RankId rank);
     void addNeeds(CallRef call, std::vector<Need>& needs) const;
-    /// False if all ranks are at their ends.
+    /// Returns false if all ranks are at their ends.
     bool breakCycle(FindingList& findings);
     void report(const std::vector<RankId>& cycle, FindingList& findings);
 
@@ -40,7 +41,8 @@ class UnbufferedRun {
     const std::vector<RankScan>& m_scans;
     std::vector<Rank> m_ranks;
     std::vector<RankId> m_queue;
-    std::map<std::vector<std::pair<RankId, CodeAddress>>, std::uint32_t> m_repeats; ///< of each cycle
+    /// The number of times that each cycle has occurred.
+    std::map<std::vector<std::pair<RankId, CodeAddress>>, std::uint32_t> m_repeats;
     std::uint64_t m_visits = 0;
 };
 

@@ -4,17 +4,18 @@
 
 namespace stopline::replay {
 
-/// Ranks that wait for each other, grouped by their call sites.
+/// Ranks that wait for each other, grouped by their call sites. It is a local object of the check that makes
+/// the finding: add all ranks, and then call report().
 class WaitGraph {
   public:
     /// A rank without `awaited` ranks has ended. Their lists must outlive the graph.
     void add(FindingSide side, std::vector<SharedClause> awaited, const QString& detail = {});
-    /// The rank that was added last polls instead of waiting.
+    /// Notes that the rank which was added last polls instead of waiting.
     void markPolling() { m_members.back().polls = true; }
     /// `verbs` is "waits" and "wait", or the like. `sentence` has %1 for the list of the groups.
     Finding& report(FindingKind kind, const QString& sentence, const std::pair<QString, QString>& verbs,
                     FindingList& findings);
-    /// In order.
+    /// Returns the awaited ranks in order. Call it after report().
     [[nodiscard]] QVector<RankId> awaited() const;
 
   private:
@@ -28,7 +29,7 @@ class WaitGraph {
     [[nodiscard]] bool isAwaited(const Member& group) const;
 
     std::vector<Member> m_members;
-    QVector<RankId> m_awaited; ///< set by report()
+    QVector<RankId> m_awaited; ///< report() sets it.
 };
 
 } // namespace stopline::replay

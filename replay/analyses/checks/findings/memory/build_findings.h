@@ -12,12 +12,14 @@ class SourceLines;
 struct RankBuildResult {
     RankId rank{0};
     debug_build::Run run = {};
-    std::vector<UserStack> stacks = {}; ///< of its reports
+    std::vector<UserStack> stacks = {}; ///< The stacks of its reports.
     std::optional<debug_build::Deviation> deviation = {};
-    QString error = {}; ///< why it was not replayed; completes "rank N ...", as the next ones
+    /// The reason why the rank was not replayed. This text and each of `doubts` complete "rank N ...".
+    QString error = {};
     QStringList doubts = {};
 
-    /// Why its history is not covered, unless a report has ended the replay. It completes "rank N ...".
+    /// Returns why its history is not covered, unless a report has ended the replay. It completes "rank N
+    /// ...".
     [[nodiscard]] QString gap() const {
         return error.isEmpty() ? QString::fromStdString(run.obstacle) : error;
     }
@@ -27,11 +29,13 @@ struct RankBuildResult {
 /// Merges the ranks.
 [[nodiscard]] std::vector<Finding> buildFindings(const Evidence& evidence,
                                                  std::span<const RankBuildResult> ranks);
-/// "3 of 40 messages differ from the job's, ..."; empty if no rank has been compared.
+/// Returns a text such as "3 of 40 messages differ from the job's, ...". The result is empty if no rank has
+/// been compared.
 [[nodiscard]] QString deviationText(std::span<const RankBuildResult> ranks);
-/// "the debug build has replayed the whole history of ranks 0-2, with the checks of UBSan"
+/// Returns a text such as "the debug build has replayed the whole history of ranks 0-2, with the checks of
+/// UBSan".
 [[nodiscard]] QString buildCoverageText(std::span<const RankBuildResult> ranks);
-/// The errors that need other compiler flags; empty if there are none.
+/// Returns the errors that need other compiler flags. The result is empty if there are none.
 [[nodiscard]] QString buildUncheckedText(std::span<const RankBuildResult> ranks);
 
 } // namespace stopline::replay

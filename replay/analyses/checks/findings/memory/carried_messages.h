@@ -9,11 +9,11 @@ namespace stopline::replay {
 struct CarriedMessage {
     CallRef send;
     RankId receiver;
-    memory::Carried bytes; ///< as they arrive
+    memory::Carried bytes; ///< The bytes as they arrive.
 };
 
-/// Of a collective, it covers the blocking broadcasts, gathers, reductions and those with a count for each
-/// peer.
+/// Returns the receipts of the sent bytes. Among the collectives, it covers the blocking broadcasts, gathers,
+/// reductions and those with a count for each peer.
 [[nodiscard]] std::vector<CarriedMessage> receiptsOf(const Timeline& timeline, RankId sender,
                                                      const memory::Carried& sent);
 

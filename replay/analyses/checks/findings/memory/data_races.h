@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// One finding for each variable and pair of lines. The first rank's race speaks for the others.
+/// Returns one finding for each variable and pair of lines. The first rank's race speaks for the others.
 [[nodiscard]] std::vector<Finding> dataRaceFindings(const Evidence& evidence,
                                                     std::span<const RankMemory> ranks);
 

@@ -4,13 +4,13 @@
 
 namespace stopline::replay {
 
-/// The words and the sides for one problem of one rank, other than growth.
+/// Builds the finding for one memory problem of one rank, other than growth.
 class MemoryError {
   public:
     /// The problem must outlive it. `send` has brought the unset value.
     MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem, MaybeCall send = {});
 
-    /// Equal for the same defect on all ranks, and for all instructions of a line.
+    /// Returns a key that is equal for the same defect on all ranks, and for all instructions of a line.
     [[nodiscard]] QString key() const;
     [[nodiscard]] Finding finding() const;
 
@@ -28,7 +28,7 @@ class MemoryError {
     const memory::Problem& m_problem;
     MemoryPlace m_access;
     MemoryPlace m_release;
-    MemoryPlace m_allocation; ///< or the declaration of a stack variable
+    MemoryPlace m_allocation; ///< The allocation, or the declaration of a stack variable.
     MemoryPlace m_effect;
     std::optional<FindingSide> m_send;
 };

@@ -8,7 +8,7 @@ namespace stopline::replay {
 
 /// The iterations of a rank's main loop. They begin at `first`, at `last`, and evenly between them.
 struct MainLoop {
-    std::uint64_t first = 0; ///< an event, as the next one
+    std::uint64_t first = 0; ///< `first` and `last` are event numbers.
     std::uint64_t last = 0;
     std::uint64_t iterations = 0;
 };
@@ -17,22 +17,23 @@ struct MainLoop {
 struct RankMemory {
     RankId rank{0};
     std::vector<memory::Problem> problems = {};
-    std::optional<memory::Summary> summary = {}; ///< nothing: the search has not ended, or has failed
-    QString error = {};                          ///< the reason for that; completes "rank N ..."
+    std::optional<memory::Summary> summary = {}; ///< It is empty if the search has not ended, or has failed.
+    QString error = {}; ///< The reason why there is no summary. It completes "rank N ...".
     std::optional<MainLoop> loop = {};
-    std::vector<CarriedMessage> received = {}; ///< with bytes that their senders had left unset
+    std::vector<CarriedMessage> received = {}; ///< The messages with bytes that their senders had left unset.
     memory::Subject subject = memory::Subject::Memory;
 };
 
 /// Merges the ranks. Each part of a history that was not searched gives an `incomplete` note.
 [[nodiscard]] std::vector<Finding> memoryFindings(const Evidence& evidence,
                                                   std::span<const RankMemory> ranks);
-/// "the memory search has covered the whole history of ranks 0-2, and nothing of rank 3"; empty for no ranks.
+/// Returns a text such as "the memory search has covered the whole history of ranks 0-2, and nothing of rank
+/// 3". The result is empty for no ranks.
 [[nodiscard]] QString memoryCoverageText(std::span<const RankMemory> ranks);
-/// The kinds of errors that a memory search without a finding leaves open, and the command for them.
-/// Otherwise empty.
+/// Returns the kinds of errors that a memory search without a finding leaves open, and the command for them.
+/// Otherwise the result is empty.
 [[nodiscard]] QString memoryUncheckedText(std::span<const RankMemory> ranks);
-/// The crash that a memory error may have caused, or null. There is none once such an error is known.
+/// Returns the crash that a memory error may have caused, or null. There is none once such an error is known.
 [[nodiscard]] const Finding* unexplainedCrash(const std::vector<Finding>& findings);
 
 } // namespace stopline::replay

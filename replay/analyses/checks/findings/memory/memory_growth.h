@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// One finding for each allocation stack whose growth is no trifle on some rank, the fastest first.
+/// Returns one finding for each allocation stack whose growth is no trifle on some rank, the fastest first.
 [[nodiscard]] std::vector<Finding> growthFindings(const Evidence& evidence,
                                                   std::span<const RankMemory> ranks);
 

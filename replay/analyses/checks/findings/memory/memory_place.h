@@ -12,12 +12,13 @@ struct MemoryPlace {
 
     bool known = false;
     FindingSide side;
-    QString entered; ///< the function of MPI or of a runtime library in which the stack ends, if it does
+    QString entered; ///< The function of MPI or of a runtime library in which the stack ends, if it does.
 };
 
-/// The variable that gets a block in this line of C, C++ or Fortran. Empty unless there is plainly one.
+/// Returns the variable that gets a block in this line of C, C++ or Fortran. The result is empty unless there
+/// is plainly one.
 [[nodiscard]] QString allocatedVariable(const QString& line);
-/// The block's variable, as the search has found it or else as the source of its allocation names it.
+/// Returns the block's variable, as the search has found it or else as the source of its allocation names it.
 [[nodiscard]] QString blockVariable(const memory::Block& block, const MemoryPlace& allocation);
 
 } // namespace stopline::replay

@@ -6,11 +6,11 @@
 
 namespace stopline::replay {
 
-/// The first basic types that differ within `bytes` bytes of two type signatures.
+/// Returns the first basic types that differ within `bytes` bytes of two type signatures.
 [[nodiscard]] std::optional<std::pair<trace::TypeSignature::Run, trace::TypeSignature::Run>>
 typeDifference(const trace::TypeSignature& one, const trace::TypeSignature& other, std::uint64_t bytes);
 
-/// For a one-sided transfer.
+/// Reports such a disagreement in a one-sided transfer.
 void compareTransfer(const Evidence& evidence, const CheckResults& results, CallRef call,
                      FindingList& findings);
 

@@ -5,7 +5,7 @@
 namespace stopline::replay {
 
 /// Keeps the latest call decoded. A program may make millions of one-sided calls, and the checks ask several
-/// questions about each.
+/// questions about each. Each check owns one. The timeline must outlive it.
 class CallDetails {
   public:
     explicit CallDetails(const Timeline& timeline) : m_timeline(timeline) {}
@@ -18,7 +18,8 @@ class CallDetails {
         decode(call);
         return m_class;
     }
-    /// Equal on all members of the window that a call is about. 0 if it has none.
+    /// Returns the id of the window that a call is about, or 0 if it has none. The id is equal on all
+    /// members.
     [[nodiscard]] std::uint64_t windowIdOf(CallRef call) const {
         CommIndex index = kNoComm;
         if (classOf(call) != trace::CallClass::WinCreate) {
@@ -28,7 +29,7 @@ class CallDetails {
         }
         return index == kNoComm ? 0 : m_timeline.comm(call.rank, index).id;
     }
-    /// False while the call has not returned.
+    /// Returns false while the call has not returned.
     [[nodiscard]] bool failed(CallRef call) const {
         decode(call);
         return m_events.end.value() != 0 &&

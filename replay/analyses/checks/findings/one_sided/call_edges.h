@@ -9,13 +9,13 @@
 namespace stopline::replay {
 
 /// The order that messages, collectives and post-start-complete-wait give to the ranks. Unlike DataOrder it
-/// errs towards more edges, because a missing one would be a false conflict.
+/// errs towards more edges, because a missing one would be a false conflict. RmaWalk owns it.
 class CallEdges {
   public:
     CallEdges(const Evidence& evidence, RankClocks& clocks) : m_evidence(evidence), m_clocks(clocks) {}
 
     void begin(CallRef call);
-    /// False while the call's end depends on an event that has not been passed.
+    /// Returns false while the call's end depends on an event that has not been passed.
     [[nodiscard]] bool canEnd(CallRef call) const;
     /// The rank must be at the call's end. Sources that have not been passed are left out.
     void end(CallRef call);
@@ -33,16 +33,17 @@ class CallEdges {
     [[nodiscard]] MaybeCall probedSend(CallRef call) const;
     [[nodiscard]] std::vector<RankEvent> collectiveSources(const Collective& collective, RankId rank) const;
     void leaveCollective(CollectiveIndex index, RankId rank);
-    /// The links on which the call awaits a Win_post or a Win_complete.
+    /// Returns the links on which the call awaits a Win_post or a Win_complete.
     [[nodiscard]] std::vector<Link> awaitedLinks(CallRef call) const;
     [[nodiscard]] std::vector<RankId> groupOf(CallRef call) const;
 
     const Evidence& m_evidence;
     CallDetails m_details{m_evidence.timeline};
     RankClocks& m_clocks;
-    std::multimap<CallRef, CollectiveIndex> m_collectives; ///< by the call that completes them
+    std::multimap<CallRef, CollectiveIndex> m_collectives; ///< It is indexed by the call that completes them.
     std::map<CollectiveIndex, Meeting> m_meetings;
-    std::map<std::pair<std::uint64_t, RankId>, std::vector<RankId>> m_accessed; ///< by window and rank
+    /// It is indexed by window and rank.
+    std::map<std::pair<std::uint64_t, RankId>, std::vector<RankId>> m_accessed;
     std::map<std::pair<std::uint64_t, RankId>, std::vector<RankId>> m_exposed;
     std::map<Link, std::deque<RankEvent>> m_posts;
     std::map<Link, std::deque<RankEvent>> m_completes;

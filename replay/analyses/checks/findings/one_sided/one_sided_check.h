@@ -11,12 +11,13 @@ class RmaWalk;
 struct WatchPlan;
 
 /// The pass that checks epochs, bounds and conflicts, and reports what a deep check has stored in the logs.
+/// FindingAnalysis owns it.
 class OneSidedCheck {
   public:
     OneSidedCheck(const Evidence& evidence, const std::vector<CheckResults>& results);
     ~OneSidedCheck();
 
-    /// Does a little work. True when it has finished.
+    /// Does a little work. Returns true when it has finished.
     bool advance(FindingList& findings);
 
   private:
@@ -29,7 +30,7 @@ class OneSidedCheck {
     std::unique_ptr<RmaWalk> m_walk;
 };
 
-/// By rank.
+/// Returns one plan for each rank.
 [[nodiscard]] std::vector<WatchPlan> planWatches(const Evidence& evidence);
 
 } // namespace stopline::replay

@@ -7,6 +7,7 @@ namespace stopline::replay {
 
 /// The order that locks, atomic flags and MPI_Win_sync give to the ranks. The trace has no values, so a read
 /// is taken to see every write that began before it ended. Such events must come in the order of their times.
+/// RmaWalk owns it.
 class PassiveEdges {
   public:
     PassiveEdges(const Evidence& evidence, const std::vector<WindowFacts>& facts, RankClocks& clocks)
@@ -18,11 +19,11 @@ class PassiveEdges {
     void add(const WindowAccess& access, MaybeCall fetched);
 
     [[nodiscard]] HeldLock lockOf(RankId rank, std::uint64_t window, RankId target) const;
-    /// The strongest lock that a rank holds on its own memory, and that lock's window.
+    /// Returns the strongest lock that a rank holds on its own memory, and that lock's window.
     [[nodiscard]] std::pair<HeldLock, std::uint64_t> ownLockOf(RankId rank) const;
 
   private:
-    using Stamps = std::map<RankId, std::uint64_t>; ///< the latest event of each rank
+    using Stamps = std::map<RankId, std::uint64_t>; ///< The latest event of each rank.
     using Target = std::pair<std::uint64_t, RankId>;
     struct TargetState {
         Stamps exclusiveUnlocks;
@@ -36,8 +37,8 @@ class PassiveEdges {
     struct RankState {
         std::map<Target, HeldLock> locks;
         std::multimap<CallIndex, WindowAccess> fetches;
-        std::map<std::int64_t, Flag> flags;  ///< atomic writes to its memory, by address
-        std::optional<std::uint64_t> polled; ///< the window of an MPI_Win_sync whose loads may go on
+        std::map<std::int64_t, Flag> flags;  ///< The atomic writes to its memory, by address.
+        std::optional<std::uint64_t> polled; ///< The window of an MPI_Win_sync whose loads may go on.
     };
 
     [[nodiscard]] std::vector<Target> targetsOf(CallRef call) const;
@@ -51,7 +52,7 @@ class PassiveEdges {
     RankClocks& m_clocks;
     std::vector<RankState> m_ranks;
     std::map<Target, TargetState> m_targets;
-    std::map<std::uint64_t, Stamps> m_sharedSyncs; ///< stores to a shared window precede an MPI_Win_sync
+    std::map<std::uint64_t, Stamps> m_sharedSyncs; ///< Stores to a shared window precede an MPI_Win_sync.
 };
 
 } // namespace stopline::replay

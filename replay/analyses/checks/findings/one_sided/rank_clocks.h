@@ -14,26 +14,27 @@ struct RankEvent {
     std::uint64_t event = 0;
 };
 
-/// A vector clock per rank, with its history, so that any passed event can be the source of an edge.
+/// A vector clock per rank, with its history, so that any passed event can be the source of an edge. RmaWalk
+/// owns it.
 class RankClocks {
   public:
-    /// By rank: its latest event that happened before.
+    /// For each rank, a clock holds its latest event that happened before.
     using Clock = std::vector<std::uint64_t>;
     using SharedClock = std::shared_ptr<const Clock>;
 
     explicit RankClocks(std::size_t ranks);
 
-    /// The rank is now at this event.
+    /// Notes that the rank is now at this event.
     void pass(RankId rank, std::uint64_t event) { state(rank).passed = event; }
     [[nodiscard]] std::uint64_t passed(RankId rank) const {
         return m_ranks[std::size_t(rank.value())].passed;
     }
-    /// The latest event of `other` that happened before the rank's current one.
+    /// Returns the latest event of `other` that happened before the rank's current one.
     [[nodiscard]] std::uint64_t known(RankId rank, RankId other) const;
     [[nodiscard]] bool knows(RankId rank, RankEvent what) const {
         return what.event != 0 && known(rank, what.rank) >= what.event;
     }
-    /// All that happened before some of these events. Those that have not been passed are left out.
+    /// Returns all that happened before some of these events. Those that have not been passed are left out.
     [[nodiscard]] SharedClock unite(std::span<const RankEvent> sources) const;
     /// These return whether the rank has learnt anything.
     bool learn(RankId rank, const SharedClock& clock);
@@ -43,7 +44,7 @@ class RankClocks {
   private:
     struct Change {
         std::uint64_t event;
-        SharedClock clock; ///< its entry for the rank itself may lag
+        SharedClock clock; ///< Its entry for the rank itself may lag.
     };
     struct State {
         std::uint64_t passed = 0;

@@ -5,6 +5,7 @@
 namespace stopline::replay {
 
 /// Compares each access to window memory with the earlier ones that its rank does not know to be complete.
+/// RmaWalk owns it.
 class RmaConflicts {
   public:
     /// Without `comparesLocked`, accesses under a lock are compared only with those of the same rank.
@@ -19,13 +20,13 @@ class RmaConflicts {
   private:
     struct Entry {
         WindowAccess access;
-        trace::Region region; ///< absolute
+        trace::Region region; ///< The addresses are absolute.
         CodeAddress site;
     };
     /// By address, in classes of similar extent, so that a search looks only at neighbours.
     using Entries = std::map<int, std::multimap<std::int64_t, Entry>>;
 
-    /// Nothing if the two may be concurrent. Otherwise a remark for the finding, which may be empty.
+    /// Returns nothing if the two may be concurrent. Otherwise a remark for the finding, which may be empty.
     [[nodiscard]] std::optional<QString> whyConflicting(const Entry& earlier, const Entry& later) const;
     [[nodiscard]] bool isDoneForAll(const WindowAccess& access) const;
     void report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why,
@@ -39,7 +40,7 @@ class RmaConflicts {
     std::map<std::pair<CodeAddress, CodeAddress>, std::uint32_t> m_repeats;
 };
 
-/// "bytes 4 to 7 of rank 0's window", for a block of that rank's addresses.
+/// Returns a text such as "bytes 4 to 7 of rank 0's window", for a block of that rank's addresses.
 [[nodiscard]] QString windowBytesText(const WindowFacts::Window* window, RankId owner, trace::Region block);
 
 } // namespace stopline::replay

@@ -6,28 +6,28 @@
 namespace stopline::replay {
 
 /// Follows the epochs of one rank's windows, and reports the calls that break their rules. It needs only the
-/// trace.
+/// trace. OneSidedCheck owns it.
 class RmaEpochs {
   public:
     explicit RmaEpochs(const Evidence& evidence) : m_evidence(evidence) {}
 
-    /// For each call of the rank, in order.
+    /// Call it for each call of the rank, in order.
     void examine(CallRef call, FindingList& findings);
     [[nodiscard]] const CallDetails& details() const { return m_details; }
 
   private:
     static constexpr std::int32_t kAllTargets = INT32_MIN;
     struct Window {
-        MaybeCall fence;                       ///< the last one
-        MaybeCall pending;                     ///< the first transfer since then that needs another
-        std::map<std::int32_t, CallRef> locks; ///< by target
+        MaybeCall fence;                       ///< The last fence.
+        MaybeCall pending;                     ///< The first transfer since then that needs another.
+        std::map<std::int32_t, CallRef> locks; ///< It is indexed by target.
         MaybeCall start;
         MaybeCall post;
     };
     struct Violation {
-        QString text; ///< follows the name of the call
+        QString text; ///< It follows the name of the call.
         MaybeCall other{};
-        bool harmless = false; ///< MPI has accepted it, and the result is right
+        bool harmless = false; ///< It is true if MPI has accepted it, and the result is right.
     };
     using Verdict = std::optional<Violation>;
 

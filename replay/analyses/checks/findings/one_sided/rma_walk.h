@@ -9,19 +9,20 @@
 namespace stopline::replay {
 
 /// Walks over the events of all ranks in an order that follows their synchronization, and passes each access
-/// to window memory to the checks.
+/// to window memory to the checks. OneSidedCheck owns it.
 class RmaWalk {
   public:
     /// With `plans`, it also prepares the watches of a deep check.
     RmaWalk(const Evidence& evidence, const std::vector<CheckResults>& results, bool plans);
 
-    /// Does a little work. True when it has finished.
+    /// Does a little work. Returns true when it has finished.
     bool advance(FindingList& findings);
     [[nodiscard]] WatchPlan planOf(const CheckResults& results) const { return m_planner.finish(results); }
 
   private:
     enum class Step { Made, Blocked, Timed, Over };
-    /// `timed`: the step may be one whose turn depends on its time. `forced`: it waits for no other rank.
+    /// With `timed`, the step may be one whose turn depends on its time. With `forced`, it waits for no other
+    /// rank.
     Step step(RankId rank, bool timed, bool forced, FindingList& findings);
     void begin(CallRef call, FindingList& findings);
     void end(CallRef call, FindingList& findings);
@@ -42,7 +43,8 @@ class RmaWalk {
     PassiveEdges m_passive{m_evidence, m_facts, m_clocks};
     RmaConflicts m_conflicts{m_evidence, m_facts, m_clocks, m_oneClock};
     WatchPlanner m_planner{m_evidence, m_facts, m_clocks};
-    std::vector<std::uint64_t> m_times; ///< by rank: of the timed step that it waits to make
+    /// For each rank, this is the time of the timed step that it waits to make.
+    std::vector<std::uint64_t> m_times;
     bool m_stopped;
     bool m_notedClocks = false;
 };

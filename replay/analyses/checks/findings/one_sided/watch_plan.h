@@ -15,12 +15,13 @@ struct WatchPlan {
     };
     std::vector<trace::WatchAnchor> anchors;
     std::vector<trace::Watch> watches;
-    std::vector<Reason> reasons; ///< by watch
-    std::vector<CallRef> groups; ///< the first call of each
+    std::vector<Reason> reasons; ///< It is indexed by watch.
+    std::vector<CallRef> groups; ///< The first call of each group.
     bool cutShort = false;
 };
 
-/// Finds the spans of events in which a rank's loads and stores would be concurrent with MPI's.
+/// Finds the spans of events in which a rank's loads and stores would be concurrent with MPI's. RmaWalk owns
+/// it.
 class WatchPlanner {
   public:
     WatchPlanner(const Evidence& evidence, const std::vector<WindowFacts>& facts, const RankClocks& clocks)
@@ -28,7 +29,7 @@ class WatchPlanner {
 
     /// The access's rank must be at its begin.
     void add(const WindowAccess& access);
-    /// The rank is at the end of this call, and holds this lock on its own memory.
+    /// Call it when the rank is at the end of this call, and holds this lock on its own memory.
     void end(CallRef call, std::pair<HeldLock, std::uint64_t> ownLock);
     /// Adds the buffers of the rank's own incomplete operations.
     [[nodiscard]] WatchPlan finish(const CheckResults& results) const;
@@ -37,7 +38,7 @@ class WatchPlanner {
     struct Span {
         WindowAccess access;
         std::uint64_t from = 0;
-        std::uint64_t to = 0; ///< 0 until the owner knows that the access is complete
+        std::uint64_t to = 0; ///< It is 0 until the owner knows that the access is complete.
     };
     struct LockChange {
         std::uint64_t event;

@@ -19,7 +19,7 @@ class WatchResults {
 
   private:
     QByteArray m_values;
-    std::int64_t m_lastLength = 0; ///< an item holds the difference to it
+    std::int64_t m_lastLength = 0; ///< The last length. An item holds the difference from it.
     bool m_changed = false;
 };
 

@@ -12,9 +12,9 @@ enum class HeldLock : std::uint8_t { None, Shared, Exclusive };
 struct WindowAccess {
     CallRef call;
     RankId owner{-1};
-    std::uint64_t window = 0; ///< 0 for a buffer
+    std::uint64_t window = 0; ///< It is 0 for a buffer.
     const WindowFacts::Use* use = nullptr;
-    std::int64_t origin = 0; ///< the owner's address to which the regions are relative
+    std::int64_t origin = 0; ///< The owner's address to which the regions are relative.
     bool atomic = false;
     HeldLock lock = HeldLock::None;
     std::uint64_t lockedWindow = 0;

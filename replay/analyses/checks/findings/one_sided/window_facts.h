@@ -6,14 +6,14 @@
 
 namespace stopline::replay {
 
-/// What one rank has logged about its windows and its one-sided calls.
+/// The facts that one rank has logged about its windows and its one-sided calls. RmaWalk owns it.
 class WindowFacts {
   public:
     WindowFacts(const Evidence& evidence, const CheckResults& results);
 
     /// Memory that the rank has exposed.
     struct Memory {
-        CallRef call; ///< that made or attached it
+        CallRef call; ///< The call that made or attached the memory.
         std::int64_t address = 0;
         std::int64_t bytes = 0;
         std::uint8_t argument = 0;
@@ -23,9 +23,11 @@ class WindowFacts {
         std::int64_t unit = 1;
         bool dynamic = false;
         bool shared = false;
-        std::multimap<std::int64_t, Memory> attached; ///< by address, also what has been detached
+        /// It is indexed by address, and includes memory that has been detached.
+        std::multimap<std::int64_t, Memory> attached;
 
-        /// The latest memory with this address that was exposed by call `latest`; null if there is none.
+        /// Returns the latest memory with this address that was exposed by call `latest`. The result is null
+        /// if there is none.
         [[nodiscard]] const Memory* memoryAt(std::int64_t address,
                                              CallIndex latest = CallIndex(UINT32_MAX)) const;
     };
@@ -41,19 +43,19 @@ class WindowFacts {
         std::int64_t bytes = 0;
         std::vector<trace::Region> regions;
     };
-    /// CLOCK_MONOTONIC, or 0.
+    /// These are readings of CLOCK_MONOTONIC, or 0.
     struct Times {
         std::uint64_t begin = 0;
         std::uint64_t end = 0;
     };
 
-    /// Null if it is not known.
+    /// Returns null if it is not known.
     [[nodiscard]] const Window* window(std::uint64_t id) const;
     [[nodiscard]] std::span<const Use> usesOf(CallIndex call) const;
     [[nodiscard]] Times timesOf(CallIndex call) const;
     /// Identifies the clock; 0 without a window.
     [[nodiscard]] std::uint32_t host() const { return m_host; }
-    /// The last event with complete records, if the log filled up.
+    /// Returns the last event with complete records, if the log filled up.
     [[nodiscard]] std::optional<EventIndex> cutOff() const { return m_cutOff; }
 
   private:

@@ -10,7 +10,7 @@ void findFileErrors(const Evidence& evidence, const std::vector<CheckResults>& r
 /// Reports writes of different ranks to the same bytes, if nothing orders them.
 void findFileOverlaps(const Evidence& evidence, const std::vector<CheckResults>& results,
                       FindingList& findings);
-/// The place in its file of each call that reads or writes.
+/// Returns the place in its file of each call that reads or writes.
 [[nodiscard]] std::map<CallIndex, CallFacts> filePlacesOf(const CheckResults& results);
 
 } // namespace stopline::replay

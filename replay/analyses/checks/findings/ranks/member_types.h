@@ -9,10 +9,11 @@ namespace stopline::replay {
 /// A member whose type contradicts that of a block.
 struct MemberMismatch {
     trace::TypeSignature::Run run;
-    debuginfo::ProgramVariable member; ///< its name begins with that of the variable
+    debuginfo::ProgramVariable member; ///< Its name begins with that of the variable.
 };
 
-/// For a Buffer or Place record and the variables at its place. Nothing if one of the structs fits.
+/// Compares a Buffer or Place record with the variables at its place. Returns nothing if one of the structs
+/// fits.
 [[nodiscard]] std::optional<MemberMismatch>
 findMemberMismatch(const CheckResults& rank, const trace::CheckRecord& record,
                    std::span<const debuginfo::ProgramVariable> variables);

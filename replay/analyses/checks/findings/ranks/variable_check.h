@@ -9,22 +9,23 @@
 namespace stopline::replay {
 
 /// Compares arguments with the variables that hold them. It reads the debug information on another thread.
+/// FindingAnalysis owns it.
 class VariableCheck {
   public:
     explicit VariableCheck(const std::vector<CheckResults>& results);
-    /// False if the debug information is still being read after `patience`.
+    /// Returns false if the debug information is still being read after `patience`.
     bool finish(std::chrono::milliseconds patience, FindingList& findings);
 
-    /// What the debug information says of one record.
+    /// The facts that the debug information has about one record.
     struct Answer {
         std::vector<debuginfo::ProgramVariable> variables;
         std::optional<debuginfo::WrittenCall> call;
-        std::set<std::string> words; ///< of the C or C++ statement in a pointer's frame
+        std::set<std::string> words; ///< The words of the C or C++ statement in a pointer's frame.
     };
 
   private:
     const std::vector<CheckResults>& m_results;
-    std::future<std::vector<Answer>> m_answers; ///< for each record of each rank
+    std::future<std::vector<Answer>> m_answers; ///< There is one answer for each record of each rank.
 };
 
 } // namespace stopline::replay
