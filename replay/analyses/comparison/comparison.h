@@ -9,14 +9,14 @@
 
 namespace stopline::compare {
 
-/// Gets a percentage, often. It may throw to cancel the comparison.
+/// This callback often gets a percentage. It may throw to cancel the comparison.
 using Progress = std::function<void(int percent)>;
 
 /// `second` is another good run, from which the noise is learned; it may be null. The file names in the
 /// options are not used. Throws CompareError.
 [[nodiscard]] Report compareRuns(RunSource& good, RunSource* second, RunSource& bad, const Options& options,
                                  const Progress& progress);
-/// The same with the recordings that the options name.
+/// Does the same with the recordings that the options name.
 [[nodiscard]] Report compareWithReference(RunSource& bad, const Options& options, const Progress& progress);
 
 } // namespace stopline::compare

@@ -8,27 +8,28 @@
 
 namespace stopline::compare {
 
-/// Decides which differences count, and collects them into the report.
+/// Decides which differences count, and collects them into the report. It lives for one comparison. The noise
+/// must outlive it.
 class Judge {
   public:
     /// With `learns`, no difference counts, and all are added to the noise instead.
     Judge(const Options& options, Noise& noise, bool learns, const RunSource& bad,
           std::function<void()> tick);
 
-    /// The values that differ beyond tolerance and noise. `good` is the call that names the site for the
-    /// noise.
+    /// Returns the values that differ beyond tolerance and noise. `good` is the call that names the site for
+    /// the noise.
     [[nodiscard]] std::optional<ValueDifferences> compare(const Contents& goodData, const Contents& badData,
                                                           const std::vector<replay::ValueField>& fields,
                                                           const SiteCall& good);
-    /// Whether a difference in size counts.
+    /// Returns whether a difference in size counts.
     [[nodiscard]] bool sizeCounts(const SiteCall& good);
-    /// Whether a difference counts of which only the hashes are known.
+    /// Returns whether a difference counts of which only the hashes are known.
     [[nodiscard]] bool hashCounts(const std::vector<replay::ValueField>& fields, const SiteCall& good);
-    /// No difference can have been hidden by a tolerance or as noise.
+    /// Returns true if no difference can have been hidden by a tolerance or as noise.
     [[nodiscard]] bool isExact() const { return m_tolerance.exact() && m_noise.empty(); }
 
     void add(const Difference& difference);
-    /// The receiver has got differing data, which an earlier call to add() has reported.
+    /// Call it when the receiver has got differing data, which an earlier call to add() has reported.
     void addDelivery(const Difference& difference);
     [[nodiscard]] bool hasReceivedDifference(RankId rank) const;
 

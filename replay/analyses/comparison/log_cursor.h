@@ -14,7 +14,7 @@ struct CallData {
     };
     std::multimap<std::uint32_t, Piece> sent;
     std::multimap<std::uint32_t, Piece> filled;
-    std::vector<std::uint32_t> remembered; ///< the bases under which later calls use its buffers
+    std::vector<std::uint32_t> remembered; ///< The bases under which later calls use its buffers.
     trace::TypeSignature inPlaceType;
 };
 
@@ -25,22 +25,23 @@ struct FileRead {
     bool binary = false;
 };
 
-/// Reads the call stream of a data log once, from the start.
+/// Reads the call stream of a data log once, from the start. The source must outlive it.
 class LogCursor {
   public:
     /// The reads of libc that it passes are added to `reads`, unless that is null.
     explicit LogCursor(RankSource& source, std::vector<FileRead>* reads = nullptr)
         : m_source(source), m_reads(reads) {}
 
-    /// Of the call that ends with this event; empty if the log lacks it. Events must ascend.
+    /// Returns the data of the call that ends with this event. It is empty if the log lacks that call. Events
+    /// must ascend.
     [[nodiscard]] CallData dataOf(std::uint64_t endEvent);
 
   private:
-    /// Null at the end of the log.
+    /// Returns null at the end of the log.
     [[nodiscard]] const trace::CallRecord* current();
     /// Makes the buffer hold `size` bytes from the current position on, if the log has them.
     bool fill(std::uint64_t size);
-    /// Of the input record at the current position.
+    /// Notes the input record at the current position.
     void noteRead(const trace::CallRecord& header);
 
     RankSource& m_source;

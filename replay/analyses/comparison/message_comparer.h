@@ -7,7 +7,7 @@
 namespace stopline::compare {
 
 /// Keeps the messages of the bad run that are in flight. The log has their contents only at the receiver, so
-/// they are compared on delivery.
+/// they are compared on delivery. It lives for one comparison. The judge must outlive it.
 class MessageComparer {
   public:
     explicit MessageComparer(Judge& judge) : m_judge(judge) {}
@@ -19,7 +19,7 @@ class MessageComparer {
                           ReferenceRank* reference);
     /// Judges the messages that were never received.
     void finish();
-    /// The messages whose contents a data log lacks.
+    /// Returns the messages whose contents a data log lacks.
     [[nodiscard]] std::uint64_t unlogged() const { return m_unlogged; }
 
   private:
@@ -29,7 +29,7 @@ class MessageComparer {
     void compareSends(const StartedPair& send);
 
     Judge& m_judge;
-    std::map<Channel, std::deque<StartedPair>> m_inFlight; ///< no queue is empty
+    std::map<Channel, std::deque<StartedPair>> m_inFlight; ///< No queue in this map is empty.
     std::uint64_t m_unlogged = 0;
 };
 

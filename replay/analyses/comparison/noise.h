@@ -6,7 +6,7 @@
 
 namespace stopline::compare {
 
-/// How the data of one call site differs between two good runs.
+/// Records how the data of one call site differs between two good runs.
 ///
 /// A small deviation of a real number is rounding, and gives the site a tolerance. Any other marks its
 /// position in the message. A wrapper can send timings and results from one line, so those marks hold only
@@ -16,7 +16,7 @@ class SiteNoise {
   public:
     void learn(std::uint64_t iteration, const ValuePair& value);
     void learnSize() { m_sizes = true; }
-    /// A difference in data whose values are not logged.
+    /// Learns a difference in data whose values are not logged.
     void learnOpaque(std::uint64_t iteration) { addIteration(iteration); }
 
     [[nodiscard]] bool covers(std::uint64_t iteration, const ValuePair& value) const;
@@ -26,13 +26,13 @@ class SiteNoise {
     }
 
   private:
-    static constexpr std::uint64_t kPeriod = 120;        ///< a multiple of most short periods
-    static constexpr std::uint64_t kMostBytes = 1 << 20; ///< all positions beyond share one mark
+    static constexpr std::uint64_t kPeriod = 120;        ///< A multiple of most short periods.
+    static constexpr std::uint64_t kMostBytes = 1 << 20; ///< All positions beyond share one mark.
 
     void addIteration(std::uint64_t iteration);
     [[nodiscard]] bool hasIteration(std::uint64_t iteration) const;
 
-    double m_rounding = 0; ///< the largest small deviation
+    double m_rounding = 0; ///< The largest small deviation.
     bool m_sizes = false;
     std::vector<bool> m_positions;
     std::uint64_t m_first = UINT64_MAX;
@@ -40,7 +40,7 @@ class SiteNoise {
     std::bitset<kPeriod> m_phases;
 };
 
-/// By file, line and function of the site in the good run.
+/// The noise of each site, by its file, line and function in the good run.
 using Noise = std::map<std::tuple<std::string, int, std::string>, SiteNoise>;
 
 [[nodiscard]] inline Noise::key_type noiseKey(const SiteCall& call) {

@@ -18,21 +18,22 @@ namespace stopline::compare {
 struct CallSite {
     replay::SiteText text;
     bool ignored = false;
-    std::map<std::pair<trace::FunctionId, int>, std::uint64_t> calls = {}; ///< so far, by function and peer
+    /// The number of calls so far, by function and peer.
+    std::map<std::pair<trace::FunctionId, int>, std::uint64_t> calls = {};
 };
 
 struct SiteCall {
-    std::uint64_t event = 0; ///< the begin
+    std::uint64_t event = 0; ///< The event at which the call begins.
     trace::FunctionId function{};
     const CallSite* site = nullptr;
-    std::uint64_t iteration = 0; ///< among the calls of this line to this peer, from 1
+    std::uint64_t iteration = 0; ///< The number among the calls of this line to this peer, counted from 1.
 };
 
 /// A contiguous part of the packed data of an operation.
 struct Block {
     std::uint64_t bytes = 0;
     std::uint64_t hash = 0;
-    std::uint64_t position = 0; ///< in the content stream; the log has no contents of sent data
+    std::uint64_t position = 0; ///< The position in the content stream. The log has no contents of sent data.
 };
 
 struct Operation {
@@ -43,36 +44,37 @@ struct Operation {
         Collective,
         Other, ///< one-sided calls, constructors, MPI_Finalize
         // These give it data.
-        Delivery, ///< of a message
-        Result,   ///< the end of a collective
-        Input,    ///< from a file or a window
+        Delivery, ///< The delivery of a message.
+        Result,   ///< The end of a collective.
+        Input,    ///< Input from a file or a window.
     };
     /// Operations of two runs can correspond only if their keys are equal.
     struct Key {
         Kind kind = Kind::Other;
         std::uint64_t comm = 0;
-        int peer = kNoPeer; ///< a world rank; of a collective, its root
+        int peer = kNoPeer; ///< A world rank. For a collective, it is the root.
         int tag = kNoTag;
-        std::uint64_t name = 0; ///< a hash of the function's plain name; of a Result, the ordinal
+        std::uint64_t name = 0; ///< A hash of the function's plain name. For a Result, it is the ordinal.
 
         friend auto operator<=>(const Key&, const Key&) = default;
     };
 
     Key key;
-    SiteCall call;           ///< that started it, or named the buffer
-    std::uint64_t event = 0; ///< at which it happens
+    SiteCall call;           ///< The call that started it, or named the buffer.
+    std::uint64_t event = 0; ///< The event at which it happens.
     TimeNs time = 0;
     const trace::CommInfo* comm = nullptr;
-    std::uint64_t bytes = 0; ///< that are sent or delivered
+    std::uint64_t bytes = 0; ///< The number of bytes that are sent or delivered.
     /// Empty if the log does not have them. Those of data that is sent in place may cover only its start.
     std::vector<Block> blocks = {};
-    trace::TypeSignature signature = {}; ///< of sent data
-    int edge = 0;                        ///< as in seek::SentElement
-    std::uint64_t ordinal = 0;           ///< among the collectives of its communicator
+    trace::TypeSignature signature = {}; ///< The signature of sent data.
+    int edge = 0;                        ///< It is as in seek::SentElement.
+    std::uint64_t ordinal = 0;           ///< The number among the collectives of its communicator.
     trace::Movement movement = trace::Movement::None;
-    bool blocksAll = false;   ///< a blocking collective: no operation is matched across it
-    std::uint64_t serial = 0; ///< among the rank's started operations, from 0; data has that of its start
-    bool skipped = false;     ///< see RankAlignment
+    bool blocksAll = false; ///< It is true for a blocking collective, across which no operation is matched.
+    /// The number among the rank's started operations, counted from 0. Data has the number of its start.
+    std::uint64_t serial = 0;
+    bool skipped = false; ///< See RankAlignment.
 
     [[nodiscard]] bool isStarted() const { return key.kind <= Kind::Other; }
     [[nodiscard]] bool ignored() const { return call.site->ignored; }

@@ -11,27 +11,28 @@
 
 namespace stopline::compare {
 
-/// Turns the events and the data log of a rank into operations. It keeps only the open requests.
-/// Operations point into their reader.
+/// Turns the events and the data log of a rank into operations. It keeps only the open requests. Operations
+/// point into their reader, so it must outlive them, and the run must outlive it.
 class OperationReader {
   public:
     /// `ignored` is Options::ignored, and `skipped` is that of a RankAlignment.
     OperationReader(RunSource& run, RankId rank, QStringList ignored, std::vector<bool> skipped = {});
 
-    /// Null at the end.
+    /// Returns null at the end.
     [[nodiscard]] const Operation* peek();
-    /// There must be one.
+    /// Removes the next operation. There must be one; see peek().
     Operation take();
 
     [[nodiscard]] RankSource& source() const { return *m_source; }
     [[nodiscard]] std::uint64_t eventsRead() const { return m_events; }
-    /// The last call that was read; its site is null if there is none.
+    /// Returns the last call that was read; its site is null if there is none.
     [[nodiscard]] const SiteCall& lastCall() const { return m_lastCall; }
-    /// The rank has used a wildcard, a poll or MPI_Waitany, so the order of its calls can depend on timing.
+    /// Returns true if the rank has used a wildcard, a poll or MPI_Waitany, so the order of its calls can
+    /// depend on timing.
     [[nodiscard]] bool dependsOnTiming() const { return m_dependsOnTiming; }
-    /// Reading has ended early, at the first call of another thread.
+    /// Returns true if reading has ended early, at the first call of another thread.
     [[nodiscard]] bool hasThreads() const { return m_hasThreads; }
-    /// Whether an entry of Options::ignored has named a site so far.
+    /// Returns whether an entry of Options::ignored has named a site so far.
     [[nodiscard]] bool hasSiteNamed(const QString& rule) const;
 
   private:
@@ -40,7 +41,7 @@ class OperationReader {
         SiteCall call;
         TimeNs time = 0;
     };
-    /// What a call starts. For a request, MPI_Start and the completion use it later.
+    /// The operations that a call starts. For a request, MPI_Start and the completion use it later.
     struct Request {
         std::vector<Operation> operations;
         std::vector<std::uint32_t> bases = {};
@@ -66,15 +67,16 @@ class OperationReader {
     LogCursor m_log{*m_source};
     QStringList m_ignored;
     std::vector<bool> m_skipped;
-    std::uint64_t m_started = 0; ///< operations so far
+    std::uint64_t m_started = 0; ///< The number of operations so far.
     std::deque<Operation> m_ready;
-    std::vector<Begun> m_begun;                            ///< calls can nest through callbacks
-    std::unordered_map<std::uint64_t, Request> m_requests; ///< by serial
+    std::vector<Begun> m_begun;                            ///< Calls can nest through callbacks.
+    std::unordered_map<std::uint64_t, Request> m_requests; ///< It is indexed by serial.
     std::uint64_t m_serial = 0;
     std::map<std::tuple<std::string, int, std::string>, CallSite> m_sites;
     std::unordered_map<std::uint64_t, CallSite*> m_siteAt;
     std::map<CommIndex, trace::CommInfo> m_comms;
-    std::unordered_map<std::uint64_t, std::uint64_t> m_collectives; ///< so far, by communicator
+    /// The number of collectives so far, by communicator.
+    std::unordered_map<std::uint64_t, std::uint64_t> m_collectives;
     SiteCall m_lastCall;
     std::uint64_t m_events = 0;
     bool m_ended = false;

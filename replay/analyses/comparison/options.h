@@ -20,12 +20,13 @@ struct Tolerance {
     friend bool operator==(const Tolerance&, const Tolerance&) = default;
 };
 
+/// The user's settings for a comparison with a good run.
 struct Options {
-    QString reference; ///< the recording of the good run
-    QString noise;     ///< that of a second good run; may be empty
+    QString reference; ///< The recording of the good run.
+    QString noise;     ///< The recording of a second good run. It may be empty.
     Tolerance tolerance;
-    QStringList ignored; ///< each a FILE:LINE, a FILE or a function
-    QString restart;     ///< the text of a RestartRule
+    QStringList ignored; ///< Each entry is a FILE:LINE, a FILE or a function.
+    QString restart;     ///< The text of a RestartRule.
     /// The ranks and events of single calls whose differences are known to be harmless.
     QList<std::pair<int, quint64>> excused;
 
@@ -35,7 +36,7 @@ struct Options {
     friend bool operator==(const Options&, const Options&) = default;
 };
 
-/// Whether an entry of Options::ignored names the call site.
+/// Returns whether an entry of Options::ignored names the call site.
 [[nodiscard]] bool namesSite(const QString& rule, const replay::SiteText& site);
 
 } // namespace stopline::compare

@@ -8,7 +8,7 @@
 namespace stopline::compare {
 
 /// One rank of the good run. It hands out the counterparts of the bad run's operations, and looks ahead by a
-/// bounded number of operations.
+/// bounded number of operations. The run must outlive it.
 class ReferenceRank {
   public:
     static constexpr std::uint64_t kWindow = 1 << 16;
@@ -17,25 +17,27 @@ class ReferenceRank {
         : m_reader(run, rank, ignored, alignment.skippedGood), m_comms(alignment.goodComms),
           m_cutOff(run.ending(rank) == RankEnding::CutOff) {}
 
-    /// The counterpart of an operation that the program starts. It must be the next one, unless `anyOrder` is
-    /// set. Ignored operations without a counterpart are passed over.
+    /// Returns the counterpart of an operation that the program starts. It must be the next one, unless
+    /// `anyOrder` is set. Ignored operations without a counterpart are passed over.
     [[nodiscard]] std::optional<Operation> takeStarted(const Operation& operation, bool anyOrder);
-    /// After takeStarted() has failed: the counterpart may be in the part of the recording that is cut off.
+    /// Call it after takeStarted() has failed. Returns true if the counterpart may be in the part of the
+    /// recording that is cut off.
     [[nodiscard]] bool mayBeCutOff(const Operation& operation, bool anyOrder);
-    /// The first started operation that has not been taken and is not ignored; null if there is none.
+    /// Returns the first started operation that has not been taken and is not ignored. The result is null if
+    /// there is none.
     [[nodiscard]] const Operation* nextStarted();
-    /// The first delivery, result or input with this key. One whose data has the hash is preferred, because
-    /// receives need not complete in the order in which they matched.
+    /// Returns the first delivery, result or input with this key. One whose data has the hash is preferred,
+    /// because receives need not complete in the order in which they matched.
     [[nodiscard]] std::optional<Operation> takeData(const Operation::Key& badKey,
                                                     std::optional<std::uint64_t> hash = {});
 
     [[nodiscard]] const OperationReader& reader() const { return m_reader; }
 
   private:
-    using Queue = std::map<std::uint64_t, Operation>; ///< by serial number
+    using Queue = std::map<std::uint64_t, Operation>; ///< It is indexed by serial number.
 
     [[nodiscard]] Operation::Key goodKey(Operation::Key key) const;
-    /// False at the end of the rank or of the window.
+    /// Returns false at the end of the rank or of the window.
     bool readAhead();
     [[nodiscard]] const Operation* firstStarted();
     [[nodiscard]] std::optional<std::uint64_t> firstWith(const Operation::Key& key,
@@ -47,10 +49,10 @@ class ReferenceRank {
     bool m_cutOff;
     Queue m_started;
     Queue m_data;
-    std::set<std::pair<Operation::Key, std::uint64_t>> m_index; ///< of both queues
-    std::set<std::uint64_t> m_barriers; ///< the started operations that nothing is matched across
+    std::set<std::pair<Operation::Key, std::uint64_t>> m_index; ///< This indexes both queues.
+    std::set<std::uint64_t> m_barriers; ///< The started operations that nothing is matched across.
     std::uint64_t m_read = 0;
-    std::uint64_t m_position = 0; ///< the highest serial number that was taken
+    std::uint64_t m_position = 0; ///< The highest serial number that was taken.
 };
 
 } // namespace stopline::compare

@@ -4,7 +4,7 @@
 
 namespace stopline::compare {
 
-/// "a.c:1, a.c:2, a.c:3 and 286 more", for one note in place of many.
+/// Returns a text such as "a.c:1, a.c:2, a.c:3 and 286 more", for one note in place of many.
 [[nodiscard]] inline QString shortListText(const QStringList& items) {
     constexpr qsizetype kMostItems = 3;
     if (items.size() <= kMostItems + 1) {

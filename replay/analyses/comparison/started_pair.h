@@ -9,15 +9,15 @@ struct StartedPair {
     RankId rank{0};
     Operation bad;
     std::optional<Operation> good;
-    std::uint64_t time = 0;   ///< the rank's Lamport time
-    bool independent = false; ///< the rank had received no differing data
+    std::uint64_t time = 0;   ///< The rank's Lamport time.
+    bool independent = false; ///< It is true if the rank had received no differing data.
 
     [[nodiscard]] bool ignored() const { return bad.ignored() || (good && good->ignored()); }
-    /// The hashes of both are known, and differ.
+    /// Returns true if the hashes of both are known, and differ.
     [[nodiscard]] bool sendsOtherData() const {
         return good && !bad.blocks.empty() && !good->blocks.empty() && !sameData(bad.blocks, good->blocks);
     }
-    /// A difference of this kind at this call. Its origin is the byte at `offset`.
+    /// Returns a difference of this kind at this call. Its origin is the byte at `offset`.
     [[nodiscard]] Difference difference(Difference::Kind kind, std::uint64_t offset = 0) const {
         Difference result{kind, time, CallSpot::of(rank, bad.call)};
         result.callText = operationText(bad);

@@ -18,9 +18,9 @@ struct Contents {
 
 /// A value that differs.
 struct ValuePair {
-    std::uint64_t offset = 0; ///< in bytes
+    std::uint64_t offset = 0; ///< The offset is in bytes.
     trace::ValueType type = trace::ValueType::Byte;
-    bool guessed = false; ///< the datatype only says "bytes"
+    bool guessed = false; ///< It is true if the datatype only says "bytes".
     std::string good = {};
     std::string bad = {};
 
@@ -38,7 +38,7 @@ void forEachDifferingValue(const Contents& good, const Contents& bad,
                            const std::function<void(const ValuePair&)>& visit,
                            const std::function<void()>& tick);
 
-/// The datatype says only "bytes" or "characters", so the types of the values are guessed.
+/// Returns true if the datatype says only "bytes" or "characters", so the types of the values are guessed.
 [[nodiscard]] inline bool isRaw(const std::vector<replay::ValueField>& fields) {
     return fields.size() == 1 && fields.front().type <= trace::ValueType::Char;
 }

@@ -22,7 +22,7 @@ class RawFile {
     /// Returns fewer bytes at the end of the file.
     [[nodiscard]] std::string read(std::uint64_t offset, std::uint64_t bytes);
     [[nodiscard]] Element elementAt(std::uint64_t offset, Element::Type type, bool isSwapped = false);
-    /// The length of the zeros at the start, in whole doubles.
+    /// Returns the length of the zeros at the start, in whole doubles.
     [[nodiscard]] std::uint64_t leadingHole();
 
   private:
@@ -48,7 +48,7 @@ template <typename Number>
                             bool isSwapped = false);
 /// Untyped bytes are taken in groups as wide as a double.
 [[nodiscard]] std::size_t widthOf(Element::Type type);
-/// True for the NaN that arithmetic makes. Small negative integers have the bits of other NaNs.
+/// Returns true for the NaN that arithmetic makes. Small negative integers have the bits of other NaNs.
 [[nodiscard]] bool isDefaultNan(double value);
 
 } // namespace stopline::data_files

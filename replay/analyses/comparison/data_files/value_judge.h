@@ -7,12 +7,12 @@
 
 namespace stopline::data_files {
 
-/// 0 for a NaN, and for the huge numbers that mark missing data.
+/// Returns 0 for a NaN, and for the huge numbers that mark missing data.
 [[nodiscard]] double ordinaryMagnitude(double value);
 
 /// The size of the values around an element. Their rounding errors can remain in it after a cancellation.
 struct Scale {
-    double common = 0; ///< many different values reach it, so it is no header and no fill value
+    double common = 0; ///< Many different values reach it, so it is no header and no fill value.
     double largest = 0;
 
     [[nodiscard]] static Scale of(std::span<const double> values, std::span<const double> fills = {});
@@ -30,15 +30,15 @@ class ValueJudge {
         Scale scale = {};
     };
     struct Array {
-        bool isOneQuantity = false; ///< in a raw file, nearby values can have other units
-        double quantum = 0;         ///< of packed data
+        bool isOneQuantity = false; ///< It is false in a raw file, where nearby values can have other units.
+        double quantum = 0;         ///< The quantum of packed data.
     };
 
     ValueJudge(const Request& request, Array array) : m_request(request), m_array(array) {}
 
-    /// True if the values are equal, or differ only by rounding.
+    /// Returns true if the values are equal, or differ only by rounding.
     [[nodiscard]] bool agrees(const Pair& pair) const;
-    /// For a pair that does not agree.
+    /// Adds a pair that does not agree.
     void add(const Pair& pair);
     /// Returns the pair to report, and adds the count, a doubt or a gap to the answer.
     std::optional<Pair> conclude(const std::string& array, Answer& answer) const;
@@ -46,7 +46,7 @@ class ValueJudge {
   private:
     [[nodiscard]] double allowance(Element::Type type, double good) const;
     [[nodiscard]] bool mayBeRounding(const Pair& pair) const;
-    /// Nothing if both runs have the same values.
+    /// Returns nothing if both runs have the same values.
     [[nodiscard]] std::optional<Pair> firstUnmoved() const;
 
     const Request& m_request;
@@ -55,7 +55,7 @@ class ValueJudge {
     std::uint64_t m_count = 0;
     bool m_areWhole = true;
     bool m_hasDoubt = false;
-    long double m_surplus = 0; ///< of the bad magnitudes over the good ones
+    long double m_surplus = 0; ///< The surplus of the bad magnitudes over the good ones.
     long double m_allowedSurplus = 0;
 };
 

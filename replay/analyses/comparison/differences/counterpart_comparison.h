@@ -8,6 +8,7 @@ namespace stopline::parting {
 /// Compares the last link of a chain with that of the same element in a run of another layout. Ranks,
 /// subscripts, loops and messages differ between such runs, so only statements, values and the conditions
 /// just before a store are compared. One object serves all links of a chain. It blocks, as `runs` does.
+/// LinkComparison owns it.
 class CounterpartComparison {
   public:
     explicit CounterpartComparison(RunPair& runs) : m_runs(runs) {}
@@ -17,7 +18,8 @@ class CounterpartComparison {
 
   private:
     RunPair& m_runs;
-    std::optional<replay::OriginChain> m_reader; ///< up to the last link that has computed with the value
+    /// The chain up to the last link that has computed with the value.
+    std::optional<replay::OriginChain> m_reader;
 };
 
 } // namespace stopline::parting

@@ -11,6 +11,7 @@ namespace stopline::parting {
 /// Compares the last link of a chain with that of the good run, and chooses what both follow next: an
 /// operand, a branch or an address. If nothing is left, it gives the verdict. One object serves all links of
 /// a chain. It blocks, so it belongs on a worker thread. See resources/docs/internals/comparing.md.
+/// ChainComparison owns it.
 class LinkComparison {
   public:
     LinkComparison(RunPair::Ask ask, RunPair::Reader reader, const replay::GoodRun& good)
@@ -19,8 +20,8 @@ class LinkComparison {
 
     [[nodiscard]] replay::OriginChain compare(const replay::OriginChain& bad,
                                               const replay::OriginChain& good);
-    /// For a chain whose only link is the place at which a rank has failed or is paused. `calls` are its last
-    /// call with a counterpart, and that counterpart.
+    /// Compares a chain whose only link is the place at which a rank has failed or is paused. `calls` are its
+    /// last call with a counterpart, and that counterpart.
     [[nodiscard]] replay::OriginChain compareStop(const replay::OriginChain& bad, const seek::Mark& stop,
                                                   Both<std::uint64_t> calls);
 
@@ -33,7 +34,8 @@ class LinkComparison {
     void compareContributions();
     void noteReads();
     void noteStatements(const Places& places);
-    /// The instructions to compare: those of the last links, or of the first copies that do not correspond.
+    /// Returns the instructions to compare: those of the last links, or of the first copies that do not
+    /// correspond.
     [[nodiscard]] Places placesOfLinks();
     [[nodiscard]] std::optional<seek::ExecutedPlace> placeOf(Run run, std::size_t link);
     [[nodiscard]] std::vector<Run> runsToExamine(const Places& places) const;
@@ -41,7 +43,7 @@ class LinkComparison {
 
     // These return true if they have made a choice or given the verdict.
     bool explainCalls(Both<std::uint64_t> events);
-    /// The bad run has not got to the call that the good run makes after this event.
+    /// Use it if the bad run has not got to the call that the good run makes after this event.
     bool explainNextCall(std::uint64_t event);
     bool blameRepeatedSetUp();
     bool explainRestart(const Places& places);
@@ -49,7 +51,7 @@ class LinkComparison {
     /// The log has only the hash of some data, so the replays tell which element differs.
     bool offerSentElement();
     bool blameChangedStatement();
-    /// For stores whose paths cannot be compared, since the builds have other branches around them.
+    /// Use it for stores whose paths cannot be compared, since the builds have other branches around them.
     bool blameOtherCode(const std::vector<PathOutcome>& outcomes);
     bool explainOtherStatements();
     bool explainOtherOperands();
@@ -74,14 +76,17 @@ class LinkComparison {
     std::vector<replay::Sender> m_goodSenders;
     bool m_sameLayout;
     Both<replay::OriginChain> m_chains;
-    QString m_summary;                    ///< of the link, before the comparison
-    Both<seek::SourceStack> m_statements; ///< that have led to the link's value, the latest first
-    Both<seek::SourceStack> m_loops;      ///< and other branches around the instruction that was offered last
+    QString m_summary; ///< The link's summary before the comparison.
+    /// The statements that have led to the link's value, the latest first.
+    Both<seek::SourceStack> m_statements;
+    /// The loops and other branches around the instruction that was offered last.
+    Both<seek::SourceStack> m_loops;
     std::set<std::string> m_offered;
-    QString m_addressUser; ///< the last function on the chain that has computed with addresses
+    QString m_addressUser; ///< The last function on the chain that has computed with addresses.
     /// The reads of the operand that was suggested last. They may have read different memory.
     std::optional<Both<seek::Mark>> m_reads;
-    bool m_retries = false; ///< the link is that of those reads, since their value has led nowhere
+    /// It is true if the link is that of those reads, since their value has led nowhere.
+    bool m_retries = false;
 };
 
 } // namespace stopline::parting

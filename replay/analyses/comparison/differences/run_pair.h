@@ -7,22 +7,22 @@
 namespace stopline::parting {
 
 /// The seekers of one rank in a bad and a good run, and the correspondence of their sources and events. Its
-/// functions block, and throw compare::CompareError.
+/// functions block, and throw compare::CompareError. ChainComparison and LinkComparison each own one.
 class RunPair {
   public:
     using Ask = std::function<seek::Answer(Run, RankId, const seek::Query&)>;
-    /// Gets the time at which the run's program was built too.
+    /// This callback also gets the time at which the run's program was built.
     using Reader = std::function<std::optional<QString>(Run, const std::string& file, std::int64_t builtAt)>;
 
     RunPair(Ask ask, Reader reader, bool sameCalls)
         : m_ask(std::move(ask)), m_reader(std::move(reader)), m_sameCalls(sameCalls) {}
 
-    /// Whose seekers answer from now on.
+    /// Chooses the ranks whose seekers answer from now on.
     void chooseRanks(Both<RankId> ranks) { m_ranks = ranks; }
     /// Pairs the rank's calls up to two that correspond. Returns the first pair that has come from different
     /// statements, if a call is missing or extra. Events of 0 stand for the start of both runs.
     std::optional<Both<std::uint64_t>> pairCalls(RankId rank, Both<std::uint64_t> events);
-    /// The other run's event. Nothing if that run has no such part.
+    /// Returns the other run's event. Returns nothing if that run has no such part.
     [[nodiscard]] std::optional<std::uint64_t> eventLike(Run run, std::uint64_t event) const;
     [[nodiscard]] bool isRestart() const { return !m_sameCalls; }
     [[nodiscard]] SourceVersions& sources();
@@ -38,7 +38,8 @@ class RunPair {
     }
 
   private:
-    /// Both stacks could have occurred in either run, so their difference is not just one of the sources.
+    /// Returns true if both stacks could have occurred in either run, so their difference is not just one of
+    /// the sources.
     [[nodiscard]] bool isOtherCall(const seek::SourceStack& bad, const seek::SourceStack& good);
 
     Ask m_ask;
@@ -46,7 +47,7 @@ class RunPair {
     bool m_sameCalls;
     Both<RankId> m_ranks{RankId(0), RankId(0)};
     std::optional<SourceVersions> m_sources;
-    std::vector<Both<std::uint64_t>> m_calls; ///< ascending
+    std::vector<Both<std::uint64_t>> m_calls; ///< The entries are in ascending order.
 };
 
 } // namespace stopline::parting

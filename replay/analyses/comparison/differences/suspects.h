@@ -11,6 +11,7 @@ namespace stopline::parting {
                                              const QString& reason, bool certain = true);
 
 /// The changed statements near a chain, for the case that it ends without proving one of them wrong.
+/// LinkComparison owns it.
 class Suspects {
   public:
     explicit Suspects(RunPair& runs) : m_runs(runs) {}
@@ -18,22 +19,22 @@ class Suspects {
     /// The chain has passed these statements, the nearest first, inside these calls.
     void pass(Run run, const seek::SourceStack& statements, const seek::SourceStack& callers);
     void beginLink() { m_links.emplace_front(); }
-    /// `anywhere`: it also looks at the earlier links, and at the callers' functions.
+    /// With `anywhere`, it also looks at the earlier links, and at the callers' functions.
     [[nodiscard]] std::optional<replay::FaultVerdict> nearest(bool anywhere);
 
   private:
     using Passed = std::pair<Run, seek::SourceFrame>;
     struct Link {
         std::vector<Passed> statements;
-        std::vector<Passed> callers; ///< innermost first
+        std::vector<Passed> callers; ///< The innermost caller comes first.
     };
     [[nodiscard]] std::optional<replay::FaultVerdict> changedAmong(const std::vector<Passed>& passed);
     [[nodiscard]] std::optional<replay::FaultVerdict> inFunctionsOf(const std::vector<Passed>& passed);
-    /// With the names of their functions.
+    /// Returns the changed statements, with the names of their functions.
     [[nodiscard]] const std::vector<std::pair<Statement, std::string>>& changes();
 
     RunPair& m_runs;
-    std::deque<Link> m_links; ///< the latest first
+    std::deque<Link> m_links; ///< The latest first.
     std::optional<std::vector<std::pair<Statement, std::string>>> m_changes;
 };
 

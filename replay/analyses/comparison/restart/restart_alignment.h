@@ -9,11 +9,11 @@ namespace stopline::compare {
 struct RestartAlignment {
     Restart restart;
     std::vector<RankAlignment> ranks;
-    QStringList notes; ///< on the calls that have no counterpart
+    QStringList notes; ///< Notes on the calls that have no counterpart.
 };
 
-/// Nothing if the bad run is no restart. `tick` is called often, and may throw. Throws CompareError if a
-/// stated rule does not fit the runs.
+/// Returns nothing if the bad run is no restart. `tick` is called often, and may throw. Throws CompareError
+/// if a stated rule does not fit the runs.
 [[nodiscard]] std::optional<RestartAlignment>
 alignRestart(RunSource& good, RunSource& bad, const RestartRule& rule, const std::function<void()>& tick);
 

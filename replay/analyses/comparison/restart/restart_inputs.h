@@ -6,11 +6,12 @@
 
 namespace stopline::compare {
 
-/// What the bad run reads from files near its start. A restart must get its state from there.
+/// The kind of data that the bad run reads from files near its start. A restart must get its state from
+/// there.
 enum class RestartInput : std::uint8_t {
-    None,  ///< nothing that the good run does not read too
-    Other, ///< other data, such as an edited input file
-    Extra, ///< binary data, of which the good run reads far less
+    None,  ///< It reads nothing that the good run does not read too.
+    Other, ///< It reads other data, such as an edited input file.
+    Extra, ///< It reads binary data, of which the good run reads far less.
 };
 
 /// `tick` is called often, and may throw.

@@ -15,12 +15,12 @@ struct CallPair {
 
 struct SequenceMatch {
     enum class End : std::uint8_t {
-        Open, ///< at the end of a sequence, or at a differing call
+        Open, ///< The match ends at the end of a sequence, or at a differing call.
         GoodGoesOn,
         BadGoesOn,
     };
-    std::vector<CallPair> pairs; ///< in the order of the bad run; not empty
-    CallPair rest;               ///< the first calls after all pairs
+    std::vector<CallPair> pairs; ///< The pairs are in the order of the bad run. The list is never empty.
+    CallPair rest;               ///< The first calls after all pairs.
     End end = End::Open;
 };
 

@@ -12,8 +12,8 @@ struct VisitJob {
     seek::SectionRequest request;
     std::vector<seek::Visit> visits = {};
     seek::VisitSummary summary = {};
-    std::uint64_t reached = UINT64_MAX; ///< see VisitHistory
-    QStringList doubts = {};            ///< each completes "rank N ..."
+    std::uint64_t reached = UINT64_MAX; ///< See VisitHistory.
+    QStringList doubts = {};            ///< Each completes "rank N ...".
 };
 
 struct VisitedRun {

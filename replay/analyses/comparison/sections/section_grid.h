@@ -12,8 +12,9 @@ struct ElementPair {
     std::size_t good = 0;
 };
 
-/// The elements that differ on the grids that fit best, the largest difference first, up to `most`. Empty if
-/// no grids explain the `unmatched` values. `equal` judges two keys. `tick` is called often, and may throw.
+/// Returns the elements that differ on the grids that fit best, the largest difference first, up to `most`.
+/// The result is empty if no grids explain the `unmatched` values. `equal` judges two keys. `tick` is called
+/// often, and may throw.
 [[nodiscard]] std::vector<ElementPair>
 differencesOnGrids(const SectionPool& good, const SectionPool& bad, std::size_t unmatched, std::size_t most,
                    const std::function<bool(std::uint64_t good, std::uint64_t bad)>& equal,

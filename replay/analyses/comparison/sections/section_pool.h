@@ -8,8 +8,8 @@ namespace stopline::compare {
 /// One value of an array section, with all that is needed to go to it.
 struct SectionElement {
     RankId rank{0};
-    seek::Visit visit;     ///< without its value
-    replay::Scalar scalar; ///< its address is 0 if it is not in memory
+    seek::Visit visit;     ///< The visit, without its value.
+    replay::Scalar scalar; ///< Its address is 0 if it is not in memory.
 };
 
 /// The values of a section at corresponding visits of all ranks of one run. They are numbered from 0, rank by
@@ -18,9 +18,9 @@ class SectionPool {
   public:
     using Counters = std::vector<std::int64_t>;
     struct Position {
-        std::size_t part = 0; ///< one visit of one rank
+        std::size_t part = 0; ///< A part is one visit of one rank.
         Counters counters;
-        unsigned half = 0; ///< 1: the imaginary one
+        unsigned half = 0; ///< It is 1 for the imaginary half of a complex number.
 
         friend bool operator==(const Position&, const Position&) = default;
     };
@@ -28,7 +28,8 @@ class SectionPool {
     /// The values of one part, which follow each other with the last extent running fastest.
     struct Box {
         std::size_t first = 0;
-        std::vector<std::size_t> extents; ///< for each counter, and for the halves of a complex number
+        /// There is one extent for each counter, and one for the halves of a complex number.
+        std::vector<std::size_t> extents;
     };
 
     /// The visit's value is an encoded seek::SectionValues. Throws CompareError if it is damaged.
@@ -41,31 +42,31 @@ class SectionPool {
     [[nodiscard]] double numberOf(std::uint64_t key) const;
     [[nodiscard]] Position positionOf(std::size_t index) const;
     [[nodiscard]] RankId rankOf(std::size_t part) const { return m_parts[part].rank; }
-    /// For each counter, the values one before and one after it, as far as the rank has them.
+    /// Returns for each counter the values one before and one after it, as far as the rank has them.
     [[nodiscard]] std::vector<std::optional<std::size_t>> neighboursOf(std::size_t index) const;
     [[nodiscard]] SectionElement element(std::size_t index) const;
-    /// The section from the lowest to the highest counters, in the user's syntax.
+    /// Returns the section from the lowest to the highest counters, in the user's syntax.
     [[nodiscard]] QString nameOf(std::size_t part, const Counters& lowest, const Counters& highest) const;
-    /// The number of values of each rank that has some.
+    /// Returns the number of values of each rank that has some.
     [[nodiscard]] std::map<RankId, std::size_t> sizes() const;
-    /// One for each part. Empty if some part is ragged.
+    /// Returns one box for each part. The result is empty if some part is ragged.
     [[nodiscard]] std::vector<Box> boxes() const;
 
   private:
     struct Part {
         RankId rank;
         seek::Visit visit;
-        seek::SectionValues values; ///< without the words
+        seek::SectionValues values; ///< The values, without their words.
         std::size_t firstRow = 0;
     };
     struct Row {
-        std::size_t first = 0; ///< the index of its first value
+        std::size_t first = 0; ///< The index of its first value.
         std::size_t part = 0;
     };
     struct Found {
         const Part& part;
-        std::size_t row;    ///< in the part
-        std::size_t offset; ///< in the row, in values
+        std::size_t row;    ///< The index in the part.
+        std::size_t offset; ///< The offset in the row, counted in values.
     };
     [[nodiscard]] Found find(std::size_t index) const;
     [[nodiscard]] std::optional<std::size_t> indexOf(const Position& position) const;
