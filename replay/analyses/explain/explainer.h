@@ -25,17 +25,19 @@ class Explainer final : public QObject {
     /// Pauses a job that still runs.
     Status start(const ExplainRequest& request);
     [[nodiscard]] bool explaining() const { return m_inquest != nullptr; }
-    /// While the searches run: the answer with its facts so far. Null until the first ones are gathered.
+    /// Returns the answer with its facts so far, while the searches run. It is null until the first facts are
+    /// gathered.
     [[nodiscard]] const explain::Explanation* facts() const;
-    /// Null until a search of this job has ended. A cancelled one keeps its results so far.
+    /// Returns null until a search of this job has ended. A cancelled one keeps its results so far.
     [[nodiscard]] const explain::Explanation* explanation() const { return m_result ? &*m_result : nullptr; }
     /// Begins a search, as those of SearchApi do, that leads to one of Explanation::steps().
     Status goTo(qsizetype step);
-    /// Whether the job may run again, contained, to test the input lines that differ from the good run's.
+    /// Sets whether the job may run again, contained, to test the input lines that differ from the good
+    /// run's.
     void allowSecondJobs(bool allowed) { m_allowsSecondJobs = allowed; }
 
   signals:
-    /// At its start, at each new fact, and at its end.
+    /// It is emitted at the start of a search, at each new fact, and at the end.
     void changed();
 
   private:

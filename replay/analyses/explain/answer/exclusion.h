@@ -6,12 +6,12 @@ namespace stopline::explain {
 
 /// A search without a result. The answer's text about it is made from this alone.
 struct Exclusion {
-    QString subject; ///< that it has looked for: "a NaN in the job's text files"
+    QString subject; ///< The subject of the search, such as "a NaN in the job's text files".
     replay::Coverage coverage;
 
-    /// Empty if nothing is ruled out.
+    /// The result is empty if nothing is ruled out.
     [[nodiscard]] QString ruledOutText() const;
-    /// Empty without gaps.
+    /// The result is empty without gaps.
     [[nodiscard]] QString gapText() const;
 };
 

@@ -29,8 +29,8 @@ enum class Symptom : std::uint8_t {
 /// A place in the run.
 struct Step {
     enum class Role : std::uint8_t {
-        Cause, ///< the place that the claim is about; Verdict::blame tells whether it is a mistake
-        Input, ///< a value that the cause has used, or what another rank has done instead
+        Cause, ///< The place that the claim is about; Verdict::blame tells whether it is a mistake.
+        Input, ///< A value that the cause has used, or what another rank has done instead.
         Effect,
     };
     Role role = Role::Effect;
@@ -39,12 +39,14 @@ struct Step {
     replay::SourceLocation location = {};
     QString text = {};
     std::optional<replay::Target> target = {};
-    std::optional<replay::FindingSide> access = {}; ///< of a memory error or race, in place of the target
+    /// The access of a memory error or race. It takes the place of the target.
+    std::optional<replay::FindingSide> access = {};
     QString source = {};
-    int repeats = 1;                       ///< the links at this line that it stands for
-    std::optional<seek::Mark> moment = {}; ///< nothing at an MPI call
-    std::optional<QVector<replay::SourceLocation>> callers = {}; ///< innermost first; nothing: not looked up
-    std::vector<int> otherLines = {};                            ///< as in OriginLink
+    int repeats = 1;                       ///< The number of links at this line that the step stands for.
+    std::optional<seek::Mark> moment = {}; ///< It is empty at an MPI call.
+    /// The innermost caller comes first. It is empty if the callers were not looked up.
+    std::optional<QVector<replay::SourceLocation>> callers = {};
+    std::vector<int> otherLines = {}; ///< It is as in OriginLink.
 
     [[nodiscard]] static Step of(const replay::OriginLink& link, Role role);
     [[nodiscard]] bool isReachable() const { return target || access; }
@@ -54,22 +56,26 @@ struct Step {
 
 struct GrowthPlot;
 
+/// A claim about the cause of the symptom, with the steps that support it.
 struct Verdict {
     enum class Blame : std::uint8_t {
-        None,   ///< the search has led there, but the code can be correct
-        Either, ///< two places disagree
+        None,   ///< The search has led there, but the code can be correct.
+        Either, ///< Two places disagree.
         Cause,
     };
     QString claim;
-    QVector<Step> steps = {}; ///< the cause, its inputs, and then the way to the symptom
-    QString experiment = {};  ///< in which the symptom has disappeared; empty: it is a lead
-    QString evidence = {};    ///< an experiment that supports a lead, but does not confirm it
+    QVector<Step> steps = {}; ///< The cause, its inputs, and then the way to the symptom.
+    /// The experiment in which the symptom has disappeared. If it is empty, the verdict is a lead.
+    QString experiment = {};
+    QString evidence = {}; ///< An experiment that supports a lead, but does not confirm it.
     Blame blame = Blame::None;
-    std::optional<RankId> contributor = {};      ///< to the first reduction that its inputs have passed
-    std::shared_ptr<const GrowthPlot> plot = {}; ///< of a blow-up
-    bool reachesSymptom = true; ///< otherwise it is shown as a fact with steps, and is no lead
-    QStringList commands = {};  ///< as in Fact
-    QString finding = {};       ///< the text of the finding that it states
+    /// The rank that has contributed to the first reduction that its inputs have passed.
+    std::optional<RankId> contributor = {};
+    std::shared_ptr<const GrowthPlot> plot = {}; ///< The plot of a blow-up.
+    /// If it is false, the verdict is shown as a fact with steps, and is no lead.
+    bool reachesSymptom = true;
+    QStringList commands = {}; ///< It is as in Fact.
+    QString finding = {};      ///< The text of the finding that it states.
 
     [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
     /// A step at the line of an earlier one with its role is folded into that.
@@ -82,10 +88,10 @@ struct Verdict {
 
 /// A source line on which the symptom depends.
 struct Dependence {
-    RankId rank; ///< of its nearest execution
+    RankId rank; ///< The rank of its nearest execution.
     replay::SourceLocation location;
     dependences::Kind kind;
-    int distance; ///< in statements
+    int distance; ///< The distance is counted in statements.
 };
 
 struct Explanation {
@@ -93,25 +99,25 @@ struct Explanation {
     QString symptom;
     std::vector<std::pair<Symptom, QString>> otherSymptoms;
     std::vector<Fact> facts;
-    std::vector<Verdict> verdicts; ///< the best one first
+    std::vector<Verdict> verdicts; ///< The best one first.
     std::vector<Exclusion> exclusions;
     std::vector<Dependence> dependences;
-    QStringList notes;        ///< on what could not be searched
-    QString interruption;     ///< why the search has ended early, or could not decide
-    bool isUndecided = false; ///< there is no symptom, but some results may be wrong
+    QStringList notes;        ///< Notes on what could not be searched.
+    QString interruption;     ///< Why the search has ended early, or could not decide.
+    bool isUndecided = false; ///< It is true if there is no symptom, but some results may be wrong.
 
     [[nodiscard]] bool hasSymptom() const { return kind != Symptom::None; }
     [[nodiscard]] bool isConfirmed() const { return !verdicts.empty() && verdicts.front().isConfirmed(); }
-    /// The first one that reaches the symptom, or null.
+    /// Returns the first verdict that reaches the symptom, or null.
     [[nodiscard]] const Verdict* lead() const;
-    /// Those of all verdicts, in the order of their numbers.
+    /// Returns the steps of all verdicts, in the order of their numbers.
     [[nodiscard]] QVector<Step> steps() const;
 };
 
-/// False if the line is unknown.
+/// Returns false if the line is unknown.
 [[nodiscard]] bool isSameLine(const replay::SourceLocation& one, const replay::SourceLocation& other);
 [[nodiscard]] QString elided(const QString& text, qsizetype width);
-/// The first lines, and the number of the others.
+/// Returns the first lines, and the number of the others.
 [[nodiscard]] QStringList firstLinesOf(const QStringList& lines, qsizetype most);
 
 } // namespace stopline::explain

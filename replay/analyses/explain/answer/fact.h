@@ -24,10 +24,11 @@ struct Fact {
     struct Value {
         QString expression;
         QString text;
-        int line = 0; ///< of the statement that names it; 0: it is just a variable of the frame
+        /// The line of the statement that names it. Zero means that it is just a variable of the frame.
+        int line = 0;
     };
     struct Frame {
-        QString label; ///< its number, or its ranks
+        QString label; ///< Its number, or its ranks.
         replay::SourceLocation location;
         QString source = {};
         QVector<Value> values = {};
@@ -36,7 +37,8 @@ struct Fact {
     QString text;
     QVector<Frame> frames = {};
     QStringList lines = {};
-    QStringList commands = {}; ///< that show it in the debugger; none if only `explain` finds it
+    /// The commands that show it in the debugger. There are none if only `explain` finds it.
+    QStringList commands = {};
 };
 
 } // namespace stopline::explain

@@ -15,10 +15,10 @@ namespace stopline::explain {
 struct GrowthPlot {
     struct Point {
         qint64 step = 0;
-        double size = 0; ///< positive and finite, as the next one
+        double size = 0; ///< `size` and `change` are positive and finite.
         double change = 0;
     };
-    /// For SVG and for the window, in pixels. The scale is logarithmic.
+    /// The plot in pixels, for SVG and for the window. The scale is logarithmic.
     struct Drawing {
         enum class Ink : std::uint8_t { Axis, Size, Change, Start };
         struct Line {
@@ -27,7 +27,7 @@ struct GrowthPlot {
         };
         struct Label {
             Ink ink;
-            QPointF at; ///< the middle of its left or right edge
+            QPointF at; ///< The middle of its left or right edge.
             bool endsThere;
             QString text;
         };
@@ -36,17 +36,18 @@ struct GrowthPlot {
         std::vector<Label> labels;
     };
 
-    QString subject;           ///< "`air`"
-    QString unit;              ///< "step" or "iteration"
-    std::vector<Point> points; ///< ascending; not empty
+    QString subject;           ///< It is a text such as "`air`".
+    QString unit;              ///< It is "step" or "iteration".
+    std::vector<Point> points; ///< The points are in ascending order, and there is at least one.
     qint64 start = 0;
     RankId rank{0};
-    QString element = {}; ///< "air[72][256]"; empty if it has no name, as the next one
-    QString slice = {};   ///< the whole array
+    /// An example is "air[72][256]". This and `slice` are empty if the element has no name.
+    QString element = {};
+    QString slice = {}; ///< The whole array.
     QString function = {};
-    qint64 shownStep = 0; ///< at whose first call the element has its value
+    qint64 shownStep = 0; ///< The step at whose first call the element has its value.
 
-    /// One line, with a bar at the start.
+    /// Returns one line, with a bar at the start.
     [[nodiscard]] QString text() const;
     [[nodiscard]] Drawing drawing(int width) const;
     [[nodiscard]] QString svg() const;

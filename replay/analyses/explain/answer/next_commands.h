@@ -4,7 +4,8 @@
 
 namespace stopline::explain {
 
-/// The verbs of the debugger that go on where an answer ends. Capitals stand for the user's own choice.
+/// Returns the verbs of the debugger that go on where an answer ends. Capitals stand for the user's own
+/// choice.
 [[nodiscard]] QStringList nextCommands(const Explanation& explanation);
 
 } // namespace stopline::explain

@@ -12,9 +12,10 @@ class Inquest;
 /// The files in which a comparison has found no symptom.
 struct FileTally {
     qsizetype agreeing = 0;
-    QStringList excused;                  ///< those of them whose bytes differ
-    std::vector<explain::FileGap> gaps;   ///< not compared in full
-    std::vector<explain::FileGap> doubts; ///< compared, with a difference that may be harmless
+    QStringList excused;                ///< The agreeing files whose bytes differ.
+    std::vector<explain::FileGap> gaps; ///< The files that were not compared in full.
+    /// The files that were compared, and have a difference that may be harmless.
+    std::vector<explain::FileGap> doubts;
 
     /// A remaining difference counts as a doubt.
     void add(const QString& name, const explain::OutputComparison& found);

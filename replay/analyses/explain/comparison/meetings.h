@@ -9,18 +9,19 @@ namespace stopline::replay {
 /// ends.
 class Meetings {
   public:
-    /// Only the starts and ends.
+    /// Has only the starts and the ends as meetings.
     Meetings() = default;
     Meetings(const RecordingApi& bad, const RecordingApi& good);
 
     /// The start has the number 0.
     [[nodiscard]] std::size_t end() const { return m_collectives.size() + 1; }
     [[nodiscard]] std::size_t firstAfter(parting::Run run, RankId rank, std::uint64_t event) const;
-    /// 0 for the start and the end.
+    /// Returns 0 for the start and the end.
     [[nodiscard]] std::uint64_t eventOf(std::size_t meeting, parting::Run run, RankId rank) const;
 
   private:
-    std::vector<parting::Both<std::vector<std::uint64_t>>> m_collectives; ///< their begins, by rank
+    /// The begin events of the collectives, by rank.
+    std::vector<parting::Both<std::vector<std::uint64_t>>> m_collectives;
 };
 
 } // namespace stopline::replay

@@ -7,20 +7,21 @@
 namespace stopline::replay {
 
 [[nodiscard]] OriginChoice valueOfHeld(RankId rank, const numbers::Held& held);
-/// The value of a float or a double.
+/// Returns the value of a float or a double.
 [[nodiscard]] double realIn(const seek::Cell& cell);
 
 /// A number of the bad run that may be wrong.
 struct SuspectNumber {
     RankId rank{0};
-    std::uint64_t event = 0; ///< the rank has computed it before its next event
+    std::uint64_t event = 0; ///< The rank has computed it before its next event.
     double value = 0;
 };
 
 struct WrongNumber {
     RankId rank{0};
     numbers::Root root = {}; ///< `reachesWanted` holds for the whole way to the symptom
-    /// With their ranks in the good run, the best first. There are several if others fit nearly as well.
+    /// The counterparts with their ranks in the good run, the best first. There are several if others fit
+    /// nearly as well.
     std::vector<std::pair<RankId, numbers::Counterpart>> counterparts = {};
 
     [[nodiscard]] parting::Both<OriginChoice> results(std::size_t counterpart) const;
@@ -28,25 +29,27 @@ struct WrongNumber {
 
 struct RareStore {
     SourceLocation location;
-    parting::Both<std::uint64_t> bytes; ///< of all ranks
+    parting::Both<std::uint64_t> bytes; ///< The bytes that all ranks have stored.
 
     [[nodiscard]] QString claim() const;
 };
 
+/// Compares the computed numbers of both runs. The plan for a difference owns it, and the inquest must
+/// outlive it. Call open() first.
 class NumberComparison {
   public:
     explicit NumberComparison(Inquest& inquest) : m_inquest(inquest) {}
 
     /// The collectives of a restart have no counterparts by their order.
     Task<> open(bool isRestart);
-    /// The computed numbers that have become this one by copies, messages or a reduction.
+    /// Returns the computed numbers that have become this one by copies, messages or a reduction.
     Task<std::vector<SuspectNumber>> sourcesOf(OriginChoice choice);
     Task<SuspectNumber> sentBy(Sender sender, std::size_t bytes);
     /// Without suspects, it takes the longest chain of foreign numbers. Its root can be of the kind None.
     Task<WrongNumber> findFirst(std::vector<SuspectNumber> suspects, double tolerance);
-    /// The lines that store less than in the good run between two meetings, in the order of their first
-    /// stores. That is up to the meeting after the event, and from the one before it or from the start of the
-    /// compared span.
+    /// Returns the lines that store less than in the good run between two meetings, in the order of their
+    /// first stores. That is up to the meeting after the event, and from the one before it or from the start
+    /// of the compared span.
     Task<std::vector<RareStore>> findRareStores(parting::Run run, RankId rank, std::uint64_t event,
                                                 bool fromSpan);
 
@@ -68,11 +71,12 @@ class NumberComparison {
     Inquest& m_inquest;
     Meetings m_meetings;
     bool m_isCoarse = false;
-    // What is known of the good run.
+    // These describe what is known of the good run.
     Span m_span;
     std::string m_known;
-    std::optional<std::uint64_t> m_cutAfter; ///< so many operations, if that is within the span
-    std::size_t m_length = 0;                ///< of the next span; 0 until the run has proved long
+    /// The number of operations after which the span was cut, if it was.
+    std::optional<std::uint64_t> m_cutAfter;
+    std::size_t m_length = 0; ///< The length of the next span. It is 0 until the run has proved long.
     int m_spans = 0;
 };
 

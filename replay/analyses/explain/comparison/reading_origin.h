@@ -7,7 +7,7 @@ namespace stopline::replay {
 
 enum class NearOrigin : std::uint8_t {
     Clock,
-    Computation, ///< its nearest statements read no clock
+    Computation, ///< Its nearest statements read no clock.
     Unknown,
 };
 

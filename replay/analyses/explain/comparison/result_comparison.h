@@ -15,33 +15,36 @@ struct DifferingResult {
     OutputName output;
     explain::OutputDifference difference;
 
-    /// "rank 0 prints 2 instead of 1 in ..."
+    /// Returns a text such as "rank 0 prints 2 instead of 1 in ...".
     [[nodiscard]] QString text() const;
-    /// For a number in a file.
+    /// Use it for a number in a file.
     [[nodiscard]] explain::WrittenNumber written() const;
 };
 
-/// All ranks have exited with code 0, so their results are final.
+/// Returns true if all ranks have exited with code 0, so their results are final.
 [[nodiscard]] bool hasFinishedNormally(const Inquest& inquest);
 [[nodiscard]] bool hasSameExecutable(const Inquest& inquest, const RecordingFile& good);
-/// The user's tolerance, or else one for rounding errors.
+/// Returns the user's tolerance, or else one for rounding errors.
 [[nodiscard]] compare::Tolerance withRounding(compare::Tolerance given);
 
+/// Compares the output and the files of both runs. The plan for a difference owns it, and the inquest must
+/// outlive it. Call open() first.
 class ResultComparison {
   public:
     struct Coverage {
-        QVector<RankId> ranks; ///< whose output was compared
+        QVector<RankId> ranks; ///< The ranks whose output was compared.
         FileTally files;
-        bool hasReadFile = false; ///< some of its values agree
-        qsizetype agreeing = 0;   ///< as in explain::OutputComparison, like the next two
+        bool hasReadFile = false; ///< It is true if some of its values agree.
+        qsizetype agreeing = 0;   ///< This field and the next two are as in explain::OutputComparison.
         qsizetype varying = 0;
         QString firstVarying;
-        QString firstCount;         ///< a line whose integer may differ because of the layout
-        QVector<RankId> otherRanks; ///< whose output was not compared
-        QString doubt;              ///< about the output
-        QString error;              ///< of a replay
-        bool mayVary = false;       ///< a difference remains, but not all variations have run to the end
-        bool hasTimedOut = false;   ///< with results left to compare
+        QString firstCount;         ///< A line whose integer may differ because of the layout.
+        QVector<RankId> otherRanks; ///< The ranks whose output was not compared.
+        QString doubt;              ///< A doubt about the output.
+        QString error;              ///< The error of a replay.
+        /// It is true if a difference remains, but not all variations have run to the end.
+        bool mayVary = false;
+        bool hasTimedOut = false; ///< It is true if the time ran out with results left to compare.
 
         [[nodiscard]] bool isComplete() const {
             return agreeing + varying > 0 && otherRanks.isEmpty() && files.gaps.empty();
@@ -52,11 +55,12 @@ class ResultComparison {
     ResultComparison(Inquest& inquest, compare::Report messages, compare::Tolerance tolerance);
 
     Task<> open();
-    /// For a job that has ended.
+    /// Use it for a job that has ended.
     Task<std::optional<DifferingResult>> findDifference();
-    /// True if the differing values come from a clock, a seed or a process id.
+    /// Returns true if the differing values come from a clock, a seed or a process id.
     Task<bool> variesByItself(const compare::Difference& difference);
-    /// Both runs have the same executable, input and layout, so only a reading or a race can set them apart.
+    /// Returns true if both runs have the same executable, input and layout, so only a reading or a race can
+    /// set them apart.
     [[nodiscard]] bool isRepetition() const {
         return m_hasSameProgram && m_inquest.hasEqualInput && hasSameLayout();
     }

@@ -21,7 +21,8 @@ class TypedFile {
 
     Inquest& m_inquest;
     QString m_path;
-    std::map<std::uint64_t, data_files::Element::Type> m_types; ///< by the offsets at which they begin
+    /// It is indexed by the offsets at which they begin.
+    std::map<std::uint64_t, data_files::Element::Type> m_types;
     int m_searches = 0;
 };
 

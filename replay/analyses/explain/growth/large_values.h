@@ -10,25 +10,25 @@
 namespace stopline::replay {
 
 [[nodiscard]] double magnitudeOf(const OriginChoice& choice);
-/// It has few decimal digits, as limits and parameters do.
+/// Returns true if the number has few decimal digits, as limits and parameters do.
 [[nodiscard]] bool isRound(const OriginChoice& choice);
-/// The floating-point numbers among a trail's values.
+/// Returns the floating-point numbers among a trail's values.
 [[nodiscard]] QVector<OriginChoice> realOperands(const Trail& trail);
-/// The largest one. A round number counts only if there is no other.
+/// Returns the largest operand. A round number counts only if there is no other.
 [[nodiscard]] std::optional<OriginChoice> largestOperand(const Trail& trail);
 
 struct Field {
     RankId rank{0};
-    EventIndex event{0};                    ///< at which it was used
-    std::vector<growth::Array> arrays = {}; ///< the nearest first
+    EventIndex event{0};                    ///< The event at which it was used.
+    std::vector<growth::Array> arrays = {}; ///< The nearest first.
 };
 /// Extends a trail by its largest operands, up to the first few arrays of one rank.
 Task<Field> findField(Inquest& inquest, Trail& trail);
 
 enum class JumpEnd : std::uint8_t {
     Open,
-    NewWriter,    ///< another statement has written the cell in the step before
-    SameOperands, ///< they are about as in that step
+    NewWriter,    ///< Another statement has written the cell in the step before.
+    SameOperands, ///< They are about as in that step.
 };
 /// Follows a value that has jumped, beside that of the step before.
 Task<JumpEnd> followJump(Inquest& inquest, Trail& trail, OriginChoice before);

@@ -15,16 +15,16 @@ struct BlowUp {
     RankId rank{0};
     StepLoop loop = {};
     growth::Array array = {};
-    explain::Onset onset = {}; ///< its rate is per step
+    explain::Onset onset = {}; ///< Its rate is per step.
     /// Each is taken before the first call of the next step.
     std::map<std::uint32_t, growth::Sample> samples = {};
     std::uint32_t start = 0;
-    std::uint32_t clear = 0;      ///< as in Onset
-    std::uint64_t callBefore = 0; ///< of the state with which that sample was compared
-    bool isFromFirst = false;     ///< no earlier step is known
-    bool isCut = false;           ///< the history lacks the first steps
-    std::uint32_t outerStep = 0;  ///< 0 unless `loop` lies inside the time loop
-    std::uint32_t skipped = 0;    ///< its iterations before that step
+    std::uint32_t clear = 0;      ///< It is as in Onset.
+    std::uint64_t callBefore = 0; ///< The call of the state with which that sample was compared.
+    bool isFromFirst = false;     ///< It is true if no earlier step is known.
+    bool isCut = false;           ///< It is true if the history lacks the first steps.
+    std::uint32_t outerStep = 0;  ///< It is 0 unless `loop` lies inside the time loop.
+    std::uint32_t skipped = 0;    ///< The iterations of `loop` before that step.
 
     [[nodiscard]] bool isWild() const { return onset.kind == explain::Onset::Kind::WildValue; }
 };

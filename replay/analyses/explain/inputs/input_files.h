@@ -14,22 +14,22 @@ class Store;
 namespace stopline::replay {
 
 struct InputFile {
-    QString path; ///< canonical; empty for standard input
-    QString name; ///< for the user
+    QString path; ///< The canonical path. It is empty for standard input.
+    QString name; ///< The name that the user is shown.
     std::string bytes = {};
-    bool isKnown = true; ///< false: it is too large, or has changed since the run
+    bool isKnown = true; ///< It is false if the file is too large, or has changed since the run.
     bool hasChanged = false;
-    std::uint64_t size = 0; ///< when the run read it
+    std::uint64_t size = 0; ///< The size when the run read it.
 
     [[nodiscard]] bool isText() const;
-    /// A text that is short enough to be written by hand.
+    /// Returns true for a text that is short enough to be written by hand.
     [[nodiscard]] bool hasSettings() const;
-    /// "case.in:12: dt = 0.5"
+    /// Returns a text such as "case.in:12: dt = 0.5".
     [[nodiscard]] QString lineText(int line) const;
     [[nodiscard]] explain::Step stepAt(int line, const QString& text) const;
 };
 
-/// InputFile::lineText() of the first three matching lines in the files with settings.
+/// Returns InputFile::lineText() of the first three matching lines in the files with settings.
 [[nodiscard]] QStringList settingsWhere(const std::vector<InputFile>& files,
                                         const std::function<bool(std::string_view line)>& matches);
 

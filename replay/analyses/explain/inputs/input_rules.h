@@ -5,14 +5,14 @@
 
 namespace stopline::replay {
 
-/// Compares the input with that of the good run. True if the runs must not be compared any further, because
-/// the input accounts for their difference.
+/// Compares the input with that of the good run. Returns true if the runs must not be compared any further,
+/// because the input accounts for their difference.
 Task<bool> explainChangedInput(Inquest& inquest);
 /// Lists the keys of the input that the program does not know.
 Task<> explainUnknownKeys(Inquest& inquest);
-/// A plan: the rank fails while it reads a file.
+/// The plan for a rank that fails while it reads a file.
 Task<> explainFailedRead(Inquest& inquest);
-/// A plan: an allocation has failed, or a rank was killed.
+/// The plan for a failed allocation or a killed rank.
 Task<> explainLackOfMemory(Inquest& inquest);
 /// Adds the inputs behind the first lead as a fact, once.
 Task<> nameInputsOfLead(Inquest& inquest);

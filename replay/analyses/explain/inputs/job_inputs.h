@@ -5,11 +5,12 @@
 
 namespace stopline::replay {
 
-/// The inputs of the examined job. Each part is read once, at its first use.
+/// The inputs of the examined job. Each part is read once, at its first use. The inquest owns it; get it from
+/// of().
 class JobInputs {
   public:
     static Task<JobInputs*> of(Inquest& inquest);
-    /// Null if the job has no file store.
+    /// Returns null if the job has no file store.
     [[nodiscard]] const std::shared_ptr<const files::Store>& store() const { return m_store; }
     [[nodiscard]] const std::vector<InputFile>& files() const { return m_files; }
     Task<const KeyCatalog*> keys(Inquest& inquest);
@@ -20,7 +21,7 @@ class JobInputs {
     std::optional<KeyCatalog> m_keys;
 };
 
-/// The program and the arguments of rank 0.
+/// Returns the program and the arguments of rank 0.
 [[nodiscard]] QStringList commandOfRank(const Inquest& inquest);
 [[nodiscard]] QStringList commandOfRecordedRank(const RecordingFile& file);
 /// Shows only the first lines of a long list.

@@ -34,31 +34,32 @@ numberCounterparts(const numbers::Parameters& parameters);
 [[nodiscard]] PastQuery<inputs::FailedAllocation> failedAllocation();
 [[nodiscard]] PastQuery<std::vector<inputs::Footprint>> footprints();
 [[nodiscard]] PastQuery<inputs::KeptBlocks> keptBlocks();
-/// The bytes that the rank has read from the file with this absolute path.
+/// Returns the bytes that the rank has read from the file with this absolute path.
 [[nodiscard]] PastQuery<std::string> readContents(const std::string& path);
 
 [[nodiscard]] PastQuery<dependences::Graph> dependenceGraph(const std::vector<dependences::Seed>& seeds);
 [[nodiscard]] PastQuery<std::string> bytesAt(const dependences::Place& read);
-/// True if the instruction at the moment only multiplies the number by zero.
+/// Returns true if the instruction at the moment only multiplies the number by zero.
 [[nodiscard]] PastQuery<bool> multipliesByZero(const seek::Mark& moment, const std::string& number);
 
 [[nodiscard]] PastQuery<experiment::Loop> loop(const experiment::LoopRequest& request);
-/// The branches between the change's moment and `until` that have skipped a store to its cell.
+/// Returns the branches between the change's moment and `until` that have skipped a store to its cell.
 [[nodiscard]] PastQuery<std::vector<SkippedStore>> skippedStores(const experiment::Change& change,
                                                                  const seek::Mark& until);
-/// The next store that changes the cell, before the first visit of `until` from the change's event on.
+/// Returns the next store that changes the cell, before the first visit of `until` from the change's event
+/// on.
 [[nodiscard]] PastQuery<std::optional<seek::Link>> nextStore(const experiment::Change& change,
                                                              seek::Address until);
-/// The first store of a NaN or an infinity to the cell by the function that has this address.
+/// Returns the first store of a NaN or an infinity to the cell by the function that has this address.
 [[nodiscard]] PastQuery<seek::Link> firstBadStore(const experiment::Change& change, seek::Address function);
 
-/// The operand that a statement prints as `number`.
+/// Returns the operand that a statement prints as `number`.
 [[nodiscard]] PastQuery<seek::Operand> printedOperand(const seek::Mark& statement, const std::string& number,
                                                       int stream);
-/// The first number from `begin` on that is formatted as this text, before the call with `endEvent`.
+/// Returns the first number from `begin` on that is formatted as this text, before the call with `endEvent`.
 [[nodiscard]] PastQuery<std::optional<NumberWrite>>
 formattedNumber(const std::string& number, const seek::Mark& begin, std::uint64_t endEvent);
-/// The write that fits the element best. With `sameAs`, only that call and offset count.
+/// Returns the write that fits the element best. With `sameAs`, only that call and offset count.
 [[nodiscard]] PastQuery<std::optional<NumberWrite>> writtenElement(const experiment::WrittenElement& element,
                                                                    const std::optional<NumberWrite>& sameAs,
                                                                    std::uint64_t endEvent);

@@ -5,18 +5,18 @@
 
 namespace stopline::replay {
 
-/// How a job has ended, or where it stands. That is known without a replay.
+/// Describes how a job has ended, or where it stands. That is known without a replay.
 struct Ending {
-    explain::Symptom kind = explain::Symptom::None; ///< None: every rank has exited with code 0
+    explain::Symptom kind = explain::Symptom::None; ///< None means that every rank has exited with code 0.
     QString text = {};
     std::optional<RankView> failed = {};
-    int signal = 0;               ///< that has stopped or ended that rank
-    bool isOnlyAnnounced = false; ///< its exit code is 0
+    int signal = 0;               ///< The signal that has stopped or ended that rank.
+    bool isOnlyAnnounced = false; ///< It is true if the failed rank's exit code is 0.
 
     [[nodiscard]] static Ending of(const Implementations& session, const std::vector<Finding>& findings);
 };
 
-/// A line of this output is an error message, or says that the program aborts.
+/// Returns true if a line of this output is an error message, or says that the program aborts.
 [[nodiscard]] bool announcesFailure(const QByteArray& output);
 
 [[nodiscard]] inline bool hasFailedInMpi(const RankView& failed) {

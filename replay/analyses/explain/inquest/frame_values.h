@@ -14,13 +14,13 @@ struct RankFrame {
     SourceLocation location;
 };
 
-/// Innermost first.
+/// Returns the innermost frame first.
 Task<QVector<mi::Frame>> framesOfRank(Inquest& inquest, RankId rank);
-/// Those that the statement at the location names, and the function's arguments.
+/// Returns the values that the statement at the location names, and the function's arguments.
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at);
-/// Those that the last conditions up to the location name, the nearest first.
+/// Returns the values that the last conditions up to the location name, the nearest first.
 Task<FrameValues> operandsOfConditions(Inquest& inquest, RankFrame at);
-/// Without arrays and structures.
+/// Returns the variables without arrays and structures.
 Task<FrameValues> variablesOfFrame(Inquest& inquest, RankFrame at, bool onlyArguments);
 /// Appends the expressions that `values` lacks.
 void addNewValues(FrameValues& values, const FrameValues& more);

@@ -9,16 +9,16 @@ namespace stopline::replay {
 struct Guard {
     RankId rank{0};
     seek::Decision decision;
-    seek::PathRequest request; ///< for its moment
+    seek::PathRequest request; ///< The request that finds its moment.
 
     [[nodiscard]] bool leadsAway() const { return decision.way == 0; }
 };
 
-/// The last ones between the rank's `event` and its next one, the latest first.
-/// `eachOnce` leaves out repetitions, so that a loop does not hide the branches around it.
+/// Returns the last guards between the rank's `event` and its next one, the latest first. `eachOnce` leaves
+/// out repetitions, so that a loop does not hide the branches around it.
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
                                   std::uint64_t event, bool eachOnce = false);
-/// The last few different ones before a moment.
+/// Returns the last few different guards before a moment.
 Task<std::vector<Guard>> guardsBefore(Inquest& inquest, RankId rank, seek::Mark moment, std::size_t most);
 Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard);
 

@@ -30,14 +30,14 @@ using Command = std::function<Status()>;
 using Blame = explain::Verdict::Blame;
 using explain::isSameLine;
 
-/// Of a seek::Spot or a seek::SourceFrame.
+/// Returns the location of a seek::Spot or a seek::SourceFrame.
 template <typename Place>
 [[nodiscard]] SourceLocation sourceOfPlace(const Place& place) {
     return {QString::fromStdString(place.file), place.line, QString::fromStdString(place.function), {}};
 }
 
 /// One run of the plans: what they have found so far, and their access to the searches. Results count as soon
-/// as they are added, since a plan can be cancelled at any wait.
+/// as they are added, since a plan can be cancelled at any wait. Explainer owns it while the search runs.
 class Inquest {
   public:
     using Condition = std::function<bool()>;
@@ -51,31 +51,35 @@ class Inquest {
     const ExplainRequest request;
     const QDeadlineTimer deadline;
     const std::unique_ptr<GoodReplays> goodRun;
-    std::vector<Finding> findings; ///< at the start
-    explain::Explanation result;   ///< gets its verdicts in conclude()
+    std::vector<Finding> findings; ///< The findings as they were at the start.
+    explain::Explanation result;   ///< It gets its verdicts in conclude().
     std::list<explain::Verdict> verdicts;
-    Ending ending;                       ///< it is the symptom if no plan finds another
-    QString failedAllocator;             ///< the function of the heap inside which the rank has failed
-    QVector<OriginChoice> symptomValues; ///< such as a wrong number, or the operands of a failed test
+    Ending ending;           ///< It is the symptom if no plan finds another.
+    QString failedAllocator; ///< The function of the heap inside which the rank has failed.
+    /// The values of the symptom, such as a wrong number or the operands of a failed test.
+    QVector<OriginChoice> symptomValues;
     std::shared_ptr<DependenceGraph> graph;
-    std::shared_ptr<const NanList> firstNans;         ///< see findFirstNans()
-    std::shared_ptr<JobInputs> inputs;                ///< see JobInputs::of()
-    std::vector<std::shared_ptr<const Trail>> trails; ///< the last link of each search, with its operands
-    std::optional<explain::Verdict>
-        changedInput; ///< the lead for a difference, if only the input has changed
-    std::map<std::pair<RankId, std::string>, seek::Mark> branchMoments; ///< by request; see momentOf()
-    std::optional<explain::Fact> fallback; ///< a cheap result for an answer without steps
-    bool hasEqualInput = false;            ///< its files and arguments are those of the good run
+    std::shared_ptr<const NanList> firstNans;         ///< See findFirstNans().
+    std::shared_ptr<JobInputs> inputs;                ///< See JobInputs::of().
+    std::vector<std::shared_ptr<const Trail>> trails; ///< The last link of each search, with its operands.
+    /// The lead for a difference, if only the input has changed.
+    std::optional<explain::Verdict> changedInput;
+    /// The moments by request; see momentOf().
+    std::map<std::pair<RankId, std::string>, seek::Mark> branchMoments;
+    std::optional<explain::Fact> fallback; ///< A cheap result for an answer without steps.
+    bool hasEqualInput = false; ///< It is true if its files and arguments are those of the good run.
     bool hasNamedInputs = false;
     bool allowsSecondJobs = true;
-    bool hasFacts = false; ///< front ends show the facts from now on
+    bool hasFacts = false; ///< Once it is true, front ends show the facts.
     bool hasSoughtNans = false;
     bool hasShownFirstNan = false;
     bool sawThreads = false;
-    bool hasTestedInput = false; ///< second jobs have shown that only a changed input brings the symptom
-    bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
+    /// It is true if second jobs have shown that only a changed input brings the symptom.
+    bool hasTestedInput = false;
+    /// It is true if the first lead is an error by itself, which other unset values can only follow from.
+    bool keepsFirstLead = false;
 
-    /// The first one is explained. Those of other kinds are listed.
+    /// The first symptom is explained. Those of other kinds are listed.
     void setSymptom(explain::Symptom kind, const QString& text);
     void addFact(const explain::Fact& fact);
     void showFacts();
@@ -83,29 +87,29 @@ class Inquest {
     explain::Verdict& addLead(const QString& claim, const QStringList& commands, Blame blame = Blame::None) {
         return verdicts.emplace_back(explain::Verdict{.claim = claim, .blame = blame, .commands = commands});
     }
-    /// For a tested cause in the input. It precedes the verdicts of the plans, which show how it takes
+    /// Adds a tested cause in the input. It precedes the verdicts of the plans, which show how it takes
     /// effect.
     explain::Verdict& addFirstVerdict(const explain::Verdict& verdict) {
         return result.verdicts.emplace_back(verdict);
     }
-    /// A search for `subject` has found nothing in this part of the run.
+    /// Notes that a search for `subject` has found nothing in this part of the run.
     void ruleOut(const QString& subject, const Coverage& coverage) {
         result.exclusions.push_back({subject, coverage});
     }
     void note(const QString& text);
-    /// One note for all calls with this `form`, whose %1 lists their subjects.
+    /// Makes one note for all calls with this `form`, whose %1 lists their subjects.
     void noteAbout(const QString& form, const QString& subject);
     /// Unless a symptom is found, the answer is "could not decide". Further reasons become notes.
     void leaveUndecided(const QString& reason);
     [[nodiscard]] bool isUndecided() const { return !m_undecided.isEmpty(); }
-    /// A fact with steps, which no chain ties to the symptom.
+    /// Adds a fact with steps, which no chain ties to the symptom.
     explain::Verdict& addObservation(const QString& text, const QStringList& commands) {
         return verdicts.emplace_back(
             explain::Verdict{.claim = text, .reachesSymptom = false, .commands = commands});
     }
     void noteDoubts(RankId rank, const seek::Doubts& doubts);
     void setActivity(const QString& text);
-    /// The frames of the failed rank, innermost first. Empty if there are none.
+    /// Returns the frames of the failed rank, innermost first. The result is empty if there are none.
     [[nodiscard]] QVector<SourceLocation> failedStack() const;
     [[nodiscard]] bool hasConfirmed() const;
     [[nodiscard]] explain::Explanation conclude();
@@ -157,16 +161,16 @@ class Inquest {
         return line.rank.value() >= 0 || session.run.isRestored();
     }
     [[nodiscard]] const Timeline& timeline() const { return session.recording.timeline(); }
-    /// How much of the whole run a replay can reach.
+    /// Returns how much of the whole run a replay can reach.
     [[nodiscard]] Coverage history() const;
     [[nodiscard]] explain::Step stepAt(RankId rank, const seek::Spot& spot, explain::Step::Role role,
                                        const QString& text) const;
     [[nodiscard]] explain::Step stepAt(CallRef call, explain::Step::Role role, const QString& text) const;
     [[nodiscard]] explain::Step stepAt(const FindingSide& side, explain::Step::Role role) const;
-    /// Empty if the file cannot be read.
+    /// The result is empty if the file cannot be read.
     [[nodiscard]] QString statementAt(const SourceLocation& location);
     [[nodiscard]] static bool isScript(const SourceLocation& location);
-    /// True for a line of Python, about which it adds a note.
+    /// Returns true for a line of Python, about which it adds a note.
     bool skipsScript(const SourceLocation& location);
 
   private:
@@ -181,11 +185,11 @@ class Inquest {
     std::function<void()> m_onFact;
     QString m_activity;
     QString m_undecided;
-    QString m_doubt;                           ///< the note on the first one
-    std::map<QString, QStringList> m_subjects; ///< of merged notes, by their form
+    QString m_doubt;                           ///< The note on the first doubt.
+    std::map<QString, QStringList> m_subjects; ///< The subjects of merged notes, by the form of the note.
     std::function<void()> m_release;
     std::map<QString, parting::SourceText> m_sources;
-    QHash<QString, QStringList> m_scripts; ///< the lines of Python files
+    QHash<QString, QStringList> m_scripts; ///< The lines of Python files.
 };
 
 } // namespace stopline::replay

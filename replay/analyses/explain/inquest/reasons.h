@@ -6,17 +6,17 @@
 
 namespace stopline::replay {
 
-/// The moment at which the rank enters the call.
+/// Returns the moment at which the rank enters the call.
 [[nodiscard]] seek::ScanBorder borderAt(const Timeline& timeline, CallRef call);
 /// Without a border at its end, the range ends at `mark`. Outcomes without an exact place are left out.
 Task<seek::LineReasons> askWhy(Inquest& inquest, RankId rank, seek::SourceFrame line, seek::ScanRange range,
                                seek::Mark mark = {});
 [[nodiscard]] QString whyCommand(const seek::SourceFrame& line, const QVector<RankId>& ranks);
-/// Its text is "`deed`, with i = 4, n = 4".
+/// The step's text is "`deed`, with i = 4, n = 4".
 [[nodiscard]] explain::Step stepOfOutcome(const Inquest& inquest, RankId rank,
                                           const seek::BranchOutcome& outcome, explain::Step::Role role,
                                           const QString& deed);
-/// The lines of Python, if the call is made from there.
+/// Returns the stack of the call. If the call is made from Python, the stack has Python's lines.
 Task<seek::SourceStack> stackOfCall(Inquest& inquest, CallRef call);
 
 } // namespace stopline::replay

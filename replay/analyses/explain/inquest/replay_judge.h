@@ -9,7 +9,8 @@ namespace stopline::replay {
 class Inquest;
 
 /// Follows the trust of the replays while the rules run. When it ends, it drops the verdicts that rest on a
-/// diverged replay, and reports a failure that no replay reaches as a sign of a race.
+/// diverged replay, and reports a failure that no replay reaches as a sign of a race. It is a local object of
+/// the plans, and the inquest must outlive it.
 class ReplayJudge : public QObject {
   public:
     explicit ReplayJudge(Inquest& inquest);

@@ -5,15 +5,17 @@
 
 namespace stopline::replay {
 
-/// A positive integer or a pointer is so when it is read as a real number.
+/// Returns true for a subnormal number. A positive integer or a pointer is one when it is read as a real
+/// number.
 [[nodiscard]] bool isSubnormal(const Scalar& scalar);
-/// Completes "The number depends on ..." for the last value of a trail. Empty if nothing is abnormal about
-/// it.
+/// Completes "The number depends on ..." for the last value of a trail. The result is empty if nothing is
+/// abnormal about it.
 [[nodiscard]] QString abnormalityAt(const Trail& trail);
-/// A floating-point number that no floating-point operation has made, and that is nearly zero.
+/// Returns true for a floating-point number that no floating-point operation has made, and that is nearly
+/// zero.
 [[nodiscard]] bool isReadAsOtherType(const Trail& trail);
-/// For a rank that stands at its crash: an index outside a vector, or an absent optional argument. True if it
-/// has added a verdict.
+/// Examines a rank that stands at its crash for an index outside a vector, or an absent optional argument.
+/// Returns true if it has added a verdict.
 Task<bool> blameBadOperand(Inquest& inquest, RankId rank);
 
 } // namespace stopline::replay

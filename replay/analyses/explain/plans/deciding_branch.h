@@ -7,7 +7,7 @@
 namespace stopline::replay {
 
 /// Asks `why` about the lines that lead to each missing call, and adds a lead for the first one that a branch
-/// explains. True in that case.
+/// explains. Returns true in that case.
 Task<bool> addDecidingBranch(Inquest& inquest, std::vector<Omission> omissions);
 
 } // namespace stopline::replay

@@ -7,14 +7,14 @@ namespace stopline::replay {
 
 struct LoopProgress {
     enum class Kind : std::uint8_t {
-        Unknown,    ///< the condition was tested only once
-        Stands,     ///< it has the same operands each time
-        Wanders,    ///< they change, but come no closer to each other, or far too slowly
-        NotANumber, ///< so that most comparisons fail
+        Unknown,    ///< The condition was tested only once.
+        Stands,     ///< It has the same operands each time.
+        Wanders,    ///< They change, but come no closer to each other, or far too slowly.
+        NotANumber, ///< An operand is a NaN, so that most comparisons fail.
         Approaches,
     };
     Kind kind = Kind::Unknown;
-    QString text = {}; ///< completes "its condition ..."
+    QString text = {}; ///< It completes "its condition ...".
 };
 
 /// Compares the numbers that decide an exit at its first and its latest visits. A flag is followed to the

@@ -10,24 +10,26 @@ namespace stopline::replay {
 struct Omission {
     enum class Kind : std::uint8_t { Send, Receive, Collective };
     Kind kind = Kind::Send;
-    RankId rank{0};                      ///< that has not made the call
-    CallRef waiter;                      ///< its counterpart on another rank
-    CallRef instead;                     ///< the call at which `rank` has arrived
-    std::optional<CallRef> example = {}; ///< the last such call of this rank, or else one of another rank
-    bool continuesSeries = false;        ///< the waiter's previous call was the counterpart of the example
+    RankId rank{0};                      ///< The rank that has not made the call.
+    CallRef waiter;                      ///< Its counterpart on another rank.
+    CallRef instead;                     ///< The call at which `rank` has arrived.
+    std::optional<CallRef> example = {}; ///< The last such call of this rank, or else one of another rank.
+    /// It is true if the waiter's previous call was the counterpart of the example.
+    bool continuesSeries = false;
 
-    /// An MPI function with these arguments is the missing call.
+    /// Returns true if an MPI function with these arguments is the missing call.
     [[nodiscard]] bool isMadeBy(const Timeline& timeline, const std::string& function,
                                 const std::vector<std::uint64_t>& arguments) const;
-    /// Of the waiter's collective. Nothing for a predefined communicator.
+    /// Returns the constructor of the communicator of the waiter's collective, or nothing for a predefined
+    /// communicator.
     [[nodiscard]] std::optional<CallRef> constructorOfCommunicator(const Timeline& timeline) const;
-    /// False if the rank may only be held up, and would make the call later.
+    /// Returns false if the rank may only be held up, and would make the call later.
     [[nodiscard]] bool isFinal(const Timeline& timeline) const;
 };
 
-/// The most telling ones first.
+/// Returns the most telling omissions first.
 [[nodiscard]] std::vector<Omission> findOmissions(const Timeline& timeline);
-/// For two calls that do not fit each other. Only collectives have any.
+/// Returns the omissions that explain two calls which do not fit each other. Only collectives have any.
 [[nodiscard]] std::vector<Omission> omissionsBetween(const Timeline& timeline, CallRef one, CallRef other);
 [[nodiscard]] std::optional<CallRef> lastCallOf(const Timeline& timeline, RankId rank);
 [[nodiscard]] const trace::EventDetails& detailsOf(const Timeline& timeline, CallRef call);

@@ -5,7 +5,7 @@
 
 namespace stopline::replay {
 
-/// The first one in the call's data. It fails unless those are only floats or only doubles.
+/// Finds the first NaN in the call's data. It fails unless the data are only floats or only doubles.
 Task<PrintedValue> locateSentNan(Inquest& inquest, CallRef call);
 
 } // namespace stopline::replay

@@ -12,14 +12,14 @@ struct Cure {
     std::function<QString(const experiment::Trial&)> judge;
 };
 
-/// For a trail that ends in a constant or in unset memory. It adds a first lead if a branch has skipped an
-/// assignment that cures the symptom. `use` is the statement that reads the value.
+/// Use it for a trail that ends in a constant or in unset memory. It adds a first lead if a branch has
+/// skipped an assignment that cures the symptom. `use` is the statement that reads the value.
 Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& cure,
                               const explain::Step& use);
 /// Searches for memory errors, and with threads for data races. Those on the way to the symptom come before
 /// the earlier leads, and after a crash so does any damage to memory.
 Task<> searchCorruption(Inquest& inquest, bool hasCrashed);
-/// Two calls do not fit each other, and either can be the wrong one.
+/// Returns true if two calls do not fit each other, and either can be the wrong one.
 [[nodiscard]] bool isDisagreement(const Finding& finding);
 explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTied = true);
 

@@ -1,4 +1,4 @@
-// From a number in a file to the statement that has written it.
+// Leads from a number in a file to the statement that has written it.
 #pragma once
 
 #include "replay/analyses/explain/inquest/trail.h"
@@ -8,19 +8,19 @@
 
 namespace stopline::replay {
 
-/// Its outputs are regular files, in the order in which they were finished.
+/// The outputs of the result are regular files, in the order in which they were finished.
 Task<FileFindings> listWrittenFiles(Inquest& inquest);
 Task<explain::FileSearch> findNanInFiles(const Inquest& inquest, const QStringList& paths, bool onlyText);
-/// The job replays a recording, so the real files can be those of any run.
+/// Returns true if the job replays a recording, so that the real files can be those of any run.
 [[nodiscard]] bool replaysRecording(const Inquest& inquest);
-/// The begin of the rank's last call; 0 without one.
+/// Returns the begin of the rank's last call; 0 without one.
 [[nodiscard]] std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank);
 /// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.
 [[nodiscard]] bool isCommonNumber(const explain::WrittenNumber& written);
 /// The journal does not tell which rank has written a file, so this searches all for the value.
 Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written);
 struct DifferingResult;
-/// For a number in a file, if both runs make the same calls.
+/// Finds the writes of a number in a file in both runs, if they make the same calls.
 Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result);
 /// Marks an answer without a symptom as undecided.
 void noteComparisonTimeout(Inquest& inquest);

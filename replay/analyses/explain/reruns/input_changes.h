@@ -13,21 +13,21 @@ class InputChanges {
     using Selection = std::set<std::size_t>;
     struct Change {
         std::size_t file = 0;
-        int line = 0; ///< 0 in a binary file
+        int line = 0; ///< It is 0 in a binary file.
         std::size_t offset = 0;
-        std::string bad; ///< empty if that run lacks the line, as the next one
+        std::string bad; ///< `bad` and `good` are empty if that run lacks the line.
         std::string good;
     };
 
     InputChanges(std::vector<InputFile> bad, std::vector<InputFile> good);
 
     [[nodiscard]] const std::vector<Change>& all() const { return m_changes; }
-    /// Sentences about the files that were not compared.
+    /// Returns sentences about the files that were not compared.
     [[nodiscard]] const QStringList& gaps() const { return m_gaps; }
-    /// "case.in:9: dt = 0.5 (good run: dt = 0.1)"
+    /// Returns a text such as "case.in:9: dt = 0.5 (good run: dt = 0.1)".
     [[nodiscard]] QString text(std::size_t index) const;
     [[nodiscard]] explain::Step step(std::size_t index) const;
-    /// The bad run's files, with the good run's version of these changes.
+    /// Returns the bad run's files, with the good run's version of these changes.
     [[nodiscard]] std::map<QString, std::string> restoring(const Selection& selection) const;
 
   private:
@@ -36,7 +36,7 @@ class InputChanges {
     [[nodiscard]] static QString remarkOn(const Change& change);
 
     std::vector<InputFile> m_files;
-    std::vector<Change> m_changes; ///< ascending in each file
+    std::vector<Change> m_changes; ///< The changes are in ascending order in each file.
     QStringList m_gaps;
 };
 

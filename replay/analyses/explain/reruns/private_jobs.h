@@ -5,16 +5,17 @@
 namespace stopline::replay {
 
 /// Runs the job again with other inputs. Its files stay in a store of its own, and are discarded. A
-/// supervisor ends it before any other effect.
+/// supervisor ends it before any other effect. The inquest and the inputs must outlive it.
 class PrivateJobs {
   public:
-    /// By InputFile::path.
+    /// The contents of the files, by InputFile::path.
     using Contents = std::map<QString, std::string>;
     struct Outcome {
-        bool hasSymptom = false; ///< it fails, hangs or prints a NaN, as the examined job does
-        bool isHealthy = false;  ///< it ends with code 0, and prints no NaN
-        std::map<QString, QByteArray> results = {}; ///< as in PrivateResults, and the end of its output
-        bool writesNan = false;                     ///< it can be a mark of missing data
+        bool hasSymptom = false; ///< It is true if it fails, hangs or prints a NaN, as the examined job does.
+        bool isHealthy = false;  ///< It is true if it ends with code 0, and prints no NaN.
+        /// The texts of PrivateResults, and the end of its output.
+        std::map<QString, QByteArray> results = {};
+        bool writesNan = false; ///< Such a NaN can be a mark of missing data.
     };
 
     /// All jobs together get this share of the remaining budget. `usual` is the time of a good run.
@@ -34,10 +35,10 @@ class PrivateJobs {
     std::chrono::milliseconds m_usual;
     bool m_hasStarted = false;
     QString m_archivePath;
-    QByteArray m_journal; ///< restores the files that the examined job has changed
+    QByteArray m_journal; ///< It restores the files that the examined job has changed.
 };
 
-/// The examined job has a symptom that Outcome::hasSymptom can show.
+/// Returns true if the examined job has a symptom that Outcome::hasSymptom can show.
 [[nodiscard]] bool hasEvidentSymptom(const Inquest& inquest);
 
 } // namespace stopline::replay

@@ -15,7 +15,8 @@ namespace stopline::replay {
 inline constexpr qint64 kMostResultBytes = 1 << 20;
 
 struct PrivateResults {
-    std::map<QString, QByteArray> texts; ///< by path: the end of a text, or lines that describe binary data
+    /// For each path, this is the end of a text, or lines that describe binary data.
+    std::map<QString, QByteArray> texts;
     bool hasNan = false;
 };
 
@@ -25,7 +26,7 @@ struct PrivateResults {
 
 [[nodiscard]] bool hasNanText(const QByteArray& text);
 
-/// The rest of `wanted` if it begins with a name of this file and a colon; otherwise all of it.
+/// Returns the rest of `wanted` if it begins with a name of this file and a colon; otherwise all of it.
 [[nodiscard]] QString wantedIn(const QString& path, const QString& wanted);
 
 } // namespace stopline::replay

@@ -11,7 +11,7 @@ namespace stopline::replay {
 /// Measures how far the final results of a job are from those of a baseline.
 class ResultDistance {
   public:
-    using Results = std::map<QString, QByteArray>; ///< by file
+    using Results = std::map<QString, QByteArray>; ///< It is indexed by file.
     struct Distance {
         double size = 0;
         QString largest = {}; ///< "\"energy 3\" instead of \"energy 2\""
@@ -29,16 +29,17 @@ class ResultDistance {
   private:
     struct Figure {
         double value;
-        QString line; ///< empty for the sum of a column, and for the hash of a binary file
+        QString line; ///< It is empty for the sum of a column, and for the hash of a binary file.
     };
-    using Figures = std::map<std::tuple<QString, QString, int>, Figure>; ///< by file, pattern and column
+    /// It is indexed by file, pattern and column.
+    using Figures = std::map<std::tuple<QString, QString, int>, Figure>;
     [[nodiscard]] Figures figuresOf(const Results& results) const;
     static void addLine(Figures& figures, const QString& file, const QString& line);
 
     struct Place {
         QString file;
         QString pattern;
-        qsizetype line; ///< among those with the pattern
+        qsizetype line; ///< The index among the lines with the pattern.
         qsizetype column;
     };
     [[nodiscard]] static Place placeOf(const Results& results, const QString& wanted);

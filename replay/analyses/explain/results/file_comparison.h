@@ -12,11 +12,11 @@ namespace stopline::explain {
 
 struct GoodFile {
     struct Version {
-        QStringList parts; ///< one for each writer, with zeros for the others' data
+        QStringList parts; ///< There is one part for each writer, with zeros for the others' data.
         bool isComplete = true;
     };
-    std::vector<Version>
-        versions; ///< the first is the real one; the others have other clock readings and seeds
+    /// The first is the real one; the others have other clock readings and seeds.
+    std::vector<Version> versions;
     data_files::Extent extent = data_files::Extent::Whole;
 };
 
@@ -36,7 +36,7 @@ struct FileRules {
 /// Pairs the names that only one run has, if they differ only in digits, or are the last two. The keys are
 /// `own` names.
 [[nodiscard]] QHash<QString, QString> pairRenamed(const QStringList& own, const QStringList& good);
-/// Those of the `own` names whose series, such as out.0 and out.1, has another length in the good run. Each
+/// Returns the `own` names whose series, such as out.0 and out.1, has another length in the good run. Each
 /// may hold the part of one rank.
 [[nodiscard]] QSet<QString> unevenSeries(const QStringList& own, const QStringList& good);
 inline constexpr QLatin1StringView

@@ -10,7 +10,8 @@ namespace stopline::explain {
 
 struct Overlay {
     QString error = {};
-    bool hasGuessed = false; ///< the ranks overwrite each other's data, and the `similar` file has decided
+    /// It is true if the ranks overwrite each other's data, and the `similar` file has decided.
+    bool hasGuessed = false;
 };
 
 /// Each part has zeros for the data of the others.

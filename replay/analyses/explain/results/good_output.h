@@ -17,16 +17,17 @@ struct OutputDifference {
     /// The most telling kind comes first.
     enum class Kind : std::uint8_t { Real, Integer, Text, Bytes };
     Kind kind = Kind::Real;
-    qsizetype position = 0; ///< the index of the bad run's line or byte
-    QString line = {};      ///< empty if that run lacks it, as the next one
+    qsizetype position = 0; ///< The index of the bad run's line or byte.
+    QString line = {};      ///< `line` and `goodLine` are empty if that run lacks the line.
     QString goodLine = {};
-    qsizetype column = 0; ///< among the fields of the line
+    qsizetype column = 0; ///< The index among the fields of the line.
     QString number = {};
     QString goodNumber = {};
-    data_files::Answer data = {}; ///< of a binary file
+    data_files::Answer data = {}; ///< The difference of a binary file.
 
     [[nodiscard]] bool isReal() const { return kind == Kind::Real || data.element.isReal(); }
-    /// Both numbers of a text are as small as the rest of a cancellation, so any other difference tells more.
+    /// Returns true if both numbers of a text are as small as the rest of a cancellation, so any other
+    /// difference tells more.
     [[nodiscard]] bool isFaint() const;
 };
 
@@ -39,23 +40,27 @@ struct OutputRules {
     };
     Pairing pairing = Pairing::InOrder;
     std::function<bool(double good, double bad)> differs;
-    QStringList names = {}; ///< of the hosts and programs of both runs, which count as one word
+    QStringList names = {}; ///< The names of the hosts and programs of both runs, which count as one word.
     data_files::RankCounts ranks = {};
-    std::function<bool(const OutputDifference&)> isExcused = {}; ///< for a number; it can be null
+    /// Decides whether a differing number is excused. It can be null.
+    std::function<bool(const OutputDifference&)> isExcused = {};
 };
 
 struct OutputComparison {
-    QVector<OutputDifference> differences = {}; ///< the first ones of each kind, by kind and then by position
-    qsizetype unexplained = 0;                  ///< the number of all
-    qsizetype agreeing = 0;                     ///< lines or bytes
-    qsizetype varying = 0;                      ///< differences that are left out
-    QString firstVarying = {};                  ///< its line
-    QString gap = {};                           ///< why a file or a part of it was left out
-    QString doubt = {};                         ///< a difference that may be harmless
-    bool hasOtherBytes = false;                 ///< of a file
-    data_files::RawSpot untyped = {};           ///< as in data_files::Answer
+    /// The first ones of each kind, by kind and then by position.
+    QVector<OutputDifference> differences = {};
+    qsizetype unexplained = 0;        ///< The number of all differences.
+    qsizetype agreeing = 0;           ///< The number of lines or bytes that agree.
+    qsizetype varying = 0;            ///< The number of differences that are left out.
+    QString firstVarying = {};        ///< The line of the first of those.
+    QString gap = {};                 ///< Why a file or a part of it was left out.
+    QString doubt = {};               ///< A difference that may be harmless.
+    bool hasOtherBytes = false;       ///< It is true if the bytes of a file differ.
+    data_files::RawSpot untyped = {}; ///< It is as in data_files::Answer.
 };
 
+/// Holds one output of the good run, and learns from its variants which parts vary. GoodResults owns those of
+/// the streams.
 class GoodOutput {
   public:
     explicit GoodOutput(QByteArray bytes = {});
@@ -69,7 +74,7 @@ class GoodOutput {
     struct Variation {
         QSet<qsizetype> columns;
         bool words = false;
-        bool all = false; ///< the line can be absent
+        bool all = false; ///< The line can be absent.
     };
 
     void addVariantLine(qsizetype index, const QString& line);
@@ -78,8 +83,8 @@ class GoodOutput {
     QByteArray m_bytes;
     bool m_isBinary;
     QStringList m_lines;
-    QHash<qsizetype, Variation> m_variations; ///< by line
-    QBitArray m_varyingWords;                 ///< of binary data
+    QHash<qsizetype, Variation> m_variations; ///< It is indexed by line.
+    QBitArray m_varyingWords;                 ///< The varying words of binary data.
     bool m_lengthVaries = false;
 };
 

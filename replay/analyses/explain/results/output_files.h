@@ -16,7 +16,7 @@ struct FileGap {
 
 inline constexpr QLatin1StringView kNoTimeForFile("its part of the time budget is used up");
 
-/// Those that are regular files, in the order in which they were finished.
+/// Returns the paths that are regular files, in the order in which they were finished.
 [[nodiscard]] QStringList oldestFirst(const QStringList& paths);
 [[nodiscard]] bool isTextFile(const QString& path);
 [[nodiscard]] bool haveEqualBytes(const QString& path, const QString& other);
@@ -24,7 +24,7 @@ inline constexpr QLatin1StringView kNoTimeForFile("its part of the time budget i
 /// Runs stopline-files. Its failure becomes the answer's gap.
 [[nodiscard]] data_files::Answer askAboutFile(const data_files::Request& request, QDeadlineTimer deadline);
 
-/// "out.nc:temp[3,10,7]", or "the double at byte 64 of field.bin".
+/// Returns a text such as "out.nc:temp[3,10,7]", or "the double at byte 64 of field.bin".
 [[nodiscard]] QString elementText(const QString& file, const data_files::Element& element);
 [[nodiscard]] QString elementValueText(data_files::Element::Type type, double value);
 

@@ -9,6 +9,7 @@
 
 namespace stopline::explain {
 
+/// Recognises those effects in the differences between two text files. The rules must outlive it.
 class TextLayout {
   public:
     TextLayout(QString path, QString goodPath, const FileRules& rules)
@@ -28,7 +29,8 @@ class TextLayout {
     QString m_path;
     QString m_goodPath;
     const FileRules& m_rules;
-    std::optional<std::map<std::string, std::vector<Largest>>> m_columns; ///< by the words of their lines
+    /// It is indexed by the words of their lines.
+    std::optional<std::map<std::string, std::vector<Largest>>> m_columns;
 };
 
 } // namespace stopline::explain

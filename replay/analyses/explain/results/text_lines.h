@@ -13,7 +13,7 @@ class TextLines {
     explicit TextLines(const QString& path);
 
     [[nodiscard]] bool hasFailed() const { return m_file.error() != QFile::NoError; }
-    /// Fewer at the end of the file. The text is valid until the next call.
+    /// Returns fewer lines at the end of the file. The text is valid until the next call.
     std::string_view read(qsizetype count);
     /// Returns the number of lines.
     qsizetype skip(qsizetype most = PTRDIFF_MAX);

@@ -5,13 +5,14 @@
 
 namespace stopline::explain {
 
-/// The contents of a gzip file in a temporary one. Any other file stands for itself.
+/// Unpacks a gzip file into a temporary file, which lasts as long as this object. Any other file stands for
+/// itself.
 class UnpackedFile {
   public:
     UnpackedFile(const QString& path, QDeadlineTimer deadline);
 
     [[nodiscard]] const QString& path() const { return m_path; }
-    /// A reason for the user, or empty.
+    /// Returns a reason for the user, or empty.
     [[nodiscard]] const QString& error() const { return m_error; }
 
   private:

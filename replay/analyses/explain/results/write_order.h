@@ -22,14 +22,15 @@ class WriteOrder {
     struct Write {
         qint64 begin = 0;
         qint64 end = 0;
-        int epoch = 0; ///< from 1
+        int epoch = 0; ///< It counts from 1.
     };
     void markEpochs(const std::vector<Write>& writes, std::vector<int>& epochs) const;
 
     QStringList m_parts;
-    std::vector<std::vector<Write>> m_writes; ///< by part; empty: no order is known
+    /// The writes of each part. The list is empty if no order is known.
+    std::vector<std::vector<Write>> m_writes;
     qint64 m_offset = 0;
-    std::vector<int> m_latest; ///< the epoch of each byte of the piece
+    std::vector<int> m_latest; ///< The epoch of each byte of the piece.
 };
 
 } // namespace stopline::explain

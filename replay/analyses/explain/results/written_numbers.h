@@ -11,17 +11,18 @@ namespace stopline::explain {
 struct WrittenNumber {
     QString file;
     QString number;
-    data_files::Element element = {}; ///< without a type in a text file
-    qsizetype line = 0;               ///< from 1
-    QString text = {};                ///< of the line
-    bool isInTimerTable = false;      ///< a NaN beside zeros, below a heading about processor or wall time
+    data_files::Element element = {}; ///< In a text file, it has no type.
+    qsizetype line = 0;               ///< It counts from 1.
+    QString text = {};                ///< The text of the line.
+    /// It is true for a NaN beside zeros, below a heading about processor or wall time.
+    bool isInTimerTable = false;
 
     [[nodiscard]] bool isText() const { return element.type == data_files::Element::Type::None; }
     [[nodiscard]] QString sentence() const;
 };
 
 struct FileSearch {
-    std::optional<WrittenNumber> first = {}; ///< in the file that was finished earliest
+    std::optional<WrittenNumber> first = {}; ///< The number in the file that was finished earliest.
     std::vector<FileGap> gaps = {};
 };
 
