@@ -5,7 +5,8 @@
 
 namespace stopline::replay {
 
-/// The stack of a recorded call: at once from the check records, or else from a replay up to the call.
+/// Returns the stack of a recorded call: at once from the check records, or else from a replay up to the
+/// call.
 Task<CallStack> readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef call);
 
 } // namespace stopline::replay

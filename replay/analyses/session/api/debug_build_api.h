@@ -10,7 +10,7 @@ namespace stopline::replay {
 /// SearchApi do. The memory search includes this build once it is named.
 class DebugBuildApi : public Interface {
   public:
-    /// Empty if none is named.
+    /// The result is empty if none is named.
     [[nodiscard]] virtual QString file() const = 0;
     virtual Status setFile(const QString& path) = 0;
 
@@ -21,25 +21,25 @@ class DebugBuildApi : public Interface {
 
     /// After show(), messages are compared in the background. SessionEvents::findingsChanged() follows.
     [[nodiscard]] virtual bool comparing() const = 0;
-    /// The file that a rank in a debug build runs, without its directory.
+    /// Returns the file that a rank in a debug build runs, without its directory.
     [[nodiscard]] virtual QString nameShown(RankId rank) const = 0;
-    /// Of the latest replays in this execution, in the order of their ranks.
+    /// Returns the results of the latest replays in this execution, in the order of their ranks.
     [[nodiscard]] virtual const std::vector<RankBuildResult>& results() const = 0;
-    /// They are those of a memory search, and so cover whole histories.
+    /// Returns true if the results are those of a memory search, and so cover whole histories.
     [[nodiscard]] virtual bool hasChecked() const = 0;
-    /// That of one rank, or none.
+    /// Returns the result of one rank, or none.
     [[nodiscard]] std::span<const RankBuildResult> resultOf(RankId rank) const {
         return std::ranges::equal_range(results(), rank, {}, &RankBuildResult::rank);
     }
 };
 
 class MemoryApi;
-/// What the last search for memory errors or data races has covered, in both builds.
+/// Describes what the last search for memory errors or data races has covered, in both builds.
 [[nodiscard]] QStringList coverageSentences(MemoryApi& search);
-/// The kinds of errors that it leaves open; empty if there is nothing to say.
+/// Returns the kinds of errors that it leaves open. The result is empty if there is nothing to say.
 [[nodiscard]] QString uncheckedKinds(MemoryApi& search);
 
-/// Why a file cannot be a debug build; empty if it may be one.
+/// Returns why a file cannot be a debug build. The result is empty if it may be one.
 [[nodiscard]] QString whyNotDebugBuild(const QString& path);
 
 } // namespace stopline::replay

@@ -18,23 +18,23 @@ class FindingApi : public Interface {
     virtual void cancel() = 0;
     [[nodiscard]] virtual bool busy() const = 0;
     [[nodiscard]] virtual int percent() const = 0;
-    /// False if the recording has events that the findings do not cover.
+    /// Returns false if the recording has events that the findings do not cover.
     [[nodiscard]] virtual bool upToDate() const = 0;
 
     [[nodiscard]] virtual const std::vector<Finding>& findings() const = 0;
     [[nodiscard]] virtual std::size_t suppressed() const = 0;
-    /// What the check records say about a call.
+    /// Returns what the check records say about a call.
     [[nodiscard]] virtual CallFacts factsOf(CallRef call) const = 0;
-    /// The frames of these return addresses in a process of the job, without those of MPI and libc.
+    /// Returns the frames of these return addresses in a process of the job, without those of MPI and libc.
     [[nodiscard]] virtual CallStack stackAt(RankId rank,
                                             const std::vector<std::uint64_t>& addresses) const = 0;
-    /// The deadlock that the ranks are in now, or null.
+    /// Returns the deadlock that the ranks are in now, or null.
     [[nodiscard]] virtual const Finding* deadlock() const = 0;
-    /// False if a rank of that deadlock polls, or has another thread that may yet call MPI.
+    /// Returns false if a rank of that deadlock polls, or has another thread that may yet call MPI.
     [[nodiscard]] virtual bool deadlockIsCertain() const = 0;
-    /// The job has had its time. The next analysis reports where the ranks are.
+    /// Call it when the job has had its time. The next analysis reports where the ranks are.
     virtual void noteTimeout() = 0;
-    /// What the program has used and the last analysis has not covered.
+    /// Returns what the program has used and the last analysis has not covered.
     [[nodiscard]] virtual QStringList unchecked() const = 0;
     /// Returns what is wrong. With `keep`, the rule also goes into the working directory's file.
     [[nodiscard]] virtual QString suppress(const QString& rule, bool keep) = 0;

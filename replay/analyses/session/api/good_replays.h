@@ -12,27 +12,27 @@ namespace stopline::replay {
 struct ChainRepair {
     RankId rank{0};
     experiment::Change change;
-    bool correctsStart = false; ///< the chain's first value has become the good one
+    bool correctsStart = false; ///< It is true if the chain's first value has become the good one.
 };
 
 /// The ranks of the good run. Each replays alone from its first query on.
 class GoodReplays : public Interface {
   public:
-    /// Replays rank 0 ahead of its queries. These report a failure.
+    /// Replays rank 0 ahead of its queries. Those queries report a failure.
     virtual Task<> prepare() = 0;
     /// The answer's error ends the task.
     virtual Task<seek::Answer> ask(RankId rank, seek::Query query) = 0;
-    /// Once rank 0 has answered.
+    /// Call it only after rank 0 has answered.
     [[nodiscard]] virtual const RecordingApi& recording() const = 0;
-    /// True only if the good data changes nothing that its receiver sends or writes, nor what it keeps unless
-    /// `mayKeepOtherData`.
+    /// Returns true only if the good data changes nothing that its receiver sends or writes, nor what it
+    /// keeps unless `mayKeepOtherData`.
     virtual Task<bool> changesNothing(compare::Difference difference, bool mayKeepOtherData) = 0;
 
-    /// As `diff-origin`, from a value and its counterpart. It starts a chain of OriginApi.
+    /// Works as `diff-origin` does, from a value and its counterpart. It starts a chain of OriginApi.
     virtual Status followBoth(const OriginChoice& own, const OriginChoice& theirs, const GoodRun& good) = 0;
-    /// The counterpart of that chain.
+    /// Returns the counterpart of that chain.
     [[nodiscard]] virtual const OriginChain& chain() const = 0;
-    /// Of that chain's verdict, if it has an experiment.
+    /// Returns the repair of that chain's verdict, if the verdict has an experiment.
     [[nodiscard]] virtual const ChainRepair& repair() const = 0;
 };
 

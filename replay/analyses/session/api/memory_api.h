@@ -8,7 +8,7 @@ namespace stopline::replay {
 
 class DebugBuildApi;
 
-/// For the prompt and scripts.
+/// The offer of a memory search, for the prompt and scripts.
 inline constexpr QStringView kMemoryOffer =
     u"An earlier memory error may be the cause of the crash. `check-memory` searches for it.";
 
@@ -19,9 +19,10 @@ class MemoryApi : public Interface {
     /// Searches the history of all ranks. It needs the checkpoints of a job.
     virtual Status start(memory::Subject subject) = 0;
     [[nodiscard]] virtual bool searching() const = 0;
-    /// Of the last search in this execution, by rank. Empty if there was none.
+    /// Returns the results of the last search in this execution, by rank. The list is empty if there was
+    /// none.
     [[nodiscard]] virtual const std::vector<RankMemory>& ranks() const = 0;
-    /// The crash for which the user should be offered a search, or null.
+    /// Returns the crash for which the user should be offered a search, or null.
     [[nodiscard]] virtual const Finding* offer() const = 0;
     /// Takes the side's rank to just before its access. The side must have a sighting.
     virtual Status goTo(const FindingSide& side) = 0;

@@ -5,7 +5,8 @@
 
 namespace stopline::replay {
 
-/// Of a search for memory errors or data races. `history` is that of the whole run on all ranks.
+/// Returns the coverage of a search for memory errors or data races. `history` is that of the whole run on
+/// all ranks.
 [[nodiscard]] Coverage coverageOfCheck(std::span<const RankMemory> ranks, const Coverage& history);
 
 } // namespace stopline::replay

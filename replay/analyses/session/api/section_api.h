@@ -16,14 +16,14 @@ class SectionApi : public Interface {
     /// Starts an origin chain at one of SectionReport::elements().
     virtual Status follow(std::size_t element) = 0;
 
-    /// The last one that was started.
+    /// Returns the last query that was started.
     [[nodiscard]] virtual const compare::SectionQuery& query() const = 0;
     [[nodiscard]] virtual bool comparing() const = 0;
-    /// Null if there is none.
+    /// Returns null if there is none.
     [[nodiscard]] virtual const compare::SectionReport* report() const = 0;
-    /// Why the last comparison has no report; empty otherwise.
+    /// Returns why the last comparison has no report. The result is empty otherwise.
     [[nodiscard]] virtual const QString& error() const = 0;
-    /// The last command has started a chain of OriginApi.
+    /// Returns true if the last command has started a chain of OriginApi.
     [[nodiscard]] virtual bool followedValue() const = 0;
 };
 

@@ -11,6 +11,7 @@ class ExecutionEvidence;
 class FindingMonitor;
 
 /// Has the agents replay ranks in the debug build, moves ranks there, and hands the findings to the monitor.
+/// MemorySearch owns it.
 class DebugBuilds final : public QObject, public DebugBuildApi {
   public:
     DebugBuilds(Core& core, SearchOperation& search, ExecutionEvidence& evidence, FindingMonitor& findings);
@@ -24,7 +25,7 @@ class DebugBuilds final : public QObject, public DebugBuildApi {
     [[nodiscard]] const std::vector<RankBuildResult>& results() const override { return m_results; }
     [[nodiscard]] bool hasChecked() const override { return m_checkedNumber == m_number; }
 
-    // For the memory search. The first two do nothing unless a file is named.
+    // The memory search calls these. The first two do nothing unless a file is named.
     void beginCheck();
     Task<> check(RankId rank);
     Status goTo(const FindingSide& side);
@@ -32,7 +33,7 @@ class DebugBuilds final : public QObject, public DebugBuildApi {
   private:
     [[nodiscard]] int currentNumber();
     RankBuildResult& entryOf(RankId rank);
-    /// Up to the place of one of the rank's processes.
+    /// Replays up to the place of one of the rank's processes.
     Task<> replay(RankView until);
     Task<> compare(RankId rank);
     Task<Destinations> findSameCall(RankId rank);
@@ -46,14 +47,15 @@ class DebugBuilds final : public QObject, public DebugBuildApi {
     ExecutionEvidence& m_evidence;
     FindingMonitor& m_findings;
 
-    std::tuple<QString, QDateTime, int> m_version; ///< the path, its time and the job of the next member
+    /// The path, its time and the job that `m_number` stands for.
+    std::tuple<QString, QDateTime, int> m_version;
     int m_number = 0;
     int m_checkedNumber = -1;
     std::vector<RankBuildResult> m_results;
     bool m_unpublished = false;
-    std::optional<RankId> m_uncompared; ///< on its way into the build
+    std::optional<RankId> m_uncompared; ///< The rank that is on its way into the build.
     TaskGroup m_comparisons;
-    QVector<RankId> m_shown; ///< in the build
+    QVector<RankId> m_shown; ///< The ranks that are shown in the build.
     Focus m_earlierFocus;
 };
 

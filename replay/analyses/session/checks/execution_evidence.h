@@ -13,36 +13,36 @@ class SourceLocator;
 class ValueLogs;
 
 /// Gathers what the session knows of the execution on show. It remembers what each rank did at the end of the
-/// recording, so that the findings stay when the ranks go back.
+/// recording, so that the findings stay when the ranks go back. AnalysisSystem owns it.
 class ExecutionEvidence {
   public:
     ExecutionEvidence(Core& core, RecordSystem& record);
 
-    /// Looks at the running ranks. True if some have newly become stuck or have failed.
+    /// Looks at the running ranks. Returns true if some have newly become stuck or have failed.
     bool observe();
     [[nodiscard]] Evidence collect();
-    /// Asks gdb for the stacks of the ranks that a fatal signal has stopped. True while an answer is due;
-    /// `done` is called with each.
+    /// Asks gdb for the stacks of the ranks that a fatal signal has stopped. Returns true while an answer is
+    /// due; `done` is called with each.
     [[nodiscard]] bool readsCrashes(const std::function<void()>& done);
     [[nodiscard]] CallFacts factsOf(CallRef call);
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const;
     void forget();
-    /// Of all ranks together.
+    /// Returns the number of events of all ranks together.
     [[nodiscard]] std::uint64_t events() const;
-    /// The rank, as it is shown now, is inside this call.
+    /// Returns true if the rank, as it is shown now, is inside this call.
     [[nodiscard]] bool isInside(CallRef call) const;
-    /// The job's working directory.
+    /// Returns the job's working directory.
     [[nodiscard]] QString directory() const;
 
   private:
     [[nodiscard]] Evidence::Activity activityOf(RankId rank);
-    /// They serve where the evidence knows no module yet.
+    /// The job's lines serve where the evidence knows no module yet.
     void addLinesOfJob(Evidence& evidence) const;
 
     struct Crash {
         EventIndex event{0};
         int signal = 0;
-        std::optional<CallStack> stack; ///< nothing: gdb has been asked
+        std::optional<CallStack> stack; ///< It is empty while gdb's answer is awaited.
         trace::LibraryPart faultyPart = trace::LibraryPart::None;
     };
 
@@ -53,13 +53,13 @@ class ExecutionEvidence {
     const ValueLogs& m_valueLogs;
 
     StallTracker m_stalls;
-    StallTracker m_freeStalls; ///< counts only while the debugger holds no rank
+    StallTracker m_freeStalls; ///< It counts only while the debugger holds no rank.
     int m_failedRanks = 0;
     std::map<RankId, std::pair<EventIndex, Evidence::Activity>> m_atEnd;
     QDeadlineTimer m_nextPollSearch{0};
     std::map<RankId, Crash> m_crashes;
     std::optional<Evidence> m_forFacts;
-    std::map<RankId, EventIndex> m_factEvents; ///< the last ones when it was collected
+    std::map<RankId, EventIndex> m_factEvents; ///< The last events when `m_forFacts` was collected.
 };
 
 } // namespace stopline::replay

@@ -18,7 +18,8 @@ class RecordSystem;
 class ReplayOrder;
 class TraceFollower;
 
-/// Keeps the findings of the recording on show, and notices a deadlock while the job runs.
+/// Keeps the findings of the recording on show, and notices a deadlock while the job runs. AnalysisSystem
+/// owns it.
 class FindingMonitor final : public QObject, public FindingApi {
     Q_OBJECT
   public:
@@ -43,7 +44,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] QStringList unchecked() const override { return m_unchecked; }
     [[nodiscard]] QString suppress(const QString& rule, bool keep) override;
 
-    /// They stay until the recording is replaced.
+    /// These findings stay until the recording is replaced.
     void setMemoryFindings(memory::Subject subject, std::vector<Finding> findings);
     void setBuildFindings(std::vector<Finding> findings);
     void dropSightings();
@@ -61,7 +62,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     void start();
     void work();
     void publish();
-    /// As deadlock(), but also one that may resolve by itself.
+    /// Works as deadlock() does, but also returns one that may resolve by itself.
     [[nodiscard]] const Finding* standstill() const;
 
     const RankTable& m_ranks;
@@ -74,23 +75,24 @@ class FindingMonitor final : public QObject, public FindingApi {
     QTimer m_rest;
     QTimer m_slice;
     std::unique_ptr<FindingAnalysis> m_analysis;
-    std::uint64_t m_analysing = 0; ///< the number of events when it began
+    std::uint64_t m_analysing = 0; ///< The number of events when it began.
     std::uint64_t m_analysed = 0;
     bool m_wanted = false;
     bool m_reading = false;
     bool m_shown = false;
     bool m_inDeadlock = false;
     bool m_certain = false;
-    bool m_mayResolve = false; ///< see Deadlock
+    bool m_mayResolve = false; ///< See Deadlock.
     bool m_timedOut = false;
     QStringList m_unchecked;
     std::vector<Finding> m_all;
     std::vector<Finding> m_ofBuild;
     std::vector<Finding> m_memory;
-    std::ptrdiff_t m_ofThreads = 0; ///< so many at its start come from the search for data races
+    /// The number of findings at the start of `m_memory` that come from the search for data races.
+    std::ptrdiff_t m_ofThreads = 0;
     std::vector<Finding> m_findings;
     std::size_t m_suppressed = 0;
-    Suppressions m_suppressions; ///< of this session, without those of the file
+    Suppressions m_suppressions; ///< The suppressions of this session, without those of the file.
     QString m_lastProblem;
 };
 

@@ -14,7 +14,7 @@ class RankTable;
 class RecordSystem;
 
 /// Has each rank's seeker search for memory errors or data races, a few ranks per host at a time, and hands
-/// the findings to the monitor.
+/// the findings to the monitor. AnalysisSystem owns it.
 class MemorySearch final : public QObject, public MemoryApi {
   public:
     MemorySearch(Core& core, RecordSystem& record, SearchOperation& search, ExecutionEvidence& evidence,
@@ -49,12 +49,13 @@ class MemorySearch final : public QObject, public MemoryApi {
     DebugBuilds m_debugBuilds;
 
     std::vector<RankMemory> m_results;
-    memory::Subject m_subject = memory::Subject::Memory; ///< of those results
+    memory::Subject m_subject = memory::Subject::Memory; ///< The subject of `m_results`.
     bool m_searching = false;
-    bool m_searchedMemory = false; ///< in this execution, even if a search for data races has followed
-    std::size_t m_answered = 0;    ///< in this round, as the next one
+    /// It is true if memory was searched in this execution, even if a search for data races has followed.
+    bool m_searchedMemory = false;
+    std::size_t m_answered = 0; ///< `m_answered` and `m_asked` count the ranks of this round.
     std::size_t m_asked = 0;
-    bool m_asksReceivers = false; ///< the second round
+    bool m_asksReceivers = false; ///< It is true in the second round.
 };
 
 } // namespace stopline::replay

@@ -16,6 +16,7 @@ class MainThreadCalls;
 class RankTable;
 
 /// Compares the links of a chain with those of the good run on a worker thread, and lets it ask both runs.
+/// GoodPlaces and GoodRunCompanion each own one, and call it on the main thread.
 class ChainComparison : public QObject {
   public:
     using SourceFinder = std::function<QString(const QString&)>;
@@ -26,7 +27,7 @@ class ChainComparison : public QObject {
     /// Its queries then give way to all others.
     void stayInBackground() { m_isInBackground = true; }
     [[nodiscard]] seek::Query withPriority(const seek::Query& query) const;
-    /// For a new chain.
+    /// Call it at the start of a new chain.
     void begin(const GoodRun& good, const SourceFinder& findSource);
     Future<OriginChain> compare(const OriginChain& bad, const OriginChain& good);
     /// See parting::LinkComparison::compareStop().
@@ -34,7 +35,7 @@ class ChainComparison : public QObject {
                                     EventIndex goodCall);
     /// Runs other work on both runs. The resulting chain is empty.
     Future<OriginChain> examine(const std::function<void(parting::RunPair&)>& work);
-    /// The result does not come.
+    /// Cancels the work, whose result then never comes.
     void cancel();
 
   private:
@@ -45,7 +46,7 @@ class ChainComparison : public QObject {
     bool m_isInBackground = false;
     std::unique_ptr<parting::LinkComparison> m_links;
     std::unique_ptr<parting::RunPair> m_runs;
-    std::shared_ptr<MainThreadCalls> m_calls; ///< of the worker
+    std::shared_ptr<MainThreadCalls> m_calls; ///< The worker's calls to the main thread.
     std::thread m_worker;
 };
 

@@ -22,7 +22,7 @@ class ComparisonWorker {
     /// Cancels the comparison under way, and prepares the next.
     void renew();
     void cancel();
-    /// Null after cancel().
+    /// Returns null after cancel().
     [[nodiscard]] const std::shared_ptr<MainThreadCalls>& calls() const { return m_calls; }
     /// If `work` throws, `failed` gets the reason on the main thread.
     void run(const std::function<void(const Post&)>& work, const std::function<void(const QString&)>& failed);
@@ -30,7 +30,8 @@ class ComparisonWorker {
   private:
     QObject& m_context;
     std::shared_ptr<MainThreadCalls> m_calls;
-    std::vector<std::pair<std::thread, std::shared_ptr<std::atomic<bool>>>> m_threads; ///< with "has ended"
+    /// Each thread has a flag that is set when it has ended.
+    std::vector<std::pair<std::thread, std::shared_ptr<std::atomic<bool>>>> m_threads;
 };
 
 } // namespace stopline::replay

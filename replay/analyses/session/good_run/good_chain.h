@@ -17,7 +17,7 @@ class GoodChain : public QObject {
 
     /// Starts a chain with a choice whose query holds in the good run.
     void start(const QString& recording, OriginChoice choice);
-    /// The same for a chain that is compared with no other.
+    /// Does the same for a chain that is compared with no other.
     void startAlone(const QString& recording, OriginChoice choice);
     /// Replays a rank for queries, without a chain.
     void prepare(const QString& recording, RankId rank);
@@ -27,21 +27,21 @@ class GoodChain : public QObject {
     void follow(qsizetype choice);
     void showTerm(quint64 term);
     void goTo(const seek::Spot& spot);
-    /// A query between two searches. Another rank than the last one replaces its replay.
+    /// Asks a query between two searches. Another rank than the last one replaces its replay.
     void ask(RankId rank, const seek::Query& query, const std::function<void(const seek::Answer&)>& handler);
-    /// The same for a task, which the answer's error ends. It prepares the rank if necessary.
+    /// Does the same for a task, which the answer's error ends. It prepares the rank if necessary.
     Task<seek::Answer> require(QString recording, RankId rank, seek::Query query);
     /// Ends the search under way. The session stays for the next start().
     void stop();
     /// Ends the replay.
     void close();
 
-    /// Once it is ready.
+    /// Call these only once the chain is ready.
     [[nodiscard]] const RecordingApi& recording() const { return m_session->recording; }
     [[nodiscard]] const OriginChain& chain() const { return m_session->origin.chain(); }
     [[nodiscard]] const std::shared_ptr<const Implementations>& session() const { return m_session; }
     [[nodiscard]] RankId rank() const { return m_rank; }
-    /// It has been started, and not stopped.
+    /// Returns true if it has been started, and not stopped.
     [[nodiscard]] bool active() const { return m_stage != Stage::Stopped; }
     /// Calls the handler once, when the last search has ended or is stopped.
     void whenReady(const ResultHandler<OriginChain>& handler);
@@ -60,10 +60,11 @@ class GoodChain : public QObject {
     RankId m_rank{0};
     Stage m_stage = Stage::Stopped;
     Status m_status = Unit{};
-    std::function<Status()> m_request; ///< begins the search once the session is free; empty: there is none
+    /// This begins the search once the session is free. It is empty if no search waits.
+    std::function<Status()> m_request;
     ResultHandler<OriginChain> m_handler;
     QTimer m_advance;
-    std::unique_ptr<QObject> m_listener; ///< of the present session
+    std::unique_ptr<QObject> m_listener; ///< This receives the events of the present session.
     TaskGroup m_queries;
 };
 

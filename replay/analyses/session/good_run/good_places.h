@@ -7,7 +7,8 @@
 
 namespace stopline::replay {
 
-/// Finds the place in the good run that corresponds to a rank's stop.
+/// Finds the place in the good run that corresponds to a rank's stop. ReferenceComparison and GoodRunReader
+/// each own one.
 class GoodPlaces final : public GoodRunApi {
   public:
     GoodPlaces(const RankTable& ranks, SearchOperation& search, const ComparisonApi& comparison,

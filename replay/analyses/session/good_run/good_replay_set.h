@@ -6,6 +6,8 @@
 
 namespace stopline::replay {
 
+/// Implements GoodReplays with one GoodChain for each rank. The caller of ComparisonApi::newGoodReplays()
+/// owns it, and must destroy it before the session.
 class GoodReplaySet final : public GoodReplays {
   public:
     GoodReplaySet(const ComparisonApi& comparison, const SearchOperation& search, OriginCommands& origin,
@@ -31,7 +33,7 @@ class GoodReplaySet final : public GoodReplays {
     GoodRunCompanion& m_companion;
     GoodChain::SessionFactory m_sessions;
     GoodChain m_first;
-    std::map<RankId, GoodChain> m_others; ///< their replays stay, since each takes the whole run's time
+    std::map<RankId, GoodChain> m_others; ///< These replays stay, since each takes the whole run's time.
 };
 
 } // namespace stopline::replay

@@ -30,13 +30,13 @@ class GoodRunCompanion final : public ChainCompanion {
     void startsAt(const compare::Difference& difference) { m_test.begin(m_run, difference); }
     /// Takes the replay of another chain for the next start. They must not search at once.
     void shareReplayOf(const GoodChain& other) { m_good.shareReplayOf(other); }
-    /// The counterpart of the user's chain. It exists only while the companion is active.
+    /// Returns the counterpart of the user's chain. It exists only while the companion is active.
     [[nodiscard]] const OriginChain& chain() const { return m_good.chain(); }
     [[nodiscard]] const ChainRepair& repair() const { return m_test.repair(); }
 
   private:
     Future<Result<OriginChain>> awaitGoodRun();
-    /// The term of a sum that both runs must show before they are compared, or 0.
+    /// Returns the term of a sum that both runs must show before they are compared, or 0.
     [[nodiscard]] quint64 termToCompare(const OriginChain& own, const OriginChain& good) const;
 
     SearchOperation& m_search;

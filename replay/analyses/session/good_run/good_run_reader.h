@@ -8,7 +8,7 @@
 namespace stopline::replay {
 
 /// A reader that also reads the corresponding call of the good run. It has its own replay of that run, so
-/// that it disturbs no command.
+/// that it disturbs no command. AnalysisSystem creates it.
 class GoodRunReader final : public BackgroundReader {
   public:
     GoodRunReader(const RankTable& ranks, SearchOperation& search, const ComparisonApi& comparison,

@@ -6,7 +6,7 @@
 namespace stopline::replay {
 
 /// Finds the visits of a line in the recording of a good run. Each rank replays alone in a session of its
-/// own, a few at a time. Some sessions stay for the next query.
+/// own, a few at a time. Some sessions stay for the next query. SectionSearch owns it.
 class GoodVisits : public QObject {
   public:
     using Progress = std::function<void(qsizetype answeredRanks)>;
@@ -31,14 +31,14 @@ class GoodVisits : public QObject {
 
     void open(RankId rank);
     void advance();
-    /// True once the rank has its answer.
+    /// Returns true once the rank has its answer.
     Result<bool> advance(RankVisits& answer, Replay& replay);
 
     GoodChain::SessionFactory m_factory;
     QString m_recording;
     std::map<RankId, Replay> m_replays;
     QTimer m_advance;
-    // Of the query under way.
+    // These describe the query under way.
     VisitQuery m_query;
     std::vector<RankVisits> m_answers;
     Progress m_progress;

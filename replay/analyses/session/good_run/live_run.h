@@ -20,10 +20,11 @@ class MainThreadCalls : public std::enable_shared_from_this<MainThreadCalls> {
     /// Work that is still queued when `context` is deleted is dropped. Cancel before that.
     explicit MainThreadCalls(QObject& context) : m_context(context) {}
 
-    /// On the worker. `work` must call its argument once, at any time. Throws CompareError if cancelled.
+    /// Call it on the worker. `work` must call its argument once, at any time. Throws CompareError if
+    /// cancelled.
     void call(const std::function<void(const std::function<void()>& done)>& work);
     void throwIfCancelled();
-    /// On the main thread. No work starts after it.
+    /// Call it on the main thread. No work starts after it.
     void cancel();
 
   private:

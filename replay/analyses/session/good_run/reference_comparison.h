@@ -11,7 +11,8 @@ namespace stopline::replay {
 class RankFocus;
 class SessionEvents;
 
-/// Runs comparisons on a worker thread, keeps the last report, and leads to its differences.
+/// Runs comparisons on a worker thread, keeps the last report, and leads to its differences. AnalysisSystem
+/// owns it.
 class ReferenceComparison final : public QObject, public ComparisonApi {
   public:
     ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search, OriginCommands& origin,
@@ -38,7 +39,8 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     /// Ends the comparison under way, if there is one.
     void finish(std::optional<compare::Report> report, const QString& error);
     [[nodiscard]] std::uint64_t eventCount() const;
-    /// The live rank has failed, or is paused outside MPI, after as many calls as were compared.
+    /// Returns true if the live rank has failed, or is paused outside MPI, after as many calls as were
+    /// compared.
     [[nodiscard]] bool standsInOwnCode(RankId rank) const;
     Status followStop(RankId rank);
     Status goToCall(const compare::CallSpot& call);
@@ -54,7 +56,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     OriginCommands& m_origin;
     compare::Options m_options;
     std::optional<compare::Report> m_report;
-    std::uint64_t m_events = 0; ///< that the report covers
+    std::uint64_t m_events = 0; ///< The number of events that the report covers.
     QString m_error;
     bool m_followedValue = false;
     std::function<void()> m_afterSearch;
@@ -63,7 +65,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     GoodPlaces m_goodPlaces;
     GoodRunPassage m_passage{*this, m_goodPlaces.chain()};
     SectionSearch m_sections;
-    // Of the comparison under way.
+    // These describe the comparison under way.
     std::optional<int> m_percent;
     ComparisonWorker m_worker{*this};
 };

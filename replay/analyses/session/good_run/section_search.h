@@ -11,6 +11,7 @@ namespace stopline::replay {
 class OriginCommands;
 
 /// Lets a worker thread compare a section, answers its questions from both runs, and leads to the difference.
+/// ReferenceComparison owns it.
 class SectionSearch final : public QObject, public SectionApi {
   public:
     /// `options` are those of ComparisonApi.
@@ -54,7 +55,7 @@ class SectionSearch final : public QObject, public SectionApi {
     bool m_followedValue = false;
     VisitCollector m_bad;
     GoodVisits m_good;
-    TaskGroup m_questions; ///< of the worker
+    TaskGroup m_questions; ///< The questions of the worker.
     ComparisonWorker m_worker{*this};
 };
 

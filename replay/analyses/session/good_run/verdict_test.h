@@ -7,20 +7,21 @@ namespace stopline::replay {
 
 class SearchOperation;
 
-/// True only if the good data in that message changes nothing that its receiver sends, writes or keeps.
+/// Returns true only if the good data in that message changes nothing that its receiver sends, writes or
+/// keeps.
 Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QString& recording,
                       const compare::Difference& difference);
-/// The same for a message or a collective, but its receiver may keep other data.
+/// Does the same for a message or a collective, but its receiver may keep other data.
 Task<bool> isUnused(const SearchOperation& search, GoodChain& good, const QString& recording,
                     const compare::Difference& difference);
 
 /// Tests the verdict on a chain that is compared with a good run. The log still delivers the old messages, so
-/// an experiment covers the chain's part in one rank.
+/// an experiment covers the chain's part in one rank. GoodRunCompanion owns it.
 class VerdictTest {
   public:
     VerdictTest(const SearchOperation& search, GoodChain& good) : m_search(search), m_good(good) {}
 
-    /// For a new chain, which may start at a differing message.
+    /// Call it for a new chain, which may start at a differing message.
     void begin(const GoodRun& good, const std::optional<compare::Difference>& difference);
     /// Among the differing operands of the last link, suggests the one whose good value brings the result
     /// closest to the good one. `choice` has led to that link, here and in the next function.
@@ -29,7 +30,7 @@ class VerdictTest {
     /// Confirms or withdraws the chain's verdict, or leaves it a lead.
     Task<OriginChain> judge(OriginChain chain, const OriginChain& good);
 
-    /// Of the latest verdict with an experiment.
+    /// Returns the repair of the latest verdict with an experiment.
     [[nodiscard]] const ChainRepair& repair() const { return m_repair; }
 
   private:
@@ -37,9 +38,9 @@ class VerdictTest {
     struct Leg {
         RankId rank;
         experiment::Witness witness;
-        Scalar good; ///< of the witness
-        experiment::Change firstRead =
-            {}; ///< corrects the operand that is followed from its earliest statement
+        Scalar good; ///< The good value of the witness.
+        /// This corrects the operand that is followed from its earliest statement.
+        experiment::Change firstRead = {};
     };
     /// Completes "rank N ..." if the change brings the witness closer to its good value; otherwise it is
     /// empty.
