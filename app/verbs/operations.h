@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/session/api/uses.h"
 
 namespace stopline::app {
@@ -23,7 +24,10 @@ class OperationWatch : public QObject {
     [[nodiscard]] bool finished() const { return m_result.has_value(); }
     [[nodiscard]] bool failed() const { return m_result && !*m_result; }
     /// Returns the session's sentence about the outcome.
-    [[nodiscard]] const Result<QString>& result() const { return *m_result; }
+    [[nodiscard]] const Result<QString>& result() const {
+        STOPLINE_ASSERT(finished(), "an operation has no result before its end");
+        return *m_result;
+    }
 
   private:
     std::optional<Result<QString>> m_result;
