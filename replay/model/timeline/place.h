@@ -49,6 +49,8 @@ struct Obstacle {
     CallRef call;       ///< the call it stays inside
     CallRef waitsFor;   ///< the call of another rank that would have to happen; call.rank of itself if unknown
     std::string reason; ///< one sentence for the user, naming ranks, functions and event numbers
+    /// The wait as a clause, without the other rank's place. It is empty if the call waits for nothing.
+    std::string waitClause = {};
 };
 
 /// A line through the diagram: one place a rank, closed (DESIGN section 6).

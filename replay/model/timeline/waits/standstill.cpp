@@ -53,11 +53,7 @@ std::optional<Wanted> wantedBy(const Timeline& timeline, const Cut& cut, const s
                 return Wanted{obstacle->waitsFor.rank, messageText(timeline, call, message)};
             }
         }
-        std::string text = obstacle->reason.substr(0, obstacle->reason.rfind("; rank "));
-        if (!text.empty() && text.front() == 'R') {
-            text.front() = 'r';
-        }
-        return Wanted{obstacle->waitsFor.rank, std::move(text)};
+        return Wanted{obstacle->waitsFor.rank, obstacle->waitClause};
     }
     // What was sent behind the end of a recording that broke off is sent again, unless its rank ends before.
     for (const MessageIndex index : messages) {

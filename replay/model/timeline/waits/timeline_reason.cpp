@@ -50,13 +50,18 @@ class Inquiry {
         const char* where = !begin ? "after " : at % 2 == 1 ? "inside " : "before ";
         return "rank " + rankName(rank) + " stands " + where + event;
     }
-    Need unmet(CallRef waitsFor, const std::string& what) {
+    /// `other` is the rank that has yet to act, if it is known.
+    Need unmet(CallRef waitsFor, const std::string& what, std::optional<std::int32_t> other = std::nullopt) {
         if (!m_first) {
-            m_first = Obstacle{
-                m_call.rank, m_call, waitsFor,
-                "Rank " + rankName(m_rank) + " waits in " +
-                    describeEvent(m_data, m_rank, m_data.rank(m_rank).events.beginOf(m_call.call.value())) +
-                    " for " + what + "."};
+            const std::string waits =
+                rankName(m_rank) + " waits in " +
+                describeEvent(m_data, m_rank, m_data.rank(m_rank).events.beginOf(m_call.call.value())) +
+                " for " + what;
+            m_first = Obstacle{.rank = m_call.rank,
+                               .call = m_call,
+                               .waitsFor = waitsFor,
+                               .reason = "Rank " + waits + (other ? "; " + rankStands(*other) : "") + ".",
+                               .waitClause = "rank " + waits};
         }
         return Need::Unmet;
     }
@@ -86,14 +91,13 @@ Need Inquiry::receiver(const SendHalf& send) {
     const std::int32_t to = m_data.channels[send.channel].destination;
     const auto recv = recvOf(m_data, send);
     if (!recv || recv->start == kNone) {
-        return unmet(m_call, "rank " + rankName(to) + " to post a receive; " + rankStands(to));
+        return unmet(m_call, "rank " + rankName(to) + " to post a receive", to);
     }
     const CallRef post = m_data.ref(recv->rank, recv->start);
     return reached(post)
                ? Need::Met
                : unmet(post, "rank " + rankName(to) + " to post its receive at " +
-                                 describeEvent(m_data, to, m_data.rank(to).events.beginOf(recv->start)) +
-                                 "; " + rankStands(to));
+                                 describeEvent(m_data, to, m_data.rank(to).events.beginOf(recv->start)), to);
 }
 
 Need Inquiry::message(const EventDetails& asked) {
@@ -106,7 +110,7 @@ Need Inquiry::message(const EventDetails& asked) {
         return Need::Met;
     }
     if (from >= 0) {
-        return unmet(m_call, "a message from rank " + rankName(from) + "; " + rankStands(from));
+        return unmet(m_call, "a message from rank " + rankName(from), from);
     }
     return unmet(m_call, "a message from any rank, and none is on its way");
 }
@@ -121,8 +125,7 @@ Need Inquiry::sender(const RecvHalf& recv) {
                    ? Need::Met
                    : unmet(ref, "the message that rank " + rankName(send->rank) + " sends at " +
                                     describeEvent(m_data, send->rank,
-                                                  m_data.rank(send->rank).events.beginOf(send->call)) +
-                                    "; " + rankStands(send->rank));
+                                                  m_data.rank(send->rank).events.beginOf(send->call)), send->rank);
     }
     if (recv.done != kNone || (recv.message != kNone && m_data.messages[recv.message].state == MessageState::Early)) {
         return Need::Met; // it came, or was sent before the start of the sender's history
@@ -143,13 +146,12 @@ Need Inquiry::members(std::uint32_t part) {
         }
         if (!c.arrived[member].has_value()) {
             return unmet(m_call, "rank " + rankName(rank) + " to call " +
-                                     std::string(trace::functionName(c.function)) + "; " + rankStands(rank));
+                                     std::string(trace::functionName(c.function)), rank);
         }
         if (!reached(*c.arrived[member])) {
             const std::uint64_t event = m_data.rank(rank).events.beginOf(c.arrived[member]->call.value());
             return unmet(*c.arrived[member], "rank " + rankName(rank) + " to enter " +
-                                                 describeEvent(m_data, rank, event) + "; " +
-                                                 rankStands(rank));
+                                                 describeEvent(m_data, rank, event), rank);
         }
     }
     return Need::Met;
@@ -160,13 +162,12 @@ Need Inquiry::other(const SyncEdge& edge) {
     const std::int32_t rank = edge.fromRank;
     if (edge.from == kNone) {
         return unmet(m_call, "rank " + rankName(rank) + " to call " +
-                                 (edge.closes ? "MPI_Win_complete" : "MPI_Win_post") + "; " + rankStands(rank));
+                                 (edge.closes ? "MPI_Win_complete" : "MPI_Win_post"), rank);
     }
     const CallRef from = m_data.ref(rank, edge.from);
     return reached(from) ? Need::Met
                          : unmet(from, "rank " + rankName(rank) + " to enter " +
-                                           describeEvent(m_data, rank, m_data.rank(rank).events.beginOf(edge.from)) +
-                                           "; " + rankStands(rank));
+                                           describeEvent(m_data, rank, m_data.rank(rank).events.beginOf(edge.from)), rank);
 }
 
 Need Inquiry::lock() {
@@ -176,8 +177,7 @@ Need Inquiry::lock() {
     }
     const std::int32_t rank = holder->rank.value();
     return unmet(*holder, "the lock that rank " + rankName(rank) + " has since " +
-                              describeEvent(m_data, rank, m_data.rank(rank).events.endOf(holder->call.value())) +
-                              "; " + rankStands(rank));
+                              describeEvent(m_data, rank, m_data.rank(rank).events.endOf(holder->call.value())), rank);
 }
 
 Need Inquiry::request(const Request& request) {
@@ -262,8 +262,7 @@ Need Inquiry::linked(bool finished) {
                 if (!reached(ref)) {
                     add(unmet(ref, "the message that rank " + rankName(send.rank) + " sends at " +
                                        describeEvent(m_data, send.rank,
-                                                     m_data.rank(send.rank).events.beginOf(send.call)) +
-                                       "; " + rankStands(send.rank)));
+                                                     m_data.rank(send.rank).events.beginOf(send.call)), send.rank));
                 }
             }
             break;
@@ -296,7 +295,7 @@ Need Inquiry::spawned() {
         for (std::int32_t rank = job.first; parent && rank < job.first + job.size; ++rank) {
             const bool known = m_data.rank(rank).events.callCount() != 0;
             if (!known || !reached(m_data.ref(rank, 0))) {
-                return unmet(known ? m_data.ref(rank, 0) : m_call, "rank " + rankName(rank) + " to call MPI_Init; " + rankStands(rank));
+                return unmet(known ? m_data.ref(rank, 0) : m_call, "rank " + rankName(rank) + " to call MPI_Init", rank);
             }
         }
     }
