@@ -1,6 +1,7 @@
 #include "replay/debugger/job/verdicts.h"
 
 #include "replay/model/symbols/function_label.h"
+#include "replay/protocol/untyped_names.h"
 
 #include <QObject>
 #include <QRegularExpression>
@@ -33,7 +34,8 @@ bool differsByRounding(const verify::Variable& variable) {
 
 /// The names of the variable and its members, and the subscripts between them.
 QStringList stepsOf(QString expression) {
-    static const QRegularExpression prefix(uR"(^memory reached from |\bthis->|\w+::)"_s);
+    static const QRegularExpression prefix(uR"(^%1|\bthis->|\w+::)"_s.arg(
+        QRegularExpression::escape(QString::fromLatin1(verify::kReachedPrefix))));
     static const QRegularExpression step(uR"([A-Za-z_]\w*|\[[^\]]*\]|(?<=\w)\([-\d, ]+\))"_s);
     QStringList steps;
     for (const QRegularExpressionMatch& found : step.globalMatch(expression.remove(prefix))) {
