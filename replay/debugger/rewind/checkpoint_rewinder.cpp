@@ -523,12 +523,12 @@ void CheckpointRewinder::stopShort(const QString& why, bool restartHelps) {
     finish(outcome);
 }
 
-void CheckpointRewinder::cancel(const QString& why) {
+void CheckpointRewinder::cancel(const CancelReason& why) {
     if (m_stage == Stage::Advancing) {
         m_cancelled = true;
         m_forward.cancel(why);
     } else {
-        stopShort(why.section(u';', 0, 0) + tr("; the ranks are in the present"));
+        stopShort(why.cause + tr("; the ranks are in the present"));
     }
 }
 

@@ -15,7 +15,7 @@ class CheckpointRewinder : public Rewinder {
 
     [[nodiscard]] QString whyNot(const RewindRequest& request) const override;
     void start(const RewindRequest& request) override;
-    void cancel(const QString& why) override;
+    void cancel(const CancelReason& why) override;
     void abandon() override;
     [[nodiscard]] QString progress() const override;
     void addRanks(int) override { giveUp(tr("the program spawns processes")); }

@@ -16,7 +16,7 @@ class RankRestoration final : public Rewinder {
 
     [[nodiscard]] QString whyNot(const RewindRequest& /*request*/) const override { return {}; }
     void start(const RewindRequest& request) override;
-    void cancel(const QString& why) override { m_approach->cancel(why); }
+    void cancel(const CancelReason& why) override { m_approach->cancel(why.text()); }
     void abandon() override { delete std::exchange(m_approach, nullptr); }
     [[nodiscard]] QString progress() const override;
 

@@ -35,7 +35,7 @@ class ReExecution : public Rewinder {
     [[nodiscard]] QString whyNot(const RewindRequest& request) const override;
     [[nodiscard]] bool canContinue(const RewindRequest& request) const;
     void start(const RewindRequest& request) override;
-    void cancel(const QString& why) override { m_approach->cancel(why); }
+    void cancel(const CancelReason& why) override { m_approach->cancel(why.text()); }
     void abandon() override { delete std::exchange(m_approach, nullptr); }
     [[nodiscard]] QString progress() const override { return m_approach->progress(); }
 

@@ -97,9 +97,9 @@ void RewindControl::startWith(Rewinder& rewinder, const RewindRequest& request) 
     rewinder.start(request);
 }
 
-void RewindControl::cancel(const QString& why) {
+void RewindControl::cancel(const CancelReason& why) {
     if (m_active != nullptr) {
-        STOPLINE_LOG("rewind: cancelled: ", why.toStdString());
+        STOPLINE_LOG("rewind: cancelled: ", why.text().toStdString());
         m_next = m_rewinders.size(); // no fallback after a cancel
         m_active->cancel(why);
     }

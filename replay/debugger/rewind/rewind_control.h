@@ -45,7 +45,7 @@ class RewindControl : public QObject {
     /// Why the preferred rewinders did not perform the last rewind.
     [[nodiscard]] const QStringList& fallbackReasons() const { return m_reasons; }
     /// Stops moving ranks where they are; finished() follows.
-    void cancel(const QString& why);
+    void cancel(const CancelReason& why);
     /// Returns to Idle from any state, without finished().
     void reset();
 

@@ -33,6 +33,16 @@ struct RewindOutcome {
     QString warning = {};                     ///< said even where nobody waits for the move
 };
 
+/// Why a rewind is cancelled. A rewinder that leaves the ranks elsewhere words its own consequence.
+struct CancelReason {
+    QString cause;
+    QString consequence = {}; ///< This clause follows the cause. It can be empty.
+
+    [[nodiscard]] QString text() const {
+        return consequence.isEmpty() ? cause : cause + QStringLiteral("; ") + consequence;
+    }
+};
+
 /// One way of bringing the ranks to a cut. RewindControl chooses among them and holds the state. Apart from
 /// whyNot(), methods are called only from start() until finished() or abandon().
 class Rewinder : public QObject {
@@ -43,7 +53,7 @@ class Rewinder : public QObject {
     /// Emits started() as soon as progress() is valid, and finished() once the ranks have stopped.
     virtual void start(const RewindRequest& request) = 0;
     /// Stops the ranks where they are; finished() follows.
-    virtual void cancel(const QString& why) = 0;
+    virtual void cancel(const CancelReason& why) = 0;
     /// Gives up at once, without finished(). The caller ends the job.
     virtual void abandon() = 0;
     /// "2 of 4 ranks there"

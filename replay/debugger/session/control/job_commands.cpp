@@ -72,7 +72,7 @@ void JobCommands::kill() {
     m_outcome.noteKill();
     emit killing();
     m_operation.cancelSurvey(tr("the job was killed"));
-    m_rewind.cancel(tr("the job was killed"));
+    m_rewind.cancel({.cause = tr("the job was killed")});
     m_ranks.returnAllToLive();
     if (m_ranks.job()) {
         m_ranks.job()->kill(

@@ -151,7 +151,7 @@ void RewindOperation::cancel() {
         return;
     }
     cancelSurvey(tr("cancelled; the ranks stay where they are"));
-    m_rewind.cancel(tr("cancelled; the ranks stay where they are"));
+    m_rewind.cancel({.cause = tr("cancelled"), .consequence = tr("the ranks stay where they are")});
 }
 
 void RewindOperation::abandon() {

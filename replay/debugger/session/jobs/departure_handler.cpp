@@ -41,7 +41,7 @@ void DepartureHandler::handle(const Departure& found, const QString& text, const
     m_switcher.branchAt(found);
     emit m_events.departed(found);
     if (m_rewind.moving()) {
-        m_rewind.cancel(text);
+        m_rewind.cancel({.cause = text});
     } else {
         emit m_events.operationFinished(false, text);
     }

@@ -144,9 +144,9 @@ void JobControl::listenTo(Job* started, bool replay) {
             return;
         }
         if (m_ranks.firstCount() != count && m_rewind.moving()) {
-            m_rewind.cancel(QStringLiteral("the job now has %1 ranks; the recording has %2")
-                                .arg(count)
-                                .arg(m_ranks.firstCount()));
+            m_rewind.cancel({.cause = QStringLiteral("the job now has %1 ranks; the recording has %2")
+                                          .arg(count)
+                                          .arg(m_ranks.firstCount())});
             return;
         }
         if (replay && m_ranks.firstCount() != count && m_ranks.firstCount() > 0) {
@@ -190,7 +190,7 @@ void JobControl::listenTo(Job* started, bool replay) {
     connect(started, &Job::failed, this, [this, started](const QString& text, const QString& remedy) {
         if (m_ranks.job() == started) {
             m_notices.say(Severity::Error, text, remedy);
-            m_rewind.cancel(text);
+            m_rewind.cancel({.cause = text});
         }
     });
     started->setRetires([this, started] {
@@ -255,7 +255,7 @@ void JobControl::onOver(const QString& summary) {
     if (!retired) {
         emit over();
     }
-    m_rewind.cancel(QStringLiteral("the job has ended: %1").arg(summary));
+    m_rewind.cancel({.cause = QStringLiteral("the job has ended: %1").arg(summary)});
     emit m_events.ranksChanged();
     emit m_events.verbsChanged();
     emit m_events.jobEnded(summary);

@@ -27,7 +27,8 @@ StopSystem::StopSystem(Core& core, RecordSystem& record)
         runToLine.leave(rank);
         if (core.rewind.moving() && !rank->link()->status().gdbOutdated &&
             rank->view().phase != RankPhase::Starting) {
-            core.rewind.cancel(QStringLiteral("the gdb of rank %1 has died").arg(rankText(rank->rank())));
+            core.rewind.cancel(
+                {.cause = QStringLiteral("the gdb of rank %1 has died").arg(rankText(rank->rank()))});
         }
     });
     QObject::connect(&stopHandler, &StopHandler::stopping, [this, &record](RankProcess* rank) {

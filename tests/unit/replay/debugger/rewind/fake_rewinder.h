@@ -20,7 +20,7 @@ class FakeRewinder : public Rewinder {
         requests.push_back(request);
         emit started();
     }
-    void cancel(const QString& why) override { cancelled = why; }
+    void cancel(const CancelReason& why) override { cancelled = why.text(); }
     void abandon() override { abandoned = true; }
     [[nodiscard]] QString progress() const override { return QStringLiteral("halfway"); }
     void addRanks(int) override {}

@@ -80,7 +80,7 @@ TEST_F(RewindControlTest, FallsBackOnTheWay) {
 
 TEST_F(RewindControlTest, DoesNotFallBackAfterCancel) {
     control.start(request);
-    control.cancel(u"cancelled"_s);
+    control.cancel({.cause = u"cancelled"_s});
     emit preferred.declined(u"interrupted"_s);
     EXPECT_TRUE(fallback.requests.empty());
     EXPECT_FALSE(outcomes.at(0).ok);
