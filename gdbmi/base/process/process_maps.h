@@ -11,12 +11,12 @@ namespace stopline::process {
 struct Mapping {
     std::uint64_t begin = 0;
     std::uint64_t end = 0;
-    std::uint64_t offset = 0; ///< in the file
+    std::uint64_t offset = 0; ///< This is the offset in the file.
     bool writable = false;
     bool executable = false;
     bool shared = false;
-    bool deleted = false; ///< the file has been removed or replaced
-    std::string path;     ///< a file, a name such as [stack], or empty
+    bool deleted = false; ///< The file has been removed or replaced.
+    std::string path;     ///< It is a file, a name such as [stack], or empty.
 
     [[nodiscard]] bool isFile() const { return path.starts_with('/'); }
     [[nodiscard]] bool isCode() const { return executable && isFile(); }
@@ -25,7 +25,7 @@ struct Mapping {
 
 /// Skips damaged lines.
 [[nodiscard]] std::vector<Mapping> parseMaps(std::string_view text);
-/// Ascending. Empty if the process has ended, or may not be inspected.
+/// The mappings in ascending order. There are none if the process has ended, or may not be inspected.
 [[nodiscard]] std::vector<Mapping> mapsOf(long pid);
 /// The path without the " (deleted)" that the kernel adds once the file has been removed or replaced.
 [[nodiscard]] std::string withoutDeleted(std::string_view path);

@@ -5,8 +5,8 @@
 
 namespace stopline::processor {
 
-/// `code` ends at a return address. The length of its last instruction if that is a call of a named
-/// function, or else 0.
+/// Returns the length of the last instruction of `code` if it calls a named function, and otherwise 0. `code`
+/// ends at a return address.
 [[nodiscard]] std::size_t namedCallBytes(std::string_view code);
 
 } // namespace stopline::processor

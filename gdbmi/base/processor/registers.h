@@ -11,7 +11,7 @@ namespace stopline::processor {
 
 /// The general registers of a stopped thread.
 struct Registers {
-    elf_greg_t words[ELF_NGREG + machine::kRegistersApart]{}; ///< they begin with ptrace's set NT_PRSTATUS
+    elf_greg_t words[ELF_NGREG + machine::kRegistersApart]{}; ///< They begin with ptrace's set NT_PRSTATUS.
 
     // The caller traces the thread. A failure sets errno.
     [[nodiscard]] bool read(int thread);
@@ -22,12 +22,12 @@ struct Registers {
     [[nodiscard]] Word threadPointer() const;
     /// The general registers, and then the pc.
     [[nodiscard]] std::vector<Word> inDwarfOrder() const;
-    /// One of the first three, at the entry of a function or of a system call.
+    /// Returns one of the first three arguments, at the entry of a function or of a system call.
     [[nodiscard]] Word argument(unsigned index) const;
-    /// Its number; negative outside a system call.
+    /// The number of the present system call. It is negative outside a system call.
     [[nodiscard]] long systemCall() const;
     [[nodiscard]] bool entersSystemCall() const;
-    /// `entry` is from the first instruction of a function.
+    /// `entry` has the registers at the first instruction of a function.
     [[nodiscard]] bool hasReturnedSince(const Registers& entry) const;
     /// The next instruction ignores hardware breakpoints, as it does after a hit.
     [[nodiscard]] bool passesHardwareBreakpoint() const;
@@ -40,13 +40,14 @@ struct Registers {
 /// Decrypts a register that setjmp has saved.
 [[nodiscard]] Word unguardedPointer(Word saved, Word guard);
 
-// For a thread that a dead gdb has left. The caller traces it, and writes its registers back.
+// These functions repair a thread that a dead gdb has left. The caller traces the thread, and writes its
+// registers back.
 
 /// Ends its single step, and switches its debug registers off.
 void endDebugging(int thread, Registers& registers);
 /// Returns from a SIGTRAP handler that has not begun, and tells whether kBreakpoint has raised the signal.
 [[nodiscard]] std::optional<bool> returnFromTrapHandler(int thread, Registers& registers);
-/// An instruction that starts with this byte can end within kTrapDistance.
+/// Returns true if an instruction that starts with this byte can end within kTrapDistance.
 [[nodiscard]] bool isShortInstruction(std::uint8_t byte);
 
 } // namespace stopline::processor

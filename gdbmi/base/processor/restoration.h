@@ -10,11 +10,13 @@
 
 namespace stopline::processor {
 
-/// Libraries choose their code by these at the start of a process.
+/// The processor's features by which libraries choose their code at the start of a process.
 struct Features {
-    /// A restored process needs at least the same. The first one is the name of the processor.
+    /// A restored process needs at least these instruction sets. The first entry is the name of the
+    /// processor.
     std::vector<std::string> instructions;
-    /// It needs exactly the same, because the loader has sized the area in which it saves them.
+    /// A restored process needs exactly these registers, because the loader has sized the area in which it
+    /// saves them.
     std::vector<std::string> registers;
 
     auto fields() { return std::tie(instructions, registers); }
@@ -23,12 +25,13 @@ struct Features {
 /// This host can hold the memory and the registers of a process that had these Features::instructions.
 [[nodiscard]] bool hasLayoutOf(const std::vector<std::string>& instructions);
 
-extern const std::string_view kVdsoPrefix; ///< of the names of the vDSO's functions
+extern const std::string_view kVdsoPrefix; ///< The names of the vDSO's functions begin with it.
 /// The code in the vDSO to which the kernel lets signal handlers return. Empty if libc has that code.
 extern const std::string_view kVdsoSignalReturn;
 
-extern const std::string_view kSystemCall; ///< the instruction
-extern const unsigned kFlagsOfSystemCall;  ///< DWARF's number of the register in which it leaves the flags
+extern const std::string_view kSystemCall; ///< These are the bytes of the system call instruction.
+/// This is DWARF's number of the register in which that instruction leaves the flags.
+extern const unsigned kFlagsOfSystemCall;
 /// The code of a function that passes its first three arguments to this system call.
 [[nodiscard]] std::string systemCallFunction(long number);
 

@@ -12,15 +12,15 @@ namespace stopline::processor {
 
 /// The floating-point and vector registers, in the kernel's layout.
 struct VectorRegisters {
-    std::string bytes;      ///< without the zeros at the end
-    std::uint64_t size = 0; ///< with them; it differs between layouts
+    std::string bytes;      ///< The zeros at the end are left out.
+    std::uint64_t size = 0; ///< The size includes those zeros. It differs between layouts.
 
     auto fields() { return std::tie(bytes, size); }
 };
 
 // The caller traces the thread, and has stopped it.
 [[nodiscard]] VectorRegisters readVectorRegisters(int thread);
-/// Of another processor's registers, it writes those that both have in the same place.
+/// If the registers come from another processor, it writes only those that both have in the same place.
 [[nodiscard]] bool writeVectorRegisters(int thread, const VectorRegisters& registers);
 
 /// Returns fewer bytes where the memory ends.

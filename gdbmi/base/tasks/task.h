@@ -17,12 +17,15 @@ namespace stopline {
 
 class TaskRun;
 
+/// The links from a task's frame to the rest of its command.
 struct TaskLinks {
-    std::coroutine_handle<> caller;          ///< null for the handler itself
-    std::optional<Error>* failure = nullptr; ///< shared by all tasks of a command
-    TaskRun* run = nullptr;                  ///< null outside a TaskGroup
+    std::coroutine_handle<> caller;          ///< It is null for the handler itself.
+    std::optional<Error>* failure = nullptr; ///< All tasks of a command share it.
+    TaskRun* run = nullptr;                  ///< It is null outside a TaskGroup.
 };
 
+/// Owns the frame of a coroutine, and destroys it in its destructor. The coroutine does not run until it is
+/// awaited or started, so its reference parameters must live until it ends.
 template <typename T = Unit>
 class [[nodiscard]] Task {
   public:

@@ -9,7 +9,8 @@
 
 namespace stopline {
 
-/// One task of a TaskGroup, with the tasks that it awaits.
+/// Runs one task of a TaskGroup, with the tasks that it awaits. The group owns it, and a Future refers to it
+/// weakly.
 class TaskRun : public std::enable_shared_from_this<TaskRun> {
   public:
     explicit TaskRun(Task<> task, std::function<void(const Status&)> done)
@@ -65,7 +66,7 @@ class TaskGroup {
 /// The part of a Future that does not depend on its type.
 class FutureState {
   public:
-    /// False if the task can go on at once.
+    /// Returns false if the task can go on at once.
     bool suspend(TaskRun* run, std::coroutine_handle<> task);
     void complete();
     [[nodiscard]] bool isAwaited() const;
@@ -130,7 +131,7 @@ Task<std::vector<Result<T>>> allOf(std::vector<Task<T>>& tasks) {
     co_return std::move(results);
 }
 
-/// The same for tasks without results. It fails with the first one's error, when all have ended.
+/// Like allOf(), for tasks without results. When all have ended, it fails with the first error.
 Task<> runAll(std::vector<Task<>>& tasks);
 
 /// Gives the task's error to the caller, instead of ending that too.

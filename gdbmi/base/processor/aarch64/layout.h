@@ -8,7 +8,7 @@
 
 namespace stopline::processor {
 
-/// In Registers::words, which begin with x0 to x30.
+/// These are indices into Registers::words, which begin with x0 to x30.
 enum RegisterPlace : std::uint8_t {
     kCallNumberAt = 8,
     kLinkAt = 30,
@@ -21,7 +21,7 @@ enum RegisterPlace : std::uint8_t {
 
 using Instruction = std::uint32_t;
 
-/// 0, which is no instruction, if `code` is too short.
+/// Returns 0, which is no instruction, if `code` is too short.
 inline Instruction instructionAt(std::string_view code, std::size_t offset) {
     Instruction one = 0;
     if (offset < code.size() && code.size() - offset >= sizeof one) {
@@ -34,7 +34,7 @@ inline Instruction lastInstructionOf(std::string_view code) {
     return instructionAt(code, code.size() - sizeof(Instruction));
 }
 
-/// bl
+/// Returns true for a `bl` instruction.
 inline bool isDirectCall(Instruction one) {
     return one >> 26 == 0b100101;
 }
