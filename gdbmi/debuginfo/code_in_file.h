@@ -7,7 +7,8 @@ struct Dwfl_Module;
 
 namespace stopline::debuginfo {
 
-/// The bytes for a run-time address, without breakpoints and patches. Empty if no segment has them.
+/// Returns the file's bytes for a run-time address, so they have no breakpoints or patches. The result is
+/// empty if no segment has them.
 [[nodiscard]] std::string_view codeInFile(Dwfl_Module* module, std::uint64_t address, std::uint64_t size);
 
 } // namespace stopline::debuginfo

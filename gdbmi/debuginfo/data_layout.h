@@ -12,15 +12,16 @@ struct DataLayout {
         std::uint64_t size = 0;
     };
     std::string soname;
-    std::uint64_t begin = 0; ///< of all loaded segments, as the next one
+    std::uint64_t begin = 0; ///< `begin` and `end` enclose all loaded segments.
     std::uint64_t end = 0;
-    std::vector<Part> sections; ///< writable, without the loader's tables and thread-local variables
-    std::vector<Part> copies;   ///< variables of libraries that the linker has moved into those
+    /// These are the writable sections, without the loader's tables and thread-local variables.
+    std::vector<Part> sections;
+    std::vector<Part> copies; ///< The linker has moved these variables of libraries into those sections.
 
     [[nodiscard]] static DataLayout of(const ElfFile& file);
 };
 
-/// Those in the symbol tables.
+/// Returns the variables in the file's symbol tables.
 [[nodiscard]] std::vector<DataLayout::Part> variablesOf(const ElfFile& file);
 
 } // namespace stopline::debuginfo

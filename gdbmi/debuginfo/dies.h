@@ -17,7 +17,7 @@ namespace stopline::debuginfo {
 /// The entry that holds a unit's functions and variables. With -gsplit-dwarf it lies in a .dwo file, and
 /// there is none if that file cannot be read.
 [[nodiscard]] std::optional<Dwarf_Die> contentOf(Dwarf_Die unit);
-/// Those of all units of a file.
+/// Returns contentOf() for all units of a file.
 [[nodiscard]] std::vector<Dwarf_Die> unitsOf(Dwarf* dwarf);
 
 // These also look at the entry's abstract origin and specification.

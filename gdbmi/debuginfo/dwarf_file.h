@@ -11,8 +11,9 @@
 
 namespace stopline::debuginfo {
 
-/// A small file is copied into memory, so it may be overwritten afterwards. A large one is mapped, so that
-/// only the units in use take memory. Overwriting it causes no bus error.
+/// Owns the open files and libdw's handle for one program or library. A small file is copied into memory, so
+/// it may be overwritten afterwards. A large one is mapped, so that only the units in use take memory.
+/// Overwriting it causes no bus error.
 class DwarfFile {
   public:
     /// `path` is the name that the file has or had.
@@ -22,9 +23,9 @@ class DwarfFile {
     [[nodiscard]] const ElfFile& code() const { return m_code; }
     /// Null if there is no debug information.
     [[nodiscard]] Dwarf* dwarf() const { return m_dwarf.get(); }
-    /// As ElfFile::functions(). A separate file has the symbols too, as a rule.
+    /// Like ElfFile::functions(). A separate file usually has the symbols too.
     [[nodiscard]] std::vector<FunctionSymbol> functions() const;
-    /// The contents of dwarf() are no longer those that it was opened with.
+    /// Returns true if the contents of dwarf() have changed since it was opened.
     [[nodiscard]] bool isOverwritten() const;
     /// Frees the line tables that libdw keeps. The earlier dwarf() and its entries become invalid.
     void reopen();
@@ -32,7 +33,7 @@ class DwarfFile {
   private:
     void findSeparate(const std::string& path);
 
-    int m_descriptor; ///< of the file with the debug information, which one of the next two owns
+    int m_descriptor; ///< It refers to the file with the debug information. `m_code` or `m_separate` owns it.
     ElfFile m_code;
     std::unique_ptr<ElfFile> m_separate;
     struct stat m_status = {};

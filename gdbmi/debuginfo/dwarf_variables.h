@@ -10,7 +10,8 @@
 namespace stopline::debuginfo {
 
 /// Finds variables of fixed size by address in the DWARF of one file. For a place that holds a pointer, it
-/// describes the elements that the pointer is declared to point to. Not thread-safe.
+/// describes the elements that the pointer is declared to point to. The caller owns the Dwarf handle, which
+/// must outlive this object. It is not thread-safe.
 class DwarfVariables {
   public:
     struct Static {
@@ -30,13 +31,13 @@ class DwarfVariables {
     [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
     /// The entry and the start of the variable that holds an address.
     [[nodiscard]] std::optional<std::pair<Dwarf_Die, std::uint64_t>> staticAt(std::uint64_t address);
-    /// Another static variable has the name of the one that starts at `address`.
+    /// Returns true if another static variable has the name of the one that starts at `address`.
     [[nodiscard]] bool hasNamesake(std::string_view name, std::uint64_t address);
     [[nodiscard]] static std::vector<ProgramVariable> localsAt(Dwarf_Die function,
                                                                const trace::BufferPlace& place);
     /// The name of a variable that is in this register, by DWARF's numbers. Empty if there is none.
     [[nodiscard]] static std::string inRegister(Dwarf_Die function, std::uint64_t code, unsigned number);
-    /// For variables that share a location: "a (merged with b)".
+    /// Returns the name for variables that share a location, such as "a (merged with b)".
     [[nodiscard]] static std::string mergedName(const std::vector<std::string>& names);
 
   private:

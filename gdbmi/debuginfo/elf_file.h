@@ -20,11 +20,12 @@ struct FunctionSymbol {
     std::string name;
 };
 
-/// The file is read on demand and never mapped, so overwriting it cannot cause a bus error. A file that is
-/// missing, damaged or of another format gives empty answers.
+/// Owns the descriptor and libelf's handle of one ELF file. The file is read on demand and never mapped, so
+/// overwriting it cannot cause a bus error. A file that is missing, damaged or of another format gives empty
+/// answers.
 class ElfFile {
   public:
-    enum class Kind : std::uint8_t { None, Program, Core, Other }; ///< libraries count as programs
+    enum class Kind : std::uint8_t { None, Program, Core, Other }; ///< Libraries count as programs.
     struct Architecture {
         unsigned machine = 0;
         unsigned wordClass = 0;
@@ -41,24 +42,25 @@ class ElfFile {
     ElfFile& operator=(const ElfFile&) = delete;
 
     [[nodiscard]] bool valid() const { return m_elf != nullptr; }
-    /// For libdw.
+    /// The handle is meant for libdw, and is valid as long as this object.
     [[nodiscard]] Elf* handle() const { return m_elf; }
     [[nodiscard]] Kind kind() const;
     [[nodiscard]] Architecture architecture() const;
-    /// In hexadecimal.
+    /// The id is in hexadecimal.
     [[nodiscard]] std::string buildId() const;
     /// The path of the dynamic loader.
     [[nodiscard]] std::string interpreter() const;
     [[nodiscard]] std::vector<std::string> neededLibraries() const;
     [[nodiscard]] bool hasSection(std::string_view name) const;
-    /// Those that the file defines, by address. The dynamic symbols serve if there are no others.
+    /// The functions that the file defines, ordered by address. The dynamic symbols serve if there are no
+    /// others.
     [[nodiscard]] std::vector<FunctionSymbol> functions() const;
     [[nodiscard]] bool definesFunction(std::string_view name) const;
     /// Whether the dynamic symbols define a function or variable of this name.
     [[nodiscard]] bool exports(std::string_view name) const;
     /// The names of the imported symbols, by the address of the word that the loader fills in.
     [[nodiscard]] std::map<std::uint64_t, std::string> imports() const;
-    /// At an address of the linker. Fewer where the segment ends.
+    /// `address` is the linker's. The result is shorter where the segment ends.
     [[nodiscard]] std::string bytesAt(std::uint64_t address, std::size_t count) const;
     /// The linker's address of an offset in the file.
     [[nodiscard]] std::optional<std::uint64_t> addressOf(std::uint64_t offset) const;

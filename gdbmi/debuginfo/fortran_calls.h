@@ -10,7 +10,7 @@
 namespace stopline::debuginfo {
 
 /// Compares the MPI calls in the machine code of a file with their Fortran source. Addresses are those of the
-/// last byte of a call. Not thread-safe.
+/// last byte of a call. The ElfFile and the DwarfLines must outlive it. It is not thread-safe.
 class FortranCalls {
   public:
     FortranCalls(const ElfFile& file, DwarfLines& lines) : m_file(file), m_lines(lines) {}
@@ -18,9 +18,10 @@ class FortranCalls {
     /// gfortran gives a call through a generic interface, as those of `use mpi` are, the line of the
     /// construct around it.
     void correctLine(std::uint64_t address, CodeLine& place);
-    /// The same for the first byte of a call too, but only in unoptimised code, where the line is certain.
+    /// Like correctLine(), but it also accepts the first byte of a call. It corrects only unoptimised code,
+    /// where the line is certain.
     void correctStop(std::uint64_t address, CodeLine& place);
-    /// Nothing for mpi_f08, whose ierror is optional.
+    /// There is no result for mpi_f08, whose ierror is optional.
     [[nodiscard]] std::optional<WrittenCall> writtenCall(std::uint64_t address, const CodeLine& place);
 
   private:

@@ -19,17 +19,19 @@ class FortranSource {
     /// The lines that call a subroutine, from the statement at `line` to the end of its procedure.
     [[nodiscard]] std::vector<int> callsFrom(int line, std::string_view name) const;
     [[nodiscard]] bool mentions(int line, std::string_view name) const;
-    /// Of the call at this line. Nothing if there is none, or if the preprocessor has a say in it.
+    /// Counts the arguments of the call at this line. There is no result if the line has no call, or if the
+    /// call depends on the preprocessor.
     [[nodiscard]] std::optional<int> argumentCount(int line, std::string_view name) const;
-    /// The line assigns to one element or uses a loop counter as a subscript, and names no array section or
-    /// reduction. So its code has no loop of its own. An operand that is a whole array goes unnoticed.
+    /// Returns true if the line assigns to one element or uses a loop counter as a subscript, and names no
+    /// array section or reduction. Its code then has no loop of its own. An operand that is a whole array
+    /// goes unnoticed.
     [[nodiscard]] bool isScalarAssignment(int line) const;
 
     struct Statement {
         int firstLine = 0;
         int lastLine = 0;
-        std::string text;         ///< in lower case, without blanks, comments and the contents of strings
-        bool conditional = false; ///< it has a preprocessor directive between its lines
+        std::string text; ///< It is in lower case, without blanks, comments and the contents of strings.
+        bool conditional = false; ///< A preprocessor directive lies between its lines.
     };
     [[nodiscard]] const std::vector<Statement>& statements() const { return m_statements; }
 

@@ -10,11 +10,11 @@ namespace stopline::debuginfo {
 struct FunctionList {
     /// The first lines of the functions, by source file and name. A name of C++ has its parameters.
     std::map<std::string, std::multimap<std::string, int>> files;
-    bool lacksUnits = false; ///< a .dwo file cannot be read
+    bool lacksUnits = false; ///< A .dwo file cannot be read.
 };
 
-/// Those of a program or library, without the headers of the system. The list ends early once `cancelled` is
-/// set.
+/// Lists the functions of a program or library, without those in system headers. The list ends early once
+/// `cancelled` is set.
 [[nodiscard]] FunctionList listFunctions(const std::string& path, const std::atomic<bool>& cancelled);
 
 } // namespace stopline::debuginfo

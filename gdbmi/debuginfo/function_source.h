@@ -13,17 +13,17 @@ struct FunctionText {
     using Tokens = std::vector<std::string>;
 
     std::string name;
-    int firstLine = 0; ///< of the name
+    int firstLine = 0; ///< This line has the function's name.
     int lastLine = 0;
-    Tokens parameters = {};                ///< their names; empty for one without
-    std::vector<Tokens> initialisers = {}; ///< the arguments in a constructor's list
-    std::vector<Tokens> statements = {};   ///< without semicolons, braces and assertions
-    bool branches = false;                 ///< it has blocks, conditions or loops
+    Tokens parameters = {};                ///< These are their names. An unnamed parameter has an empty one.
+    std::vector<Tokens> initialisers = {}; ///< These are the arguments in a constructor's initialiser list.
+    std::vector<Tokens> statements = {};   ///< They lack semicolons, braces and assertions.
+    bool branches = false;                 ///< The body has blocks, conditions or loops.
 
     /// The expression of a body that is one return statement. Otherwise it is empty.
     [[nodiscard]] Tokens returned() const;
-    /// It only hands values on: a getter, a setter, an assignment operator, or a constructor that copies its
-    /// arguments.
+    /// Returns true if the function only passes values on: a getter, a setter, an assignment operator, or a
+    /// constructor that copies its arguments.
     [[nodiscard]] bool isAccessor() const;
 };
 
@@ -34,8 +34,8 @@ class FunctionSource {
     [[nodiscard]] static FunctionSource read(const std::string& path);
     explicit FunctionSource(std::string_view text);
 
-    /// `name` is as in the debug information. The column counts from 1, and can be 0 if it is unknown.
-    /// Nothing for a mere declaration, a long function, or one in which the preprocessor has a say.
+    /// `name` is as in the debug information. The column counts from 1, and is 0 if it is unknown. There is
+    /// no result for a mere declaration, a long function, or one that depends on the preprocessor.
     [[nodiscard]] std::optional<FunctionText> functionAt(int line, int column, std::string_view name) const;
 
   private:
@@ -50,7 +50,7 @@ class FunctionSource {
     std::vector<Token> m_tokens;
 };
 
-/// Reads each file once.
+/// A cache that reads each file once. The references that it returns are valid as long as the cache.
 class FunctionSources {
   public:
     [[nodiscard]] const FunctionSource& of(const std::string& path);

@@ -12,7 +12,7 @@ struct LinkFacts {
 
     /// The exported variables, with their distances from the start of the loaded file.
     std::map<std::string, std::uint64_t> variables;
-    std::set<std::string> sources; ///< file names without directory and extension; empty if it is stripped
+    std::set<std::string> sources; ///< The file names lack directory and extension. A stripped file has none.
     std::string runPath;
 };
 

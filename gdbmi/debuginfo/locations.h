@@ -16,14 +16,16 @@ struct Anchor {
     enum class Kind : std::uint8_t { None, Register, FromRegister, FromFrameBase, FromFrameAddress, Fixed };
 
     Kind kind = Kind::None;
-    std::uint64_t offset = 0; ///< modulo 2^64; of Fixed, the linker's address
-    std::uint64_t number = 0; ///< of the register, by DWARF
+    std::uint64_t offset = 0; ///< It counts modulo 2^64. For Kind::Fixed, it is the linker's address.
+    std::uint64_t number = 0; ///< This is DWARF's number of the register.
 
     [[nodiscard]] bool isRegister(std::uint64_t one) const { return kind == Kind::Register && number == one; }
     [[nodiscard]] bool isFrom(std::uint64_t one) const { return kind == Kind::FromRegister && number == one; }
     bool operator==(const Anchor&) const = default;
 };
 
+/// A view of one DWARF location expression. libdw owns the operations, so the view is valid only while the
+/// debug information is open.
 class LocationExpression {
   public:
     using Attribute = std::optional<Dwarf_Attribute>;
@@ -46,22 +48,22 @@ class LocationExpression {
 
     [[nodiscard]] std::span<Dwarf_Op> operations() const { return m_operations; }
     [[nodiscard]] bool empty() const { return m_operations.empty(); }
-    /// That of one operation.
+    /// Returns the anchor of one operation.
     [[nodiscard]] Anchor anchor(std::size_t index) const;
     /// The place of the whole object, if the expression is no more than that.
     [[nodiscard]] Anchor direct() const;
     /// The place of the object's address, if the expression only loads that.
     [[nodiscard]] Anchor indirect() const;
-    /// Those that it names or reads, each once.
+    /// The registers that the expression names or reads, each once.
     [[nodiscard]] std::vector<unsigned> registers() const;
-    /// It gives the value itself, or that of a piece.
+    /// Returns true if the expression gives the value itself, or the value of a piece.
     [[nodiscard]] bool computesValue() const;
     [[nodiscard]] bool readsEntryValue() const;
 
   private:
     [[nodiscard]] bool has(unsigned atom) const;
 
-    std::span<Dwarf_Op> m_operations; ///< libdw owns them
+    std::span<Dwarf_Op> m_operations;
     Attribute m_attribute;
 };
 

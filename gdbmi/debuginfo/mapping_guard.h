@@ -4,8 +4,8 @@
 
 namespace stopline::debuginfo {
 
-/// While it lives, the pages that a mapped file has lost read as zeros and raise no SIGBUS. Other bus errors
-/// reach the earlier handler.
+/// While a guard exists, the pages that its mapped file has lost read as zeros and raise no SIGBUS. Other bus
+/// errors reach the earlier handler. The owner of the mapping owns the guard.
 class MappingGuard {
   public:
     MappingGuard(const void* begin, std::size_t bytes);

@@ -24,22 +24,24 @@ class UnitTables;
 
 /// A stopped thread.
 struct ThreadState {
-    std::vector<std::uint64_t> registers; ///< the general ones in DWARF's order, and the pc
+    /// The general registers are in DWARF's order, and the pc follows them.
+    std::vector<std::uint64_t> registers;
     std::function<std::uint64_t(std::uint64_t address)> readWord;
 };
 
 struct UnwoundFrame {
-    std::uint64_t pc = 0;           ///< of an outer frame: the return address
-    std::uint64_t code = 0;         ///< inside the current instruction
-    std::uint64_t cfa = UINT64_MAX; ///< the caller's stack pointer
+    std::uint64_t pc = 0;           ///< In an outer frame, this is the return address.
+    std::uint64_t code = 0;         ///< This address lies inside the current instruction.
+    std::uint64_t cfa = UINT64_MAX; ///< This is the caller's stack pointer.
 };
 
 /// An outer frame has only the registers that calls preserve. The others are 0.
 struct FrameState : UnwoundFrame {
-    std::vector<std::uint64_t> registers; ///< as in ThreadState
+    std::vector<std::uint64_t> registers; ///< The order is that of ThreadState.
 };
 
-/// Unlike DebugFile it maps the files, so the many seekers of a host share their memory.
+/// Owns libdwfl's view of one process. It knows no file until map() is called. Unlike DebugFile it maps the
+/// files, so the many seekers of a host share their memory.
 class ProcessImage {
   public:
     ProcessImage();
@@ -57,10 +59,10 @@ class ProcessImage {
     /// Null if the file is not mapped. Valid until the next map().
     [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
 
-    /// Empty where there is none, as the next one.
+    /// These two return an empty string if the address has no file or symbol.
     [[nodiscard]] std::string fileAt(std::uint64_t address) const;
     [[nodiscard]] std::string symbolAt(std::uint64_t address) const;
-    /// It lies in a segment of a loaded file, which includes the .bss.
+    /// Returns true if the address lies in a segment of a loaded file, which includes the .bss.
     [[nodiscard]] bool isInSegment(std::uint64_t address) const;
     /// These are as in DwarfLines and DwarfVariables, with run-time addresses. They are for the files whose
     /// debug information has been loaded.
@@ -71,7 +73,7 @@ class ProcessImage {
     [[nodiscard]] std::optional<Dwarf_Die> functionAt(std::uint64_t code);
     /// The line table's own entry, also in a header that lineAt() passes over.
     [[nodiscard]] CodeLine innermostLineAt(std::uint64_t code);
-    /// Innermost first. If it is empty, lastError() says why.
+    /// The frames are ordered innermost first. If there are none, lastError() says why.
     [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
     [[nodiscard]] std::vector<FrameState> frameStates(const ThreadState& thread, std::size_t most);
     [[nodiscard]] static std::string lastError();
@@ -83,7 +85,8 @@ class ProcessImage {
 
     Dwfl* m_dwfl;
     std::map<Dwfl_Module*, std::unique_ptr<DwarfLines>> m_lines;
-    std::string m_programLink; ///< /proc/PID/exe; the user data of the program's own modules points to it
+    /// This is /proc/PID/exe. The user data of the program's own modules points to it.
+    std::string m_programLink;
     const ThreadState* m_unwound = nullptr;
 };
 

@@ -10,7 +10,8 @@ class StatementArguments {
   public:
     StatementArguments(ProcessImage& image, std::uint64_t code);
 
-    /// One of them is in this register, by DWARF's numbers, before another instruction of the function.
+    /// Returns true if one of the parameters is in this register before the instruction at `code`, which
+    /// belongs to the same function. The number is DWARF's.
     [[nodiscard]] bool occupy(unsigned number, std::uint64_t code) const;
 
   private:

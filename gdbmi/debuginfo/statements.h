@@ -6,15 +6,15 @@
 
 namespace stopline::debuginfo {
 
-/// A header of the system or of the compiler.
+/// Returns true for a header of the system or of the compiler.
 [[nodiscard]] bool isLibrarySource(std::string_view path);
 
 /// The user's statements at an address. Inlined accessors and functions of library headers are *passed over*:
 /// they count as part of the statement that calls them.
 struct Statements {
-    CodeLine own;                      ///< of the instruction
-    int passedFrames = 0;              ///< inlined calls in `own` that contain the instruction
-    std::vector<CodeLine> starts = {}; ///< those that begin at the address, in their order
+    CodeLine own;                      ///< This is the statement of the instruction.
+    int passedFrames = 0;              ///< This many inlined calls in `own` contain the instruction.
+    std::vector<CodeLine> starts = {}; ///< These statements begin at the address, in this order.
 };
 
 } // namespace stopline::debuginfo

@@ -7,7 +7,7 @@ namespace stopline::debuginfo {
 
 struct StructPadding {
     std::string name;
-    std::vector<bool> unused; ///< for each of its bytes
+    std::vector<bool> unused; ///< It has an entry for each byte of the structure.
 };
 
 /// The program's own structures with padding that the variables of a function have, point to or contain.

@@ -11,7 +11,8 @@
 
 namespace stopline::debuginfo {
 
-/// It keeps its files open, so they may be unloaded or replaced meanwhile. All addresses are run-time ones.
+/// Reads the line tables of one loaded file. The caller of ProcessImage::unitTablesOf() owns it. It keeps its
+/// files open, so they may be unloaded or replaced meanwhile. All addresses are run-time ones.
 class UnitTables {
   public:
     /// A file, and the difference between its run-time addresses and the linker's.
@@ -46,7 +47,7 @@ class UnitTables {
     FileDescriptor m_file;
     std::uint64_t m_bias;
     std::unique_ptr<Dwarf, decltype(&dwarf_end)> m_dwarf{nullptr, dwarf_end};
-    std::size_t m_keptRows = 0; ///< by m_dwarf
+    std::size_t m_keptRows = 0; ///< This many rows are kept by `m_dwarf`.
     FunctionSources m_sources;
 };
 
