@@ -5,9 +5,9 @@
 
 namespace stopline::mi {
 
-/// While one exists, no expression may call a function of a rank or write its memory. The text alone cannot
-/// tell: `f(1)` may be a Fortran array, and `m[1]` a call in C++. So gdb enforces it. Only for the main
-/// thread.
+/// While an EffectBan exists, no expression may call a function of a rank or write its memory. The text alone
+/// cannot tell: `f(1)` may be a Fortran array, and `m[1]` a call in C++. So gdb enforces the ban. Only the
+/// main thread may use this class.
 class EffectBan {
   public:
     /// Ends an expression that the gdb of a search must evaluate under the ban; see searches/visits.py.

@@ -24,10 +24,11 @@ void readMemory(GdbSession& gdb, quint64 address, qsizetype size, GdbSession::Ha
 /// Without a scope, the expression is C.
 void insertWatchpoint(GdbSession& gdb, std::optional<Scope> scope, const QString& expression,
                       GdbSession::Handler<Breakpoint> handler);
-/// At the first instruction of a C function, where its arguments are still in their registers.
+/// Breaks at the first instruction of a C function, where its arguments are still in their registers.
 void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QString& condition,
                            GdbSession::Handler<Breakpoint> handler);
-/// Before gdb attaches: reads the program of a process through the index cache, if it is a large one.
+/// Reads the program of a process through the index cache, if the program is large. Call it before gdb
+/// attaches.
 void loadIndexedProgram(GdbSession& gdb, qint64 pid);
 
 } // namespace stopline::mi

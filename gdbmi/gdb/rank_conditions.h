@@ -8,7 +8,7 @@
 namespace stopline::mi {
 
 /// Tells patching/patches.py how the rank is resumed, and lets it remove its patches before anyone hears of a
-/// stop. A gdb without this object evaluates all conditions itself.
+/// stop. A gdb without this object evaluates all conditions itself. The GdbSession owns it as a child.
 class RankConditions : public QObject {
     Q_OBJECT
   public:
@@ -16,8 +16,8 @@ class RankConditions : public QObject {
     using Post = std::function<void(Command)>;
     /// What a stop turns out to be.
     struct Outcome {
-        StopEvent event;      ///< with the frame that the thread has outside the patches
-        bool resumes = false; ///< it was only for the patches, and the rank is to continue unseen
+        StopEvent event;      ///< It has the frame that the thread has outside the patches.
+        bool resumes = false; ///< The stop served only the patches, and the rank is to continue unseen.
     };
 
     /// GdbSession::enableConditions() creates it. Without `patches`, it only serves stopAtNextHit().
@@ -27,8 +27,8 @@ class RankConditions : public QObject {
     /// SIGSTOP with those. This makes the next hit a stop by that signal. False if no condition can be busy.
     bool stopAtNextHit();
 
-    // For GdbSession.
-    /// A breakpoint has got a condition or an ignore count.
+    // GdbSession calls the functions from here on. It calls the first when a breakpoint gets a condition or
+    // an ignore count.
     void noteCandidate() { m_hasCandidates = true; }
     void beforeResume(Resume how);
     /// The rank is about to continue from a stop that nobody has heard of.

@@ -7,6 +7,7 @@
 
 namespace stopline::mi {
 
+/// A GdbSession owns one, and shows it the requests and the records of its gdb.
 class ReadLimit {
   public:
     /// The bytes to send for a request's line, which begins with its token.
@@ -15,7 +16,7 @@ class ReadLimit {
     bool take(Record& record);
 
   private:
-    bool m_offered = false; ///< a gdb without Python has no limit
+    bool m_offered = false; ///< A gdb without Python has no limit.
     bool m_printerInterrupted = false;
 };
 

@@ -7,14 +7,14 @@
 namespace stopline::agent {
 
 struct GdbEnvironment {
-    std::vector<std::string> variables; ///< NAME=VALUE
-    std::vector<std::string> options;   ///< for gdb's command line
+    std::vector<std::string> variables; ///< Each has the form NAME=VALUE.
+    std::vector<std::string> options;   ///< They go on gdb's command line.
 };
 
 /// `gdb` is a path, or a name that is searched in the PATH of `inherited`.
 [[nodiscard]] GdbEnvironment gdbEnvironment(const std::string& gdb,
                                             const std::vector<std::string>& inherited);
-/// For a gdb that inherits this process's environment.
+/// This overload serves a gdb that inherits this process's environment.
 [[nodiscard]] GdbEnvironment gdbEnvironment(const std::string& gdb);
 
 } // namespace stopline::agent
