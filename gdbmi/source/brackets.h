@@ -4,8 +4,8 @@
 
 namespace stopline::source {
 
-/// 1 for an opening bracket, -1 for a closing one, and 0 otherwise. `pairs` lists the brackets that count, as
-/// in "()[]".
+/// Returns 1 for an opening bracket, -1 for a closing one, and 0 otherwise. `pairs` lists the brackets that
+/// count, as in "()[]".
 [[nodiscard]] constexpr int depthChange(char letter, std::string_view pairs) {
     const std::size_t at = pairs.find(letter);
     if (at == std::string_view::npos) {

@@ -14,9 +14,9 @@ struct InputNumber {
 
 /// Judges by the first kilobytes.
 [[nodiscard]] bool isPlainText(std::string_view bytes);
-/// With their line ends, so that they add up to the text.
+/// The lines keep their line ends, so that they add up to the text.
 [[nodiscard]] std::vector<std::string_view> inputLines(std::string_view text);
-/// Without blanks at its ends, and with one blank for each run of blanks and control characters.
+/// Removes the blanks at both ends, and replaces each run of blanks and control characters by one blank.
 [[nodiscard]] std::string tidyLine(std::string_view line);
 [[nodiscard]] std::string lowerCase(std::string_view text);
 /// The names and numbers before a comment, in lower case.

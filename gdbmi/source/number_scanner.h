@@ -13,16 +13,16 @@ struct NumberField {
         Whole,
         Real,
         NotFinite,
-        Overflow, ///< the stars of a Fortran field that is too narrow
+        Overflow, ///< These are the stars of a Fortran field that is too narrow.
     };
     Kind kind = Kind::Whole;
     std::string_view text;
     std::size_t begin = 0;
 
     [[nodiscard]] std::size_t end() const { return begin + text.size(); }
-    /// As C writes it, in lower case.
+    /// Returns the number as C writes it, in lower case.
     [[nodiscard]] std::string spelling() const;
-    /// NaN for stars.
+    /// A field of stars gives NaN.
     [[nodiscard]] double value() const;
     /// The difference that rounding to the printed digits can make, if these are many.
     [[nodiscard]] double rounding() const;

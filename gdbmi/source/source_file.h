@@ -10,12 +10,12 @@ namespace stopline::source {
 [[nodiscard]] bool isFortranFile(std::string_view path);
 /// `isFortran` is for an included file, whose name does not tell its language.
 [[nodiscard]] Form formOf(std::string_view path, std::string_view text, bool isFortran = false);
-/// Empty unless it is a readable regular file of a sensible size.
+/// The result is empty unless the path is a readable regular file of a sensible size.
 [[nodiscard]] std::string readText(const std::string& path);
 
 /// A view of the tokens of a SourceFile: one statement, one directive, or several that share lines.
 struct Statement {
-    std::span<const Token> tokens; ///< never empty
+    std::span<const Token> tokens; ///< There is at least one.
     bool ignoresCase = false;
 
     [[nodiscard]] int firstLine() const { return tokens.front().line; }
@@ -24,20 +24,21 @@ struct Statement {
     /// Directives between its lines may choose among them.
     [[nodiscard]] bool isConditional() const;
 
-    /// For people: as written, on one line and without comments.
+    /// Returns the statement as it is written, on one line and without comments.
     [[nodiscard]] std::string text() const;
-    /// For patterns: the same with empty literals, and Fortran in lower case.
+    /// Like text(), but meant for patterns: literals are empty, and Fortran is in lower case.
     [[nodiscard]] std::string code() const;
-    /// Equal for statements that differ only in layout, comments and Fortran's case.
+    /// The key is equal for statements that differ only in layout, comments and Fortran's case.
     [[nodiscard]] std::string key() const;
 };
 
-/// The one scanner of C, C++ and Fortran files. It expands no macros, and reads all branches of an #if.
+/// The one scanner of C, C++ and Fortran files. It expands no macros, and reads all branches of an #if. It
+/// owns the tokens, so it must outlive the statements that it returns.
 class SourceFile {
   public:
     SourceFile(std::string_view text, Form form);
 
-    /// With the directives between them.
+    /// The list includes the directives between the statements.
     [[nodiscard]] std::vector<Statement> statements() const&;
     /// Joins those that share a line, and the clauses of a `for`, since a line number cannot tell them apart.
     [[nodiscard]] std::vector<Statement> statementsByLine() const&;

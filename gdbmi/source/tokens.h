@@ -12,14 +12,14 @@ enum class Form : std::uint8_t { C, FreeFortran, FixedFortran };
 
 struct Token {
     std::string text;
-    int line = 0;   ///< from 1
-    int column = 0; ///< in bytes from 1, as in DWARF
+    int line = 0;   ///< It counts from 1.
+    int column = 0; ///< It counts bytes from 1, as in DWARF.
     int lastLine = 0;
-    bool isLiteral = false;   ///< a string or a character, with its quotes
-    bool isSpaced = false;    ///< a blank or a comment precedes it
-    bool inDirective = false; ///< of the preprocessor or of OpenMP
-    bool starts = false;      ///< a statement or a directive
-    bool inHead = false;      ///< it starts a further clause in the parentheses of a `for`
+    bool isLiteral = false;   ///< The token is a string or a character, with its quotes.
+    bool isSpaced = false;    ///< A blank or a comment precedes it.
+    bool inDirective = false; ///< It belongs to a directive of the preprocessor or of OpenMP.
+    bool starts = false;      ///< It starts a statement or a directive.
+    bool inHead = false;      ///< It starts a further clause in the parentheses of a `for`.
 };
 
 [[nodiscard]] inline bool isDigit(char c) {
