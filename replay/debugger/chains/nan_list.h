@@ -7,22 +7,23 @@ namespace stopline::replay {
 
 /// The first operation of one rank and source line that has made a NaN or an infinity.
 struct NanOperation {
-    OriginLink link; ///< without a target
+    OriginLink link; ///< It has no target.
     seek::Mark moment;
-    quint64 depth = 0; ///< the number of events that happened before it, in all ranks
+    quint64 depth = 0; ///< This many events have happened before it, in all ranks.
     bool visited = false;
 };
 
+/// The operations that a search for NaNs has found so far.
 struct NanList {
     enum class Request : std::uint8_t {
-        First, ///< starts a new list, and skips the history before the first exception flag
-        Next,  ///< the first operation that has not been visited; searches further if necessary
-        All,   ///< as First, but replays the whole history
+        First, ///< Starts a new list, and skips the history before the first exception flag.
+        Next,  ///< Takes the first operation that has not been visited, and searches further if necessary.
+        All,   ///< Like First, but it replays the whole history.
     };
 
-    QVector<NanOperation> operations; ///< in causal order
+    QVector<NanOperation> operations; ///< They are in causal order.
     std::optional<qsizetype> current;
-    bool complete = false; ///< the history has been searched to its end
+    bool complete = false; ///< The history has been searched to its end.
     Coverage coverage;
     QStringList notes;
 

@@ -28,10 +28,10 @@ struct ValueField {
 
 /// The data of one message, or of one side of a collective.
 struct Payload {
-    QString title; ///< "rank 3 to rank 2, tag 0"
+    QString title; ///< An example is "rank 3 to rank 2, tag 0".
     RankId rank{0};
-    std::vector<ValueField> fields; ///< not empty
-    quint64 size = 0;               ///< `bytes` is shorter if the message is very large
+    std::vector<ValueField> fields; ///< There is at least one.
+    quint64 size = 0;               ///< If the message is very large, `bytes` is shorter than this.
     QByteArray bytes;
 
     /// An element is one repetition of the fields.

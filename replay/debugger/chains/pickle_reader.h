@@ -10,30 +10,30 @@ namespace stopline::replay {
 
 struct PickledObject {
     enum class Kind : std::uint8_t {
-        Word,     ///< `data` is its text, as for None
-        Unsigned, ///< `data` is little-endian, as for the next one
+        Word,     ///< `data` is its text, as for None.
+        Unsigned, ///< For Unsigned and Signed, `data` is little-endian.
         Signed,
-        Real, ///< `data` is big-endian
+        Real, ///< `data` is big-endian.
         Text,
         Bytes,
         List,
         Tuple,
         Set,
-        Dictionary, ///< keys and values alternate
-        Global,     ///< the items are its module and its name
-        Instance,   ///< the items are a callable, its arguments, and then any state and elements
+        Dictionary, ///< Keys and values alternate.
+        Global,     ///< The items are its module and its name.
+        Instance,   ///< The items are a callable, its arguments, and then any state and elements.
     };
     Kind kind = Kind::Word;
-    std::string_view data = {};          ///< points into the pickle, or to a literal
-    std::vector<std::size_t> items = {}; ///< indices of objects; they can form cycles
+    std::string_view data = {};          ///< It points into the pickle, or to a literal.
+    std::vector<std::size_t> items = {}; ///< These are indices of objects. They can form cycles.
 };
 
 struct Pickles {
     std::vector<PickledObject> objects;
-    std::vector<std::size_t> roots; ///< one for each pickle
+    std::vector<std::size_t> roots; ///< There is one for each pickle.
 };
 
-/// Nothing unless the bytes are a sequence of complete pickles with at most 500,000 instructions.
+/// There is no result unless the bytes are a sequence of complete pickles with at most 500,000 instructions.
 [[nodiscard]] std::optional<Pickles> readPickles(std::string_view bytes);
 
 } // namespace stopline::replay

@@ -13,8 +13,8 @@ struct PointerTarget {
     QString expression;
     quint64 address = 0;
     seek::BlockFacts facts = {};
-    quint64 event = 0; ///< the last one before the allocation, or the first of the history
-    std::vector<std::uint64_t> allocation = {}; ///< return addresses, innermost first
+    quint64 event = 0; ///< This is the last event before the allocation, or the first of the history.
+    std::vector<std::uint64_t> allocation = {}; ///< These are return addresses, innermost first.
     QStringList notes = {};
 
     /// "p = 0x5555a0 is at byte 16 of a heap block of 80 bytes".

@@ -11,7 +11,7 @@ namespace stopline::replay {
 inline constexpr QLatin1StringView kPythonObject("object");
 
 [[nodiscard]] QString textOfObject(const seek::Cell& cell);
-/// For a value of any kind whose address is that of the moment's replays.
+/// Makes the choice for a value of any kind whose address holds in the replays of the moment.
 [[nodiscard]] OriginChoice choiceInReplay(RankId rank, const Scalar& scalar, const seek::Mark& moment);
 /// `reads` are the cells that gdb has found at the last link.
 void addPythonReads(OriginChain& chain, const QJsonArray& reads);

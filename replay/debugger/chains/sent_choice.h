@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// For the origin of an element of a message.
+/// Makes the choice that asks for the origin of an element of a message.
 [[nodiscard]] inline OriginChoice choiceOfSent(const Sender& sender, const Scalar& scalar) {
     seek::OriginRequest query{seek::OriginRequest::Kind::SentOrigin};
     query.sent = sender.element;
