@@ -9,12 +9,13 @@
 namespace stopline::replay {
 
 struct FileFindings {
-    QStringList unprotected;        ///< sentences that name a file and the reason
-    QStringList changedInputs;      ///< paths
-    QStringList outputs;            ///< paths that the job has changed
-    QStringList remoteOutputs = {}; ///< the same on the own disks of other hosts, as HOST:PATH
-    bool listsAll = false;          ///< there is a journal, and it is complete
-    QStringList inputs = {};        ///< paths that the job has read
+    QStringList unprotected;   ///< Each sentence names a file and the reason.
+    QStringList changedInputs; ///< These are paths.
+    QStringList outputs;       ///< The job has changed these paths.
+    /// The job has changed these files on the own disks of other hosts. Each has the form HOST:PATH.
+    QStringList remoteOutputs = {};
+    bool listsAll = false;   ///< There is a journal, and it is complete.
+    QStringList inputs = {}; ///< The job has read these paths.
     /// FileState::writer of each output.
     QHash<QString, std::uint32_t> firstWriters = {};
 };

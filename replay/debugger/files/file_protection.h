@@ -17,7 +17,7 @@ namespace stopline::replay {
 struct FileFindings;
 
 /// The debugger's side of the file store. Requests run in order on a worker thread, because they may copy
-/// large files. Callbacks come from the event loop.
+/// large files. Callbacks come from the event loop. JobFiles owns it.
 class FileProtection : public QObject {
   public:
     FileProtection(QString agent, std::function<void(const QString&)> warn);
@@ -27,8 +27,8 @@ class FileProtection : public QObject {
     void open(const QString& directory, bool publishes, const QStringList& launcherFiles = {});
     /// Loads the journal of a recording into the new store.
     void load(const QByteArray& archive, const QString& recording);
-    /// Ends the present run and prepares the next. `then` gets the ranks' STOPLINE_FILES; empty: no
-    /// protection.
+    /// Ends the present run and prepares the next. `then` gets the ranks' STOPLINE_FILES, which is empty if
+    /// files are not protected.
     void beginRun(bool replay, const std::function<void(const QByteArray&)>& then);
     /// Declares the present replay the furthest execution, and publishes its files so far.
     void publish(const std::function<void()>& then);
@@ -54,16 +54,16 @@ class FileProtection : public QObject {
     void endRunNow();
     void postWarnings(const std::vector<std::string>& warnings);
 
-    QString m_agent; ///< the path of stopline-agent
+    QString m_agent; ///< This is the path of stopline-agent.
     std::function<void(const QString&)> m_warn;
     // Only the worker uses the members from here to m_warned.
     std::unique_ptr<files::StoreLease> m_lease;
     QString m_directory;
-    QStringList m_launcherFiles; ///< wildcard patterns; a replay does not write them
+    QStringList m_launcherFiles; ///< A replay does not write the files that match these wildcard patterns.
     QString m_whyUnprotected;
     std::uint64_t m_run = 0;
-    bool m_lacksResult = false;     ///< the files of the furthest execution could not be published
-    std::set<std::string> m_warned; ///< about the present run
+    bool m_lacksResult = false;     ///< The files of the furthest execution could not be published.
+    std::set<std::string> m_warned; ///< These warnings were given about the present run.
     QThreadPool m_worker;
 };
 

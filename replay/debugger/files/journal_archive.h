@@ -13,15 +13,15 @@ namespace stopline::replay {
 [[nodiscard]] QByteArray packJournal(const files::Store& store, const QString& recording);
 /// As packJournal(), but large originals stay in the store, and end with it.
 [[nodiscard]] QByteArray packSmallJournal(const files::Store& store, const QString& recording);
-/// For a job that goes on: its store and the earlier contents of "<recording>.files" stay. The job may yet
-/// rewrite the files that it has read, so these are embedded too while there is room.
+/// Packs the journal of a job that goes on, so its store and the earlier contents of "<recording>.files"
+/// stay. The job may yet rewrite the files that it has read, so these are embedded too while there is room.
 [[nodiscard]] QByteArray copyJournal(const files::Store& store, const QString& recording);
 /// Fills an empty store. A damaged archive leaves the journal marked as incomplete. Nothing outside the store
 /// changes.
 void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store);
 
 struct JournalFiles {
-    QStringList saved; ///< their original contents are in the archive or beside it
+    QStringList saved; ///< Their original contents are in the archive or beside it.
     QStringList read;
 };
 [[nodiscard]] JournalFiles listJournal(const QByteArray& archive);
@@ -32,9 +32,9 @@ struct JournalFiles {
 [[nodiscard]] QStringList largeOriginalsBeside(const QString& recording);
 [[nodiscard]] quint64 bytesOfLargeOriginals(const QString& recording);
 [[nodiscard]] QStringList largeOriginalsIn(const QByteArray& archive);
-/// For a copy of a recording.
+/// Call it when a recording is copied.
 void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording, const QString& toRecording);
-/// For a recording that is removed or replaced.
+/// Call it when a recording is removed or replaced.
 void removeLargeOriginals(const QString& recording, const QStringList& except = {});
 
 } // namespace stopline::replay

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// For a file that the user has exported, so that it does not count as the job's. Any thread may call it.
+/// Notes a file that the user has exported, so that it does not count as the job's. Any thread may call it.
 void noteExportedFile(const QString& path);
 
 /// The files that this process has exported or has open, and those of the commands that its output is piped

@@ -6,14 +6,15 @@
 
 namespace stopline::replay {
 
-/// How far each rank of one execution has come. It decides whose files are the real ones.
+/// How far each rank of one execution has come. It decides whose files are the real ones. JobFiles keeps one
+/// for each run. The progress of a rank never decreases.
 class RunProgress {
   public:
-    /// `ended`: the rank has exited or crashed by itself, which is a step beyond its last event.
+    /// `ended` says that the rank has exited or crashed by itself, which is a step beyond its last event.
     void note(int rank, std::uint64_t event, bool ended) {
         m_steps[rank] = std::max(m_steps[rank], 2 * event + (ended ? 1 : 0));
     }
-    /// No rank is behind its place in `other`.
+    /// Returns true if no rank is behind its place in `other`.
     [[nodiscard]] bool reaches(const RunProgress& other) const {
         return std::ranges::all_of(other.m_steps, [this](const auto& theirs) {
             const auto own = m_steps.find(theirs.first);

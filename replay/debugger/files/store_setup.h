@@ -8,8 +8,8 @@
 namespace stopline::replay {
 
 struct CreatedStore {
-    std::unique_ptr<files::StoreLease> lease; ///< null: files are not protected
-    QString problem; ///< for the user; empty also when the user has switched protection off
+    std::unique_ptr<files::StoreLease> lease; ///< It is null if files are not protected.
+    QString problem; ///< It is meant for the user, and is also empty if the user has switched protection off.
 };
 
 /// Prefers the job's directory, which all hosts usually see and whose files can be published without copying.
