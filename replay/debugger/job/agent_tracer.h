@@ -7,16 +7,17 @@ namespace stopline::replay {
 /// Whether the ranks of a job of this size get their gdbs only on demand. See STOPLINE_GDB_RANKS.
 [[nodiscard]] bool defersGdbs(int ranks);
 
-/// The debugger's end of the agent's RankTracer, which controls a live rank until it gets its gdb.
+/// The debugger's end of the agent's RankTracer, which controls a live rank until it gets its gdb. The
+/// RankProcess owns it, and the link must outlive it.
 class AgentTracer : public QObject {
     Q_OBJECT
   public:
     enum class State : std::uint8_t {
-        Unused, ///< the rank has not come to its gate
+        Unused, ///< The rank has not come to its gate.
         Seizing,
         Tracing,
-        Releasing, ///< gdb is on its way
-        Over,      ///< gdb has the rank, or joins it as in a small job
+        Releasing, ///< gdb is on its way.
+        Over,      ///< gdb has the rank, or joins it as in a small job.
     };
     /// Stands for the agent's breakpoint in mi::StopEvent::breakpoints.
     static constexpr int kStopFunction = -1;
@@ -24,10 +25,10 @@ class AgentTracer : public QObject {
     AgentTracer(agent::AgentLink& link, QObject* parent);
 
     [[nodiscard]] State state() const { return m_state; }
-    /// It has been resumed, and has not stopped for the user since.
+    /// Returns true if the rank has been resumed, and has not stopped for the user since.
     [[nodiscard]] bool runs() const { return m_runs; }
     [[nodiscard]] quint64 stackPointer() const { return m_stackPointer; }
-    /// As of the last stop.
+    /// These are the libraries at the last stop.
     [[nodiscard]] const QVector<mi::Library>& libraries() const { return m_libraries; }
 
     void seize();
@@ -44,7 +45,7 @@ class AgentTracer : public QObject {
     void stopped(const stopline::mi::StopEvent& event);
     void librariesChanged();
     void gdbNeeded();
-    void released(); ///< gdb may take the rank over
+    void released(); ///< gdb may now take the rank over.
 
   private:
     void onData(agent::DataHeader header, const QByteArray& bytes);

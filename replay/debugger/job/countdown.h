@@ -6,12 +6,12 @@
 
 namespace stopline::replay {
 
-/// Calls `done` when it has been called as often as begin() was, and once more for the caller that hands out
-/// the work.
+/// Waits for several pieces of work. Its copies share one count. It calls `done` after one call for each
+/// begin(), and one more from the code that hands out the work.
 class Countdown {
   public:
     explicit Countdown(std::function<void()> done) : m_shared(std::make_shared<Shared>(1, std::move(done))) {}
-    /// One more piece of work; its end is a call of a copy of this.
+    /// Adds a piece of work, which ends by calling a copy of this object.
     void begin() const { ++m_shared->first; }
     void operator()() const {
         if (--m_shared->first == 0) {

@@ -7,7 +7,8 @@
 
 namespace stopline::replay {
 
-/// The wait of a process for its gdb, which it gets when the first request needs one.
+/// Keeps the requests of a process that gets its gdb only when the first request needs one. The RankProcess
+/// owns it.
 class DeferredGdb : public QObject {
     Q_OBJECT
   public:
@@ -19,7 +20,7 @@ class DeferredGdb : public QObject {
 
     /// The process holds in the checkpoint of a stop at this address. It returns there as part of joining.
     void setStopAddress(quint64 address) { m_stopAddress = address; }
-    /// 0 for a place at an event.
+    /// It is 0 for a place at an event.
     [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
     /// Call it at each stop while gdb joins. False if the process is at its place.
     bool runOn();

@@ -14,6 +14,7 @@ namespace stopline::replay {
 
 class RankProcess;
 
+/// Reports the stop of such a process without running it. The RankProcess owns it.
 class FinalStop : public QObject {
     Q_OBJECT
   public:
@@ -31,7 +32,7 @@ class FinalStop : public QObject {
 
     RankProcess& m_process;
     std::optional<flight::FinalStop> m_stop;
-    int m_thread = 0; ///< gdb's number; 0 until the stop has been shown
+    int m_thread = 0; ///< This is gdb's number. It is 0 until the stop has been shown.
 };
 
 } // namespace stopline::replay

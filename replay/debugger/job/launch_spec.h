@@ -13,15 +13,16 @@ class LoneRanks;
 
 /// Which rank of a recording runs alone, and how.
 struct AloneOptions {
-    int rank = -1;       ///< -1: the whole job runs
-    int save = 0;        ///< of a flight recorder, from 1; 0: the latest one of each rank
-    QString program;     ///< replaces the recorded path
-    QStringList wrapper; ///< goes before the program, such as valgrind
+    int rank = -1; ///< With -1, the whole job runs.
+    /// This save of a flight recorder is used, counted from 1. With 0, each rank uses its latest.
+    int save = 0;
+    QString program;     ///< It replaces the recorded path.
+    QStringList wrapper; ///< This command goes before the program, as valgrind does.
     bool ignoreSends = false;
 };
 
-/// What to start. Either `command` (a launcher's own command line, `mpirun -n 4 … ./app args`), or the other
-/// fields.
+/// Describes the job to start, either by `command` or by the other fields. `command` is a launcher's own
+/// command line, such as `mpirun -n 4 … ./app args`.
 struct LaunchSpec {
     QStringList command;
     QString program;
@@ -29,13 +30,17 @@ struct LaunchSpec {
     int ranks = 4;
     QString launcher = QStringLiteral("mpirun");
     QStringList launcherArguments;
-    QString workingDirectory;                         ///< empty: the window's
-    QVector<std::pair<QString, QString>> environment; ///< added to, or replacing, the window's
-    QString inputFile;                                ///< given to the launcher's stdin; empty: none
-    quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
-    quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
-    QString listen{};      ///< ADDRESS[:PORT] for the agents; empty: chosen by the hosts of the job
-    std::shared_ptr<const LoneRanks> alone{}; ///< if set, `command` is a rank's, and there is no launcher
+    QString workingDirectory;                         ///< If it is empty, the debugger's directory is used.
+    QVector<std::pair<QString, QString>> environment; ///< These variables extend or replace the debugger's.
+    QString inputFile; ///< It becomes the launcher's standard input, unless it is empty.
+    /// These trace::AlsoNoted bits select further data to record, for a replay or a comparison.
+    quint32 alsoNoted = 0;
+    /// Each rank keeps this much of compressed events, and then drops the oldest. 0 means 1 GiB.
+    quint64 keepBytes = 0;
+    /// The agents connect to this ADDRESS[:PORT]. If it is empty, the job's hosts decide it.
+    QString listen{};
+    /// If it is set, `command` is that of a rank, and there is no launcher.
+    std::shared_ptr<const LoneRanks> alone{};
 };
 
 } // namespace stopline::replay

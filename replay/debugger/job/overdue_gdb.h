@@ -12,7 +12,7 @@ class GdbSession;
 namespace stopline::replay {
 
 /// Has the agent end a gdb that has missed a deadline and stays silent. The rank then gets a new one, as
-/// after any other death of its gdb.
+/// after any other death of its gdb. The RankProcess owns this object.
 class OverdueGdb : public QObject {
   public:
     OverdueGdb(agent::AgentLink& link, QObject* parent);

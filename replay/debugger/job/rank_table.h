@@ -16,6 +16,7 @@ namespace stopline::replay {
 
 /// The ranks of the job and their processes. A rank has at most one live process, which belongs to the job,
 /// and may be played by a past process instead. Everything that controls or inspects a rank uses current().
+/// Core owns it. The table owns no process.
 class RankTable : public QObject {
     Q_OBJECT
   public:
@@ -33,11 +34,11 @@ class RankTable : public QObject {
     void releaseJob();
     /// As releaseJob(), for a job that is over: ranks that reported no exit ended with it.
     void releaseEndedJob();
-    /// There is a live job or a past process.
+    /// Returns true if there is a live job or a past process.
     [[nodiscard]] bool alive() const;
     /// The program has exited, and its agents keep the checkpoints and with them the allocation.
     [[nodiscard]] bool retired() const;
-    /// As anyoneLives(), without past processes.
+    /// Like anyoneLives(), but it ignores past processes.
     [[nodiscard]] bool jobLives() const;
     /// No rank of the job has yet to connect.
     [[nodiscard]] bool complete() const;
@@ -59,13 +60,13 @@ class RankTable : public QObject {
     void returnAllToLive();
     [[nodiscard]] bool inPast() const;
 
-    /// If ranks of a recording run without their job: the only ones that have processes.
+    /// If ranks of a recording run without their job, only these have processes.
     [[nodiscard]] const std::vector<LoneRank>& loneRanks() const { return m_lone; }
     void setLoneRanks(std::vector<LoneRank> ranks) { m_lone = std::move(ranks); }
-    /// The first of those.
+    /// Returns the first of the lone ranks.
     [[nodiscard]] std::optional<RankId> alone() const;
     [[nodiscard]] bool isLone(RankId rank) const;
-    /// They start from the images of a flight recorder.
+    /// Returns true if the lone ranks start from the images of a flight recorder.
     [[nodiscard]] bool restored() const { return !m_lone.empty() && m_lone.front().last != kNoThreshold; }
     /// Ranks that Stopline did not start take the place of a job. The caller owns the processes.
     enum class External { None, Attached, Cores };

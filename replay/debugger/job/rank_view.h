@@ -17,13 +17,13 @@ namespace stopline::replay {
 
 enum class RankPhase {
     NotStarted,
-    Starting, ///< process made, gdb not joined yet
-    Running,  ///< user code or MPI
-    Holding,  ///< at its threshold, keeps MPI progressing, waits for the others
-    Stopped,  ///< by gdb; see StopWhy
+    Starting, ///< The process exists, and gdb has not joined yet.
+    Running,  ///< It runs in user code or in MPI.
+    Holding,  ///< It waits for the others at its threshold, and keeps MPI progressing.
+    Stopped,  ///< gdb has stopped it; see StopWhy.
     Exited,
-    Failed, ///< its gdb or agent could not be made to work; `detail` says what and the remedy
-    Lost,   ///< the connection to its agent ended
+    Failed, ///< Its gdb or its agent does not work. `detail` has the cause and the remedy.
+    Lost,   ///< The connection to its agent has ended.
 };
 
 enum class StopWhy {
@@ -44,43 +44,48 @@ enum class StopWhy {
 };
 
 struct SourceLocation {
-    QString file; ///< absolute where known
-    int line = 0; ///< 0: unknown
+    QString file; ///< The path is absolute where it is known.
+    int line = 0; ///< It is 0 if the line is unknown.
     QString function;
-    QString module; ///< of a call without a line: name of the library or program that it is in
+    QString module; ///< For a call without a line, this names its library or program.
     [[nodiscard]] bool known() const { return line > 0; }
 };
 
-/// All that is shown of a rank. A copy: valid as long as you keep it.
+/// Everything that is shown of a rank. It is a copy, so it does not change with the rank.
 struct RankView {
     RankId rank{0};
     RankPhase phase = RankPhase::NotStarted;
     StopWhy why = StopWhy::None;
-    QString detail; ///< "SIGSEGV, Segmentation fault", "exit code 3", an error text
-    Place place;    ///< last known; while running as of the last look
+    QString detail; ///< It is a text such as "SIGSEGV, Segmentation fault" or "exit code 3", or an error.
+    Place place;    ///< For a running rank, this is its place at the last look.
     bool insideMpi = false;
-    QString callName;        ///< "MPI_Recv" when inside or before a call, else empty
-    SourceLocation location; ///< user's frame; from the trace while it is inside MPI and not unwound
-    int userFrame = -1;      ///< FrameId::number() of the user's innermost frame; -1 unknown
-    int thread = 1;          ///< gdb's number of the thread that is inspected and stepped
+    /// It names the call that the rank is in or before, such as "MPI_Recv". Otherwise it is empty.
+    QString callName;
+    /// This is the user's frame. It comes from the trace while the rank is inside MPI and not unwound.
+    SourceLocation location;
+    int userFrame = -1; ///< This is FrameId::number() of the user's innermost frame, or -1 if it is unknown.
+    int thread = 1;     ///< This is gdb's number of the thread that is inspected and stepped.
     qint64 pid = 0;
     qint64 gdbPid = 0;
-    int exitCode = -1; ///< valid when Exited and not signalled
+    int exitCode = -1; ///< It is valid if the rank has exited without a signal.
     int exitSignal = 0;
-    bool untraced = false;     ///< attached, or a core file: `place` means nothing
-    bool endedWithJob = false; ///< exitSignal is no doing of its own: it still lived when its job was ended
-    bool silent = false;       ///< its gdb or its agent owes an answer for some seconds
-    QString host{};            ///< empty: the debugger's own
-    bool past = false;         ///< a past process plays the rank, and the live one waits
-    bool deadlocked = false;   ///< it runs, inside a call that cannot return
-    QString difference{};      ///< why a past process may differ from the live run; completes "rank N ..."
+    bool untraced = false; ///< The rank is attached or a core file, so `place` means nothing.
+    /// The rank still lived when its job was ended, so it has not caused `exitSignal`.
+    bool endedWithJob = false;
+    bool silent = false;     ///< Its gdb or its agent has owed an answer for some seconds.
+    QString host{};          ///< It is empty for the debugger's own host.
+    bool past = false;       ///< A past process plays the rank, and the live one waits.
+    bool deadlocked = false; ///< The rank runs inside a call that cannot return.
+    /// It says why a past process may differ from the live run, and completes "rank N ...".
+    QString difference{};
     EventIndex differsSince{0};
-    std::shared_ptr<const verify::Verdict> verdict{}; ///< on what a past process has replayed; see verdicts.h
-    int build = 0;        ///< the number of the debug build that a past process runs; 0: the job's program
+    /// It judges what a past process has replayed; see verdicts.h.
+    std::shared_ptr<const verify::Verdict> verdict{};
+    int build = 0;        ///< This is the debug build that a past process runs, or 0 for the job's program.
     QString signalName{}; ///< The signal that has stopped the rank, such as "SIGSEGV". Empty at other stops.
 };
 
-/// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)
+/// Returns a text such as "stopped at breakpoint", "running", "waiting in MPI" or "exited with code 1".
 [[nodiscard]] QString stateText(const RankView& view);
 /// "may differ from the live run since event 7: it sends ..."; empty if no difference has been seen.
 [[nodiscard]] QString differenceText(const RankView& view);
@@ -117,7 +122,7 @@ enum class Verb {
 };
 [[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …
 
-/// Stopped by a signal, an abort, an MPI error or an exit without MPI_Finalize.
+/// Returns true if a signal, an abort, an MPI error or an exit without MPI_Finalize has stopped the rank.
 [[nodiscard]] bool stoppedByFailure(const RankView& view);
 /// "rows.c:12"; empty if the line is unknown.
 [[nodiscard]] QString lineText(const SourceLocation& location);

@@ -24,14 +24,14 @@ class Peeker : public QObject {
     /// The stack of the selected thread, from gdb if a peek fails. Peeked frames have the level -1: gdb also
     /// counts tail calls and some inlined ones, so an index would select the wrong frame there.
     void stack(const mi::GdbSession::Handler<QVector<mi::Frame>>& handler);
-    /// In the innermost frame of `function`, or else in the program's innermost one.
+    /// Evaluates in the innermost frame of `function`, or else in the program's innermost one.
     void value(const QString& function, const QString& expression,
                const std::function<void(const peek::Answer&)>& handler);
 
   private:
     struct Reply {
         peek::Answer answer;
-        QVector<mi::Frame> frames; ///< of the answer
+        QVector<mi::Frame> frames; ///< These are the frames of the answer.
     };
     using AnswerHandler = std::function<void(const Reply&)>;
 
@@ -48,7 +48,7 @@ class Peeker : public QObject {
     RankProcess& m_process;
     QPointer<RankProcess> m_live;
     std::map<quint64, AnswerHandler> m_open;
-    std::map<quint64, QVector<mi::Frame>> m_frames; ///< of this stop, by awaitedAddress()
+    std::map<quint64, QVector<mi::Frame>> m_frames; ///< It has the stacks of this stop, by awaitedAddress().
 };
 
 } // namespace stopline::replay

@@ -16,7 +16,7 @@ class RankDebugBuild : public QObject {
     void setRun(debug_build::Run run);
     void setShown(bool shown) { m_shown = shown; }
 
-    /// As in seek::Mark; 0: there is none.
+    /// This is the number that seek::Mark uses. It is 0 if there is no build.
     [[nodiscard]] int number() const { return m_number; }
     [[nodiscard]] const QString& path() const { return m_path; }
     /// The rank's past process runs this build.

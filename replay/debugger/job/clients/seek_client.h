@@ -25,7 +25,7 @@ class SeekClient : public QObject {
     void cancel();
     /// A verification does not count, since it has its own process.
     [[nodiscard]] bool isBusy() const { return m_open.contains(m_lastSearch); }
-    /// The same up to the last open scan, if there is one.
+    /// Like cancel(), but only up to the last open scan, if there is one.
     void cancelScans();
 
   signals:

@@ -7,13 +7,15 @@ namespace stopline::replay {
 /// C includes C++.
 enum class LanguageId : std::uint8_t { Unknown, C, Fortran, Python };
 
-/// By its suffix. Unknown for a file that several languages include, such as a .h file.
+/// Judges by the suffix. The language is unknown for a file that several languages include, such as a .h
+/// file.
 [[nodiscard]] LanguageId languageOfFile(const QString& path);
 
 /// A frame of a stopped thread. Only a compiled frame can have an unknown language.
 struct FrameId {
-    int level =
-        -1; ///< among the compiled frames, or among the interpreted ones; negative: the selected frame
+    /// It counts among the compiled frames, or among the interpreted ones. A negative level means the
+    /// selected frame.
+    int level = -1;
     LanguageId language = LanguageId::Unknown;
 
     FrameId() = default;

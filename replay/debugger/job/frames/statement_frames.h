@@ -10,7 +10,8 @@ namespace stopline::replay {
 
 class RankProcess;
 
-/// StatementFrames::adjust() has marked it. Such a frame names its source as its library, as in Python.
+/// Returns true if StatementFrames::adjust() has marked the frame. Such a frame names its source as its
+/// library, as in Python.
 [[nodiscard]] inline bool isPassedFrame(const mi::Frame& frame) {
     return frame.line > 0 && !frame.from.isEmpty() && frame.from == frame.fullName;
 }
@@ -34,7 +35,7 @@ class StatementFrames : public QObject {
 
     /// The statement of a process that stands at an address without a gdb.
     [[nodiscard]] debuginfo::Statements awaited(quint64 address) const;
-    /// gdb's innermost frame is the user's, with the right line.
+    /// Returns true if gdb's innermost frame is the user's, with the right line.
     [[nodiscard]] bool isPlain(const mi::Frame& top) const;
     /// Corrects the line of the user's frame, and marks the frames that are passed over as library frames.
     void adjust(QVector<mi::Frame>& frames) const;
@@ -56,19 +57,19 @@ class StatementFrames : public QObject {
     /// The step has stayed in passed code for so long that it is probably in a loop there.
     [[nodiscard]] bool lingers() const;
 
-    /// The line that a breakpoint or an earlier visit has given to this address; 0: none.
+    /// The line that a breakpoint or an earlier visit has given to this address, or 0.
     [[nodiscard]] int wantedLine(quint64 address) const;
     [[nodiscard]] const debuginfo::CodeLine& choose(const debuginfo::Statements& code, quint64 address) const;
 
     RankProcess& m_process;
     Lookup m_lookup = [](quint64) { return debuginfo::Statements(); };
-    std::map<int, int> m_breakpointLines; ///< by gdb's number
+    std::map<int, int> m_breakpointLines; ///< The keys are gdb's numbers.
     std::pair<quint64, int> m_expected;
     std::optional<mi::Resume> m_step;
     std::optional<mi::Frame> m_caller;
     int m_stepLine = 0;
     int m_repeats = 0;
-    int m_repeatsInside = 0; ///< the latest ones that ended in passed frames
+    int m_repeatsInside = 0; ///< This many of the latest repeats have ended in passed frames.
 };
 
 } // namespace stopline::replay

@@ -19,11 +19,12 @@ class LibraryFrames {
   private:
     bool m_hasUserLine;
     bool m_hasPython;
-    int m_parkedBelow; ///< the frames up to this level belong to the wait of a thread in a checkpoint; -1:
-                       ///< none
+    /// The frames up to this level belong to the wait of a thread in a checkpoint. It is -1 if there are
+    /// none.
+    int m_parkedBelow;
 };
 
-/// Points into `frames`; null if all are library frames.
+/// The result points into `frames`. It is null if all are library frames.
 [[nodiscard]] const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames);
 [[nodiscard]] bool hasMpi4py(const QVector<mi::Library>& libraries);
 /// The process has loaded mpi4py, or watchPython() has found a script in it.

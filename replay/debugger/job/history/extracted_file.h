@@ -14,7 +14,7 @@ struct ExtractedFile {
     struct Image {
         std::int32_t rank = 0;
         agent::CheckpointImage description;
-        QString source; ///< the file that has its data
+        QString source; ///< This file has the image's data.
         std::vector<agent::ImageRange> pieces;
     };
     /// Returns why the chunk could not be written, or nothing.
@@ -23,7 +23,7 @@ struct ExtractedFile {
 
     QString recording;
     SaveRecord save;
-    std::vector<Image> images; ///< of each rank the newest first
+    std::vector<Image> images; ///< The newest image of each rank comes first.
 
     /// Returns the fields of the End chunk, which it leaves out. It takes long.
     [[nodiscard]] Result<FileFields> write(const AddChunk& add) const;

@@ -15,11 +15,13 @@
 
 namespace stopline::replay {
 
+/// One run of `stopline replay` on a history. The subcommand owns it, and starts it with
+/// SessionSave::start().
 class Extraction final : public SessionSave {
   public:
     Extraction(QString recording, ExtractionOptions options, Installation installation);
 
-    /// Once the replay is over. A snapshot has none.
+    /// There is a verdict once the replay is over. A snapshot has none.
     [[nodiscard]] const std::optional<ReplayVerdict>& verdict() const { return m_verdict; }
 
   private:
@@ -56,15 +58,16 @@ class Extraction final : public SessionSave {
     Installation m_installation;
     std::shared_ptr<RecordingFile> m_file = std::make_shared<RecordingFile>();
     StoredHistory m_history;
-    std::shared_ptr<QTemporaryDir> m_images; ///< beside the new file, where all hosts see it
+    std::shared_ptr<QTemporaryDir> m_images; ///< The folder lies beside the new file, where all hosts see it.
     std::shared_ptr<const KeptProgram> m_kept;
-    std::vector<SavedRank> m_recorded; ///< by the flight recorder
-    std::vector<std::int32_t> m_saved; ///< the most important first
+    std::vector<SavedRank> m_recorded; ///< The flight recorder has saved these ranks.
+    std::vector<std::int32_t> m_saved; ///< The most important rank is first.
     std::map<std::int32_t, std::vector<std::string>> m_keyNames;
     history::ImageSet m_set;
     std::int64_t m_fromNs = 0;
     std::int64_t m_toNs = 0;
-    std::unique_ptr<JointRun> m_run; ///< after the folders, so that it ends before they go
+    /// It is declared after the folders, so that it ends before they are removed.
+    std::unique_ptr<JointRun> m_run;
     QTimer m_progress;
     QElapsedTimer m_replayClock;
     std::optional<ReplayVerdict> m_verdict;

@@ -14,6 +14,7 @@
 
 namespace stopline::replay {
 
+/// FlightRecorder owns it, and has one only if the job keeps a history. At most one set is open at a time.
 class HistoryKeeper : public QObject {
     Q_OBJECT
   public:
@@ -35,7 +36,7 @@ class HistoryKeeper : public QObject {
     /// There will be no recording.
     void discard();
 
-    /// Some rank stands still for its image.
+    /// Returns true if some rank stands still for its image.
     [[nodiscard]] bool pausesJob() const;
 
   signals:
@@ -47,7 +48,7 @@ class HistoryKeeper : public QObject {
         QPointer<agent::AgentLink> link;
         history::RankReport report = {};
         std::uint64_t memoryBytes = 0;
-        bool isCounted = false; ///< its report is of the open set, and will not change any more
+        bool isCounted = false; ///< Its report belongs to the open set, and will not change any more.
     };
 
     void onReport(RankId number, const history::RankReport& report);
@@ -82,22 +83,22 @@ class HistoryKeeper : public QObject {
     QTimer m_nextSet;
     QDeadlineTimer m_indexDue;
 
-    std::uint64_t m_openSet = 0; ///< 0: none
+    std::uint64_t m_openSet = 0; ///< It is 0 if no set is open.
     std::size_t m_countedRanks = 0;
-    std::int64_t m_lastCutNs = 0; ///< at which a rank was last seen to begin its cut
+    std::int64_t m_lastCutNs = 0; ///< A rank was last seen to begin its cut at this time.
     QDeadlineTimer m_setDeadline{QDeadlineTimer::Forever};
-    std::chrono::seconds m_patience{30}; ///< for ranks that make no MPI call
+    std::chrono::seconds m_patience{30}; ///< Ranks that make no MPI call get this much time.
     std::chrono::milliseconds m_period{0};
 
-    std::uint64_t m_question = 0; ///< the latest one about the ranks' timers
+    std::uint64_t m_question = 0; ///< This is the latest question about the ranks' timers.
     std::size_t m_answers = 0;
     PauseForecast m_forecast;
     QDeadlineTimer m_forecastFades{0};
-    std::int64_t m_allowedPauseNs = 0; ///< of the open set; 0 for the first one
-    bool m_hasSaidSkip = false;        ///< since the last complete set
+    std::int64_t m_allowedPauseNs = 0; ///< This is the limit of the open set. It is 0 for the first set.
+    bool m_hasSaidSkip = false;        ///< A skip has been reported since the last complete set.
 
-    QDeadlineTimer m_roomGiven{0}; ///< runs while further requests for room are answered by the last step
-    QDeadlineTimer m_roomShort{0}; ///< runs while a further request means that the step has not sufficed
+    QDeadlineTimer m_roomGiven{0}; ///< While it runs, the last step answers further requests for room.
+    QDeadlineTimer m_roomShort{0}; ///< While it runs, a further request means that the step has not sufficed.
     QStringList m_said;
     bool m_cuts = true;
     bool m_hasEnded = false;

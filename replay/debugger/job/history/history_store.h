@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+/// HistoryKeeper owns it, and calls create() before it adds ranks or sets.
 class HistoryStore {
   public:
     /// Creates the folder beside the recording. Returns why it cannot, or nothing.
@@ -26,10 +27,10 @@ class HistoryStore {
 
     /// Returns the number of the rank's host.
     std::uint64_t addRank(std::int32_t rank, const QString& host);
-    /// Returns its number. The index names it before it has a file.
+    /// Returns the number of the new set. The index names the set before it has a file.
     std::uint64_t beginSet();
     void completeSet(std::uint64_t number, std::int64_t timeNs);
-    /// Its log stays.
+    /// The log of the set stays.
     void abandonSet(std::uint64_t number);
     void setImageBytes(std::uint64_t number, std::uint64_t bytes);
     void addLogBytes(std::uint64_t number, std::uint64_t bytes);

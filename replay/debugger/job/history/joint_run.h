@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// Destroying it ends the replays.
+/// Owns the process of one joint replay. Extraction owns this object, and destroying it ends the replays.
 class JointRun : public QObject {
     Q_OBJECT
   public:
@@ -20,13 +20,14 @@ class JointRun : public QObject {
     /// Returns why it cannot start, or nothing.
     [[nodiscard]] QString start(const history::JointPlan& plan);
 
-    /// Of the calls of the saved ranks, from 0 to 1. Nothing while they are being restored.
+    /// The share of the saved ranks' calls that is done, from 0 to 1. There is none while the ranks are being
+    /// restored.
     [[nodiscard]] std::optional<double> progress() const { return m_progress; }
 
     // These hold after finished().
     /// Why there are no results, or nothing.
     [[nodiscard]] const QString& failure() const { return m_failure; }
-    /// By rank.
+    /// The results are ordered by rank.
     [[nodiscard]] const std::vector<history::ReplayResult>& results() const { return m_results; }
     /// A saved rank that has waited for a message when no rank could go on.
     struct Starvation {

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// All sizes are those of the average rank's image.
+/// HistoryKeeper owns the forecast. All sizes are those of the average rank's image.
 class PauseForecast {
   public:
     using Time = std::chrono::nanoseconds;

@@ -9,15 +9,15 @@
 namespace stopline::replay {
 
 struct HistoryPiece {
-    QString recording;                           ///< the job's
-    std::optional<std::chrono::milliseconds> at; ///< nothing: the job's end
+    QString recording;                           ///< This is the job's recording.
+    std::optional<std::chrono::milliseconds> at; ///< Without a time, the piece ends with the job.
     std::chrono::milliseconds last{0};
     QVector<int> ranks;
     bool fitsHost = false;
-    QString finding; ///< what the images show; can be empty
-    QString output;  ///< a new file beside the recording
+    QString finding; ///< It says what the images show, and can be empty.
+    QString output;  ///< This is a new file beside the recording.
 
-    /// For `stopline`.
+    /// Returns the arguments for `stopline`.
     [[nodiscard]] QStringList arguments() const;
 };
 
@@ -30,7 +30,7 @@ class PieceFinder {
     [[nodiscard]] HistoryPiece withRank(int rank) const;
     /// The time up to an event. Nothing if the history begins later.
     [[nodiscard]] std::optional<HistoryPiece> upToEvent(int rank, std::uint64_t event) const;
-    /// From the set before the open time. Nothing if there is none.
+    /// The piece that begins with the set before the open time, if there is such a set.
     [[nodiscard]] std::optional<HistoryPiece> before(int rank) const;
     /// The latest interval in which the cell has changed, judging by the images. It has its bytes at the
     /// start of the open time.
@@ -39,7 +39,7 @@ class PieceFinder {
     [[nodiscard]] std::optional<HistoryPiece> withFirstException() const;
 
   private:
-    /// Those before the open time, newest first.
+    /// The sets before the open time, newest first.
     [[nodiscard]] std::vector<history::ImageSet> olderSets() const;
     /// The ranks that are open follow `ranks`, as far as that is cheap.
     [[nodiscard]] HistoryPiece piece(std::int64_t fromNs, std::int64_t toNs, QVector<int> ranks) const;

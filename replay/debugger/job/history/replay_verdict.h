@@ -10,12 +10,12 @@ namespace stopline::replay {
 
 struct ReplayVerdict {
     enum class Kind : std::uint8_t {
-        Exact,     ///< the calls agree, and so do the messages that have hashes
-        MayDiffer, ///< some other data differ, but no contribution to a reduction
+        Exact,     ///< The calls agree, and so do the messages that have hashes.
+        MayDiffer, ///< Some other data differ, but no contribution to a reduction does.
         Diverged,
     };
     Kind kind = Kind::Exact;
-    QString text; ///< one or more sentences
+    QString text; ///< It has one or more sentences.
 
     /// `results` has one for each rank.
     [[nodiscard]] static ReplayVerdict of(std::span<const history::ReplayResult> results,

@@ -7,8 +7,8 @@
 namespace stopline::replay {
 
 struct StepTime {
-    std::chrono::milliseconds end{0}; ///< since the job's start
-    QString text;                     ///< sentences that say which loop was counted
+    std::chrono::milliseconds end{0}; ///< It counts from the job's start.
+    QString text;                     ///< These sentences say which loop was counted.
 };
 
 /// Without a process there are no stacks, so the steps are those of the rank's main cycle of MPI calls. It

@@ -22,7 +22,7 @@ struct StoredHistory {
     /// Whether there is one, even if it cannot be opened.
     [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
 
-    /// The last time that it has. It must have a complete set.
+    /// The last time that the history covers. The history must have a complete set.
     [[nodiscard]] std::int64_t endNs() const;
     /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
     [[nodiscard]] QString rangeText() const;
@@ -32,11 +32,11 @@ struct StoredHistory {
 /// that folder, because a later run may have moved it. Nothing if there is none.
 [[nodiscard]] std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t started);
 
-/// Nothing if the recording at `path` has no history, and is no part of one.
+/// There is no result if the recording at `path` has no history, and is not part of one.
 [[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
                                                            const std::vector<SavedRank>& saved);
 
-/// For `stopline info`. Empty if the recording has no history.
+/// Returns the lines for `stopline info`. There are none if the recording has no history.
 [[nodiscard]] QStringList historyLines(const QString& recording, std::int64_t started);
 
 /// "12.5s", "3h10m5s": a time since the job's start, as --at takes it. It is rounded up.

@@ -14,12 +14,12 @@ struct ExternalRanks {
         QString program;
         qint64 pid = 0;
         QString core;
-        QString host = {}; ///< of a rank in a Slurm step
+        QString host = {}; ///< It is set for a rank in a Slurm step.
     };
-    std::map<int, Rank> ranks;      ///< by world rank; not empty
-    int size = 0;                   ///< of the world, as far as it is known
-    bool numberedByOrder = false;   ///< the core files do not tell their ranks
-    QStringList srunArguments = {}; ///< that start an agent on each node of a Slurm step
+    std::map<int, Rank> ranks;      ///< The keys are world ranks. There is at least one.
+    int size = 0;                   ///< This is the size of the world, as far as it is known.
+    bool numberedByOrder = false;   ///< The core files do not tell their ranks.
+    QStringList srunArguments = {}; ///< These arguments start an agent on each node of a Slurm step.
 };
 
 /// The MPI processes among these processes and their descendants.

@@ -7,9 +7,10 @@ namespace stopline::replay {
 
 [[nodiscard]] bool isOpenMpi4Launcher(qint64 pid);
 
-/// The mpirun of Open MPI 4 and 5 sometimes deadlocks in PMIx, mostly after a job has aborted. Its main
-/// thread then waits for a lock, and its other threads are idle or wait for one too. A launcher that passes
-/// output to a slow reader differs: one of its threads is in a write.
+/// Detects a deadlocked launcher. RecordingJob owns it. The mpirun of Open MPI 4 and 5 sometimes deadlocks in
+/// PMIx, mostly after a job has aborted. Its main thread then waits for a lock, and its other threads are
+/// idle or wait for one too. A launcher that passes output to a slow reader differs: one of its threads is in
+/// a write.
 class LauncherWatch : public QObject {
     Q_OBJECT
   public:

@@ -9,7 +9,7 @@ struct RecordingFile;
 
 /// --launcher and --launcher-args for a recording.
 struct LauncherChoice {
-    QString launcher; ///< replaces the recorded launcher and its options; empty: they stay
+    QString launcher; ///< It replaces the recorded launcher and its options, unless it is empty.
     QStringList arguments;
 };
 

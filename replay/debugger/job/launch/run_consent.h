@@ -32,11 +32,12 @@ class RunConsent {
 
     /// `command` is shown to the user. `then` may be called at once, and is dropped with `requester`.
     void request(const QString& command, const QObject& requester, const Answer& then) const;
-    /// request() would ask the user, or refuse.
+    /// Returns true if request() would ask the user, or refuse.
     [[nodiscard]] bool needsAnswer() const;
-    /// For subcommands, whose asker answers before it returns.
+    /// Only a subcommand may call it, because its asker answers before it returns.
     [[nodiscard]] bool requestNow(const QString& command) const;
-    /// For a file that this process has just recorded. It has no seal if the user's key cannot be stored.
+    /// Call it for a file that this process has just recorded. Such a file has no seal if the user's key
+    /// cannot be stored.
     void assumeOwn() const;
 
     /// These assert that the consent is given.

@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// The refusal of every search in an installation without stopline-seeker. Otherwise empty.
+/// Returns the refusal of every search in an installation without stopline-seeker, and otherwise an empty
+/// text.
 [[nodiscard]] QString whyNoSeeker();
 
 } // namespace stopline::replay

@@ -51,7 +51,7 @@ class SignalRelay : public QObject {
 
     int m_reserved = 0;
     agent::SignalWitness m_witness;
-    QTimer m_stopWatch; ///< runs after SIGTSTP, at which some launchers stop
+    QTimer m_stopWatch; ///< It runs after SIGTSTP, at which some launchers stop.
     QDeadlineTimer m_stopWatchEnd;
 };
 

@@ -12,10 +12,10 @@ struct ContributionOutlier {
     /// The strongest first.
     enum class Reason : std::uint8_t {
         NotFinite,
-        FarOff,  ///< from the others, or of the other sign
-        Decides, ///< the minimum or maximum
+        FarOff,  ///< It is far from the others, or has the other sign.
+        Decides, ///< It is the minimum or the maximum.
     };
-    std::size_t member = 0; ///< index of the contribution
+    std::size_t member = 0; ///< This is the index of the contribution.
     Reason reason = Reason::Decides;
     friend bool operator==(const ContributionOutlier&, const ContributionOutlier&) = default;
 };

@@ -9,6 +9,7 @@ namespace stopline::replay {
 
 /// The launcher's streams and signals pass through the recorder, and it ends with the recorder. So the
 /// handler of a fault runs a new event loop, and never returns. A recorder that is too damaged for that dies.
+/// `stopline record` owns this object.
 class FaultRescue {
   public:
     /// Stops the recording, and arranges that the process exits with the launcher. False if no job runs.

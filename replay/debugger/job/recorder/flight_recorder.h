@@ -13,6 +13,7 @@
 
 namespace stopline::replay {
 
+/// RecordingJob owns it. At most one save runs at a time.
 class FlightRecorder : public QObject {
     Q_OBJECT
   public:
@@ -37,8 +38,8 @@ class FlightRecorder : public QObject {
     /// launcher.
     void onEnded(RankId rank);
 
-    /// Saves a job that goes on, and stops it while its final states are written. `cause` is a sentence
-    /// without its full stop, as in the next one.
+    /// Saves a job that goes on, and stops it while its final states are written. Here and in
+    /// saveBeforeEnd(), `cause` is a sentence without its full stop.
     void saveNow(const QString& cause);
     /// Saves a job that is about to be ended, and then calls `end`. A later call stops the saving, unless it
     /// comes within a second: `timeout` sends its signal twice. With `terminates`, the job has got SIGTERM.
@@ -57,14 +58,14 @@ class FlightRecorder : public QObject {
   signals:
     void said(const QString& text);
     void needsRoom(dev_t device); ///< See OutputRelay::needsRoom().
-    void idle();                  ///< a save is over, or the held ranks have been let go
+    void idle();                  ///< A save is over, or the held ranks have been let go.
 
   private:
     struct Request {
         QString cause;
         std::optional<RankId> failed = std::nullopt;
         bool last = false;
-        bool atNan = false; ///< `failed` holds until the save is over
+        bool atNan = false; ///< The rank `failed` holds until the save is over.
         flight::Stopping stopping = flight::Stopping::All;
     };
 
@@ -86,11 +87,11 @@ class FlightRecorder : public QObject {
     ProgramKeeper m_programs;
     std::unique_ptr<HistoryKeeper> m_history;
     std::unique_ptr<OutputRelay> m_output;
-    QTimer m_outputDelay; ///< the last lines of an ended job may still be on their way
+    QTimer m_outputDelay; ///< The last lines of an ended job may still be on their way.
     FlightLinks m_links;
     std::set<RankId> m_held;
     std::set<RankId> m_unreachable;
-    FlightSave* m_save = nullptr; ///< a child
+    FlightSave* m_save = nullptr; ///< The save is a child of this object.
     std::optional<Request> m_next;
     std::function<void()> m_endJob;
     std::uint64_t m_saves = 0;

@@ -19,17 +19,19 @@
 namespace stopline::replay {
 
 struct SaveOrder {
-    std::uint64_t serial = 1; ///< counts the saves of the job
+    std::uint64_t serial = 1; ///< It counts the saves of the job.
     std::optional<RankId> failed = std::nullopt;
     flight::Stopping stopping = flight::Stopping::None;
     bool jobGoesOn = true;
-    bool terminates = false; ///< as in flight::KeepRequest
-    /// Is stored before the images. With it, the stacks of stopped ranks are stored too.
+    bool terminates = false; ///< See flight::KeepRequest.
+    /// If it is set, the programs are stored before the images, and the stacks of stopped ranks are stored
+    /// too.
     ProgramKeeper* programs = nullptr;
     /// A rank gets a further image shortly before its event here.
     std::map<RankId, EventIndex> visited = {};
 };
 
+/// FlightRecorder or LiveSave owns it, and makes a new one for each save.
 class FlightSave : public QObject {
     Q_OBJECT
   public:
@@ -46,7 +48,7 @@ class FlightSave : public QObject {
     void unstopRanks();
     /// Silences the save and its parts, so that it takes no further step.
     void abandon();
-    /// Those that have at least one image.
+    /// Returns the ranks that have at least one image.
     [[nodiscard]] QVector<int> savedRanks() const;
     [[nodiscard]] std::uint64_t bytes() const;
     [[nodiscard]] qint64 elapsedMs() const { return m_clock.elapsed(); }
@@ -55,8 +57,8 @@ class FlightSave : public QObject {
 
   signals:
     void said(const QString& text);
-    void advanced();             ///< bytes() has grown
-    void terminationIsHandled(); ///< programHandlesTermination() has become true
+    void advanced();             ///< bytes() has grown.
+    void terminationIsHandled(); ///< programHandlesTermination() has become true.
     void finished();
 
   private:
@@ -81,25 +83,25 @@ class FlightSave : public QObject {
     FlightOptions m_options;
     SaveOrder m_order;
     QElapsedTimer m_clock;
-    QTimer m_patience; ///< for the agents' traces
+    QTimer m_patience; ///< It limits the wait for the agents' traces.
     std::size_t m_fetching = 0;
     std::map<RankId, flight::Kept> m_kept;
     std::set<RankId> m_chosen;
-    std::set<RankId> m_late; ///< chosen, but their agents have not answered yet
+    std::set<RankId> m_late; ///< These ranks are chosen, but their agents have not answered yet.
     ImageQueue m_queue;
-    std::map<RankId, ImageTransfer*> m_transfers; ///< children
+    std::map<RankId, ImageTransfer*> m_transfers; ///< The transfers are children of this object.
     QPointer<QObject> m_sampler;                  ///< The latest StackSampler, which is a child.
     std::set<QString> m_hostsWithoutFile;
-    std::map<QString, QVector<int>> m_withoutFinalState; ///< by the reason
+    std::map<QString, QVector<int>> m_withoutFinalState; ///< The keys are the reasons.
     bool m_queueIsComplete = false;
     bool m_samplesStacks = false;
     bool m_ranksAreStopped = true;
     bool m_timerWasNear = false;
-    std::int64_t m_mostPauseNs = INT64_MAX; ///< that the timers of the ranks allow
+    std::int64_t m_mostPauseNs = INT64_MAX; ///< The timers of the ranks allow this pause.
     bool m_handlesTermination = false;
     bool m_isFull = false;
     bool m_finished = false;
-    std::uint64_t m_bytes = 0; ///< of the finished transfers
+    std::uint64_t m_bytes = 0; ///< It counts only the finished transfers.
     std::atomic<bool> m_cancelled{false};
     std::thread m_analysis;
 };

@@ -7,6 +7,7 @@
 
 namespace stopline::replay {
 
+/// `stopline record` owns it, and calls observe() once in each kPeriod.
 class HangClock {
   public:
     static constexpr std::chrono::milliseconds kPeriod{500};

@@ -13,6 +13,7 @@
 namespace stopline::replay {
 
 /// The ranks of a job are mostly alike, so each kind of notice is given for the first rank only.
+/// FlightRecorder owns this object.
 class HistoryNotices {
     Q_DECLARE_TR_FUNCTIONS(HistoryNotices)
 
@@ -30,8 +31,9 @@ class HistoryNotices {
     std::chrono::milliseconds m_wanted;
     std::function<void(const QString&)> m_say;
     std::set<trace::DataLimit> m_toldLimits;
-    std::set<std::pair<agent::KeptHistory::Cause, bool>> m_toldLosses; ///< and whether no history was left
-    std::uint64_t m_toldRankBytes = 0;                                 ///< that were too large
+    /// Each cause is paired with whether no history was left.
+    std::set<std::pair<agent::KeptHistory::Cause, bool>> m_toldLosses;
+    std::uint64_t m_toldRankBytes = 0; ///< This size has been reported as too large.
     QObject m_connections;
 };
 

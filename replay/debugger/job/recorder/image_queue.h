@@ -12,20 +12,21 @@
 
 namespace stopline::replay {
 
+/// FlightSave owns the queue. It writes only one image of a rank at a time.
 class ImageQueue {
   public:
-    /// Of one host. More would share its disk bandwidth, and a cut would leave them all incomplete.
+    /// More writers would share the host's disk bandwidth, and a cut would leave all their images incomplete.
     static constexpr int kWritersPerHost = 4;
 
     struct Item {
         RankId rank{0};
-        flight::SaveRequest request; ///< without the save's number and the key
+        flight::SaveRequest request; ///< It lacks the save's number and the key.
     };
 
     /// If the job goes on, its ranks wait for all final states. Otherwise the first rank is completed first.
     explicit ImageQueue(bool jobGoesOn) : m_jobGoesOn(jobGoesOn) {}
 
-    /// Each rank once, the most important first.
+    /// Add each rank once, the most important first.
     void add(RankId rank, const QString& host, bool hasFinalState, std::uint64_t checkpoints);
     /// An image that can be started now.
     [[nodiscard]] std::optional<Item> take();
@@ -36,9 +37,9 @@ class ImageQueue {
     /// No further image is started.
     void close() { m_isClosed = true; }
 
-    [[nodiscard]] bool hasFinalStates() const; ///< that are not finished
+    [[nodiscard]] bool hasFinalStates() const; ///< Returns true if some final states are not finished.
     [[nodiscard]] bool isEmpty() const;
-    /// Those with an image, the most important first.
+    /// Returns the ranks with an image, the most important first.
     [[nodiscard]] std::vector<RankId> savedRanks() const;
 
   private:

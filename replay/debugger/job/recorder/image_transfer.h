@@ -11,14 +11,15 @@
 
 namespace stopline::replay {
 
+/// FlightSave owns each transfer as a child.
 class ImageTransfer : public QObject {
     Q_OBJECT
   public:
     enum class Outcome : std::uint8_t {
         Stored,
-        Refused,   ///< by the agent, which may have the rank's other images
-        AgentLost, ///< it has ended, or does not answer
-        Unwritten, ///< the recording has no room for it
+        Refused,   ///< The agent has refused it, but may have the rank's other images.
+        AgentLost, ///< The agent has ended, or does not answer.
+        Unwritten, ///< The recording has no room for the image.
     };
 
     /// Starts at once, and gives the image a key of its own. With `direct`, the agent writes into the file
@@ -27,11 +28,12 @@ class ImageTransfer : public QObject {
                   bool direct);
 
     [[nodiscard]] std::uint64_t storedBytes() const { return m_stored; }
-    /// Of the space in the file that the agent has yet to fill.
+    /// The space in the file that the agent has yet to fill.
     [[nodiscard]] std::uint64_t pendingBytes() const { return m_space ? m_space->bytes - m_stored : 0; }
     /// The agent could not reach the file, and has sent the data.
     [[nodiscard]] bool wasSent() const { return m_wasSent; }
-    /// Asked before space is taken: how much the other transfers still need of the disk.
+    /// The transfer asks this function how much of the disk the other transfers still need, before it takes
+    /// space.
     std::function<std::uint64_t()> othersPendingBytes;
 
   signals:

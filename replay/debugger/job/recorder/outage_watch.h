@@ -11,6 +11,7 @@
 
 namespace stopline::replay {
 
+/// RecordingJob owns it, and reports the requests, answers and losses of its links.
 class OutageWatch : public QObject {
     Q_OBJECT
   public:
@@ -42,10 +43,10 @@ class OutageWatch : public QObject {
     void report();
 
     QElapsedTimer m_clock;
-    QTimer m_delay; ///< collects the ranks of one outage, and outlasts the end of a killed job
+    QTimer m_delay; ///< It collects the ranks of one outage, and outlasts the end of a killed job.
     std::map<RankId, qint64> m_askedAt;
     std::map<RankId, Loss> m_lost;
-    std::map<RankId, Loss> m_restored; ///< not reported yet
+    std::map<RankId, Loss> m_restored; ///< These have not been reported yet.
     qint64 m_stallsUntil = 0;
 };
 

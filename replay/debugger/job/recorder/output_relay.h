@@ -8,6 +8,7 @@
 
 namespace stopline::replay {
 
+/// FlightRecorder owns it.
 class OutputRelay : public QObject {
     Q_OBJECT
   public:
@@ -25,7 +26,7 @@ class OutputRelay : public QObject {
     [[nodiscard]] bool searches() const { return !m_pattern.pattern().isEmpty(); }
 
   signals:
-    void matched(); ///< once
+    void matched(); ///< It is emitted at most once.
     /// The output waits for room on this file system. The signal repeats, and no event loop runs meanwhile.
     void needsRoom(dev_t device);
     void said(const QString& text);
@@ -39,7 +40,7 @@ class OutputRelay : public QObject {
     std::optional<files::Store> m_store;
     bool m_hasLostOutput = false;
     QByteArray m_tail;
-    std::array<QByteArray, 2> m_unfinished; ///< the last line of each channel
+    std::array<QByteArray, 2> m_unfinished; ///< These are the last lines of the two channels.
 };
 
 } // namespace stopline::replay

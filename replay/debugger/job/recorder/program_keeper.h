@@ -13,6 +13,8 @@
 
 namespace stopline::replay {
 
+/// FlightRecorder owns one, and LiveSave and RecordingJob can have their own. Its destructor waits for the
+/// threads that read the sources.
 class ProgramKeeper {
   public:
     /// Returns why the chunk could not be written, or nothing.
@@ -38,8 +40,8 @@ class ProgramKeeper {
     struct Module {
         std::string path;
         std::string build;
-        FileDescriptor file;      ///< invalid if this host does not have that build
-        bool isInstalled = false; ///< it is not the user's own
+        FileDescriptor file;      ///< It is invalid if this host does not have that build.
+        bool isInstalled = false; ///< The module is not the user's own.
     };
     /// Completes "it is not kept, because ...", or is empty.
     [[nodiscard]] QString storeModule(const Module& module, const AddChunk& add);
@@ -47,12 +49,12 @@ class ProgramKeeper {
     std::uint64_t m_mostBytes;
     std::uint64_t m_storedBytes = 0;
     std::vector<Module> m_modules;
-    std::size_t m_stored = 0;        ///< so many of them are dealt with
-    std::vector<Module> m_libraries; ///< the installed ones that are not dealt with
+    std::size_t m_stored = 0;        ///< This many of `m_modules` have been dealt with.
+    std::vector<Module> m_libraries; ///< These installed modules have not been dealt with.
     std::set<std::string> m_seen;
     std::mutex m_sourcesLock;
     SourceTexts m_sources;
-    std::vector<std::jthread> m_readers; ///< last, so that they end first
+    std::vector<std::jthread> m_readers; ///< They are declared last, so that they end first.
 };
 
 /// The places in a rank's code that need a source line: its calls, and the frames of its logged stacks.

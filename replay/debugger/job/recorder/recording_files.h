@@ -16,19 +16,20 @@ namespace stopline::replay {
 
 /// Asks the guard about a recording's name, and about the names that derive from it.
 [[nodiscard]] Status checkRecordingName(const QString& path);
-/// The same as a complete message about the option -o. It is empty if the name can be used.
+/// Like checkRecordingName(), but it returns a complete message about the option -o. That is empty if the
+/// name can be used.
 [[nodiscard]] QString whyNoRecording(const QString& path);
 
 /// Call it just before a complete recording gets this name. `sharedOriginals` are the files in NAME.files
 /// that the new recording needs.
 [[nodiscard]] Result<QString> setAsideEarlierRecording(const QString& path,
                                                        const QStringList& sharedOriginals = {});
-/// The same for NAME.part, which a killed run has left behind.
+/// Sets NAME.part aside, which a killed run has left behind.
 [[nodiscard]] Result<QString> setAsideKilledRecording(const QString& path);
 
 /// Gives a finished recording its final name.
 [[nodiscard]] Result<QString> renameRecording(const QString& from, const QString& to);
-/// For a recording without a history that this process has written.
+/// Use it only for a recording without a history that this process has written.
 void removeRecording(const QString& path);
 
 } // namespace stopline::replay

@@ -7,6 +7,7 @@
 
 namespace stopline::replay {
 
+/// FlightRecorder owns it, and keeps the sizes of the ranks up to date.
 class SaveEstimate {
   public:
     struct RankSize {
@@ -24,7 +25,7 @@ class SaveEstimate {
     [[nodiscard]] std::chrono::milliseconds duration() const;
 
   private:
-    /// Cautious for one writer on a busy shared file system.
+    /// This rate is cautious for one writer on a busy shared file system.
     static constexpr double kAssumedBytesPerSecond = 100e6;
 
     FlightOptions::Ranks m_choice;

@@ -12,7 +12,8 @@
 
 namespace stopline::replay {
 
-/// Destroying it cancels it. An earlier file of that name stays until the new one is complete.
+/// The base of the ways to save. Its creator owns it, and destroying it cancels the save. An earlier file of
+/// that name stays until the new one is complete.
 class SessionSave : public QObject {
     Q_OBJECT
   public:
@@ -22,16 +23,16 @@ class SessionSave : public QObject {
 
     struct Target {
         QString file;
-        bool isReserved = false; ///< the caller holds its RecordingName
-        bool isSameRun = false;  ///< it is an earlier save of this run, which the new one supersedes
+        bool isReserved = false; ///< The caller holds the file's RecordingName.
+        bool isSameRun = false;  ///< The file is an earlier save of this run, which the new one supersedes.
     };
     /// finished() may come before this returns.
     void start(const Target& target);
 
   signals:
-    void said(const QString& text); ///< about something that the file lacks
+    void said(const QString& text); ///< The text names something that the file lacks.
     void progressed(const QString& text);
-    /// Once. The value completes "Saved FILE ...".
+    /// It is emitted once. The value completes "Saved FILE ...".
     void finished(const stopline::Result<QString>& contents);
 
   protected:
@@ -43,7 +44,8 @@ class SessionSave : public QObject {
     [[nodiscard]] RecordingWriter& writer() { return m_writer; }
     [[nodiscard]] QString whyUnwritten() const;
     [[nodiscard]] const QString& file() const { return m_file; }
-    /// The large originals of this file journal stay beside the file if it is completed. For `work`.
+    /// The large originals of this file journal stay beside the file if it is completed. The `work` of
+    /// finishWith() calls it.
     void keepOriginalsOf(const QByteArray& journal);
     void fail(const QString& why);
     /// Runs `work` on a thread, adds the End chunk with the fields that it returns, and names the file.
@@ -55,9 +57,9 @@ class SessionSave : public QObject {
 
     QString m_file;
     bool m_isSameRun = false;
-    std::optional<RecordingName> m_name; ///< until finished()
-    QString m_notice;                    ///< about an earlier file that was moved
-    /// Of the large originals beside the file, those that stay; nothing before the file is begun.
+    std::optional<RecordingName> m_name; ///< The name is held until finished().
+    QString m_notice;                    ///< It tells of an earlier file that was moved.
+    /// These large originals beside the file stay. There is no list before the file is begun.
     std::optional<QStringList> m_originals;
     QStringList m_newOriginals;
     RecordingWriter m_writer;

@@ -11,13 +11,14 @@ namespace stopline::replay {
 
 class ProgramKeeper;
 
+/// FlightSave owns it as a child. The ProgramKeeper must outlive it.
 class StackSampler : public QObject {
     Q_OBJECT
   public:
     struct Subject {
         RankId rank{0};
         QPointer<agent::AgentLink> link;
-        std::vector<std::uint64_t> registers; ///< of the shown thread; the rank is stopped
+        std::vector<std::uint64_t> registers; ///< They belong to the shown thread of the stopped rank.
         bool hasFailed = false;
     };
 
@@ -35,9 +36,9 @@ class StackSampler : public QObject {
 
     FlightFile m_file;
     const ProgramKeeper& m_programs;
-    std::map<QString, std::deque<Subject>> m_waiting; ///< by host
+    std::map<QString, std::deque<Subject>> m_waiting; ///< The keys are hosts.
     std::size_t m_awaited = 0;
-    QTimer m_patience; ///< since the last answer
+    QTimer m_patience; ///< It runs from the last answer.
 };
 
 } // namespace stopline::replay

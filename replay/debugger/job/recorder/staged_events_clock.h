@@ -6,12 +6,13 @@
 
 namespace stopline::replay {
 
-/// A rank can take an hour to fill a block of events. A history needs the events of its time also if the
-/// recorder is killed, so the incomplete block is written now and then.
+/// Decides when the recorder writes a rank's incomplete block of events. A rank can take an hour to fill a
+/// block, and a history needs the events of its time even if the recorder is killed. RecordingJob has one for
+/// each rank.
 class StagedEventsClock {
   public:
     struct Fetch {
-        std::chrono::milliseconds time; ///< since the job's start
+        std::chrono::milliseconds time; ///< It counts from the job's start.
         std::uint64_t events = 0;
         std::uint64_t firstStaged = 0;
         std::size_t ranks = 1;

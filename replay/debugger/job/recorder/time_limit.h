@@ -44,8 +44,8 @@ class TimeLimit : public QObject {
     void watch();
 
     Estimate m_saveDuration;
-    qint64 m_endMs = std::numeric_limits<qint64>::max(); ///< since the epoch
-    std::chrono::seconds m_span{0}; ///< the time that was left when the limit became known
+    qint64 m_endMs = std::numeric_limits<qint64>::max(); ///< It counts from the epoch.
+    std::chrono::seconds m_span{0};                      ///< This time was left when the limit became known.
     QTimer m_timer;
 };
 

@@ -6,14 +6,16 @@
 
 namespace stopline::replay {
 
-/// Runs one stored rank without gdb. It writes to our standard output and error.
+/// Runs one stored rank without gdb. It writes to our standard output and error. Its creator owns it, and it
+/// owns the process of the rank's agent.
 class AloneRun : public QObject {
     Q_OBJECT
   public:
     /// `files` is the rank's STOPLINE_FILES.
     AloneRun(std::shared_ptr<const StoredRank> rank, QByteArray files);
 
-    /// For a replay that only Stopline looks at: it adds to the environment, and discards the output.
+    /// Hides a replay that only Stopline looks at. It adds these variables to the environment, and discards
+    /// the output.
     void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
     /// Keeps the output of a hidden replay in these files.
     void setOutputFiles(QString output, QString errors) {
@@ -26,9 +28,9 @@ class AloneRun : public QObject {
     void killAndWait();
     /// After finished(): the number of logged calls that the rank has completed.
     [[nodiscard]] quint64 replayedCalls() const { return m_replayedCalls; }
-    /// The rank has run to its end, but has shown a sign of a difference on the way.
+    /// Returns true if the rank has run to its end, but has shown a sign of a difference on the way.
     [[nodiscard]] bool mayDiffer() const { return !m_difference.isEmpty(); }
-    /// That sign. It completes "rank N ...".
+    /// Describes that sign. It completes "rank N ...".
     [[nodiscard]] const QString& difference() const { return m_difference; }
     /// The replay has ended because it took another way than the recorded run.
     [[nodiscard]] bool hasDiverged() const { return m_hasDiverged; }

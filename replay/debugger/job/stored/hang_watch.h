@@ -7,14 +7,15 @@
 
 namespace stopline::replay {
 
-/// Notices when a rank that runs alone makes no more calls, and tells where its threads are.
+/// Notices when a rank that runs alone makes no more calls, and tells where its threads are. AloneRun owns
+/// it.
 class HangWatch {
   public:
     static constexpr std::chrono::milliseconds kLookInterval{250};
 
     struct Report {
-        QString text; ///< completes "Rank N ..."
-        bool isFinal; ///< the replay will not go on
+        QString text; ///< It completes "Rank N ...".
+        bool isFinal; ///< The replay will not go on.
     };
 
     /// `recorded` is the duration of the whole job, or 0 if that is unknown.
@@ -28,14 +29,14 @@ class HangWatch {
     /// Numbers of looks since the last call.
     struct Silence {
         int looks = 0;
-        int sleeping = 0; ///< at which no thread ran
-        int blocked = 0;  ///< in a row, at which no thread could wake up by itself
+        int sleeping = 0; ///< No thread ran at this many looks.
+        int blocked = 0;  ///< At this many looks in a row, no thread could wake up by itself.
     };
 
     std::chrono::nanoseconds m_recorded;
     quint64 m_calls = 0;
     Silence m_silence;
-    int m_toldLooks = 0; ///< only a much longer silence is told again
+    int m_toldLooks = 0; ///< Only a much longer silence is reported again.
 };
 
 } // namespace stopline::replay

@@ -12,6 +12,8 @@
 
 namespace stopline::replay {
 
+/// Owns the temporary folder with the unpacked copies. Its users share it, and the folder is removed with the
+/// last of them.
 class KeptProgram {
   public:
     /// Null if nothing has changed. It can take seconds. `notes` gets sentences for the user.

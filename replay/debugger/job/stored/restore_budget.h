@@ -11,11 +11,12 @@ namespace stopline::replay {
 
 /// What one rank needs. Each process counts with all its memory, as in Slurm's accounting.
 struct RankNeed {
-    std::uint64_t checkpointBytes = 0; ///< its images, and the checkpoints of its replays
-    std::uint64_t restingBytes = 0;    ///< the rank stands at its end
-    std::uint64_t movingBytes = 0;     ///< the rank is searched, and goes back
+    std::uint64_t checkpointBytes = 0; ///< This memory holds its images, and the checkpoints of its replays.
+    std::uint64_t restingBytes = 0;    ///< The rank takes this much while it stands at its end.
+    std::uint64_t movingBytes = 0;     ///< It takes this much while it is searched, and goes back.
 };
 
+/// A snapshot of the free memory at its construction. RestoredRanks owns it.
 class RestoreBudget {
   public:
     /// Takes what is free now within the limits of the host, the cgroup and the Slurm job.

@@ -11,6 +11,7 @@ namespace stopline::replay {
 
 class Timeline;
 
+/// RestoredRanks owns the list, which does not change after its construction.
 class SaveList {
   public:
     SaveList() = default;
@@ -22,7 +23,8 @@ class SaveList {
     [[nodiscard]] QStringList lines() const;
     /// "save 1 has that event: open the recording with --from-save 1". Empty if no save has it.
     [[nodiscard]] QString adviceForEvent(RankId rank, EventIndex event) const;
-    /// The same for the save at the first NaN. Empty if there is none, or if one of `restored` is from it.
+    /// Like adviceForEvent(), for the save at the first NaN. It is empty if there is no such save, or if one
+    /// of `restored` is from it.
     [[nodiscard]] QString adviceForNan(const std::vector<LoneRank>& restored) const;
 
   private:

@@ -12,22 +12,23 @@ struct UserBookmark {
     QString name;
     QString note;
     RankId shown{0};
-    QString where;               ///< of the shown rank: "solver.c:12"
-    std::vector<Target> targets; ///< by rank
+    QString where;               ///< This is the place of the shown rank, such as "solver.c:12".
+    std::vector<Target> targets; ///< They are indexed by rank.
 };
 
 /// Successive output of one rank.
 struct OutputRun {
-    int rank = 0; ///< -1: the launcher
+    int rank = 0; ///< Rank -1 is the launcher.
     std::uint64_t bytes = 0;
 };
 
 struct SavedPlaces {
-    std::vector<Target> present;         ///< of the live processes, by rank; empty if that is not known
-    std::vector<UserBookmark> bookmarks; ///< a recording opens at the last one
-    std::vector<UserBookmark> chain =
-        {}; ///< the links of the origin chain; a note has the value and its story
-    std::vector<OutputRun> outputOrder = {}; ///< of the latest output
+    /// These are the places of the live processes, by rank. It is empty if they are not known.
+    std::vector<Target> present;
+    std::vector<UserBookmark> bookmarks; ///< A recording opens at the last one.
+    /// These are the links of the origin chain. A note has the value and its story.
+    std::vector<UserBookmark> chain = {};
+    std::vector<OutputRun> outputOrder = {}; ///< It covers the latest output.
 };
 
 /// Mark::job of a decoded mark whose hops hold in the ranks that are restored from the same recording.

@@ -19,7 +19,7 @@ class KeptProgram;
 /// The usable images of one save of a rank.
 struct SavedRank {
     LoneRank events;
-    std::vector<agent::CheckpointImage> images; ///< newest first
+    std::vector<agent::CheckpointImage> images; ///< The newest is first.
     std::vector<agent::RestorePlan::Image> stored;
 };
 
@@ -28,7 +28,8 @@ struct SavedRank {
 [[nodiscard]] std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& problems,
                                                   std::uint64_t save = 0);
 
-/// Those that a session can restore. The members are those with which it begins.
+/// The saved ranks that a session can restore. The members are the ranks with which the session begins. It
+/// must be held by a shared_ptr, as choose() returns it.
 class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_this<RestoredRanks> {
   public:
     using GuardedRanks::GuardedRanks;
@@ -43,12 +44,13 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
                                                        QStringList& problems,
                                                        std::shared_ptr<const KeptProgram> kept = {});
 
-    /// Those from which the lone ranks of a launch come. Null if it has no restored ranks.
+    /// Returns the object from which the lone ranks of a launch come, or null if the launch has no restored
+    /// ranks.
     [[nodiscard]] static const RestoredRanks* of(const LaunchSpec& launch);
 
     /// Nothing if the rank cannot be restored.
     [[nodiscard]] std::optional<LoneRank> eventsOf(RankId rank) const;
-    /// Those that can be restored, and are not among `present`.
+    /// Returns the ranks that can be restored, and are not among `present`.
     [[nodiscard]] QVector<RankId> ranksBesides(const std::vector<LoneRank>& present) const;
     /// The first of these ranks, and as many of the others as fit into the memory beside it.
     [[nodiscard]] std::vector<LoneRank> fitting(const std::vector<RankId>& ranks, std::size_t most) const;
@@ -75,7 +77,7 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
     void chooseMembers(const std::vector<SavedRank>& saved, QStringList& problems);
     [[nodiscard]] QString add(const SavedRank& rank, const std::string& program);
 
-    QFile m_recording; ///< stays the same file if a later run takes its name
+    QFile m_recording; ///< It stays the same file if a later run takes its name.
     std::shared_ptr<const KeptProgram> m_kept;
     int m_jobSize = 0;
     RestoreBudget m_budget;

@@ -8,7 +8,8 @@
 
 namespace stopline::replay {
 
-/// Replays a stored rank unseen, once its first replay asks for that.
+/// Replays a stored rank unseen, once its first replay asks for that. The StoredRank of the first replay owns
+/// it.
 class SecondReplay {
   public:
     SecondReplay(std::shared_ptr<const StoredRank> rank, QString path, const RecordingFile& file);

@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// Other members than those with which lone ranks have begun.
+/// Gives lone ranks other members than those with which they have begun. It must be held by a shared_ptr,
+/// because each launch refers to it.
 class SelectedRanks final : public LoneRanks, public std::enable_shared_from_this<SelectedRanks> {
   public:
     /// `source` must be able to launch each of the members.

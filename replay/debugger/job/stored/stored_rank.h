@@ -13,7 +13,8 @@ namespace stopline::replay {
 class KeptProgram;
 class SecondReplay;
 
-/// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
+/// One rank of a recording with its data log unpacked, ready to run without launcher and peers. It must be
+/// held by a shared_ptr, as unpack() returns it.
 class StoredRank final : public GuardedRanks, public std::enable_shared_from_this<StoredRank> {
   public:
     using GuardedRanks::GuardedRanks;
