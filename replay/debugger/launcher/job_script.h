@@ -9,7 +9,7 @@ namespace stopline::agent {
 
 struct LauncherCall {
     int line = 0;
-    QString launcher; ///< as it is written
+    QString launcher; ///< The name is as the script has it.
 };
 
 /// The first command of a shell script that is a launcher. Nothing if the script also asks for its rank,
