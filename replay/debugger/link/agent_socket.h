@@ -10,8 +10,8 @@ namespace stopline::agent {
 
 class SocketPoller;
 
-/// The connection to an agent. All of a thread share one descriptor in the event loop, which would otherwise
-/// look at every socket in every turn.
+/// Owns the connection to an agent. An AgentLink or a HostLink owns the socket. All sockets of a thread share
+/// one descriptor in the event loop, which would otherwise look at every socket in every turn.
 class AgentSocket {
   public:
     struct Receiver {
@@ -46,10 +46,10 @@ class AgentSocket {
     int m_descriptor;
     Receiver m_receiver;
     std::string m_unsent;
-    std::size_t m_sent = 0; ///< of m_unsent
+    std::size_t m_sent = 0; ///< This many bytes of `m_unsent` have been sent.
     bool m_awaitsRoom = false;
     bool m_wasReset = false;
-    int m_error = 0; ///< of a write; the next read reports it
+    int m_error = 0; ///< This is the error of a write. The next read reports it.
 };
 
 } // namespace stopline::agent

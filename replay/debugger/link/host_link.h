@@ -11,7 +11,7 @@ namespace stopline::agent {
 
 class RelayedAgent;
 
-/// Its agents share it, and the server keeps it while more may come.
+/// The RelayedAgents of the host share this object, and the server keeps it while more may come.
 class HostLink : public std::enable_shared_from_this<HostLink> {
   public:
     /// Gets the frames of agents that have no RelayedAgent.
@@ -37,13 +37,13 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
     void endAgents(int error);
 
     AgentSocket m_socket;
-    std::shared_ptr<TlsChannel> m_tls; ///< null on loopback
+    std::shared_ptr<TlsChannel> m_tls; ///< It is null on loopback.
     FrameReader m_reader;
     FrameSplitter m_splitter;
     FrameMerger m_merger;
     Greeter m_greeter;
     std::map<std::uint32_t, RelayedAgent*> m_agents;
-    QTimer m_return; ///< runs while the agents of a dead relay may connect directly
+    QTimer m_return; ///< It runs while the agents of a dead relay may connect directly.
     bool m_admits = true;
 };
 
@@ -53,7 +53,7 @@ class RelayedAgent {
     /// Both may destroy the RelayedAgent.
     struct Receiver {
         std::function<void(const Frame&)> received;
-        std::function<void(int error)> ended; ///< as in AgentSocket
+        std::function<void(int error)> ended; ///< See AgentSocket::Receiver.
     };
 
     RelayedAgent(HostLink& host, std::uint32_t number, Receiver receiver);

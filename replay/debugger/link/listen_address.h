@@ -9,8 +9,8 @@
 namespace stopline::agent {
 
 struct ListenAddress {
-    QHostAddress address = QHostAddress::LocalHost; ///< To bind.
-    quint16 port = 0;                               ///< 0: any free port.
+    QHostAddress address = QHostAddress::LocalHost; ///< The server binds to it.
+    quint16 port = 0;                               ///< With 0, any free port is taken.
     QString name{};                                 ///< A host name that the agents resolve themselves.
 
     /// Reads ADDRESS[:PORT]. ADDRESS is an IP address (IPv6 with a port in brackets), an interface, a host

@@ -10,20 +10,22 @@ namespace stopline::agent {
 
 struct DataConfig {
     DataUse use = DataUse::Off;
-    qint64 intervalNs = 0;   ///< shortest time between periodic checkpoints; 0: no checkpoints
-    quint64 everyEvents = 0; ///< checkpoints at a fixed distance in events instead
-    quint64 memoryBytes = 0; ///< per host, as the next one; 0: the default
+    /// This is the shortest time between periodic checkpoints. With 0, there are no checkpoints.
+    qint64 intervalNs = 0;
+    quint64 everyEvents = 0; ///< If it is set, checkpoints are this many events apart instead.
+    quint64 memoryBytes = 0; ///< `memoryBytes` and `diskBytes` count per host. With 0, the default applies.
     quint64 diskBytes = 0;
     QString directory;
-    // Of DataUse::Alone.
+    // These apply to DataUse::Alone.
     QString streams[trace::kDataStreams];
     quint64 calls = 0;
     bool ignoreSends = false;
-    // Of DataUse::Recent.
+    // These apply to DataUse::Recent.
     qint64 lastNs = 0;
     bool holdsAtNan = false;
-    std::string history; ///< encoded history::RankSettings; empty: it keeps checkpoints in memory
-    // Of DataUse::Restored.
+    /// These are encoded history::RankSettings. Without them, checkpoints are kept in memory.
+    std::string history;
+    // These apply to DataUse::Restored.
     QString images;
     quint64 neighbours = 1;
 
@@ -34,16 +36,18 @@ struct DataConfig {
 struct ReplayStatus {
     quint64 calls = 0;
     bool inCall = false;
-    // Of a process that replays.
+    // The remaining fields describe a process that replays.
     PastWay way = PastWay::Event;
-    quint64 missing = 0; ///< content position + 1 of the dropped message that it waits for
+    /// The process waits for the dropped message whose content position is one less than this.
+    quint64 missing = 0;
     trace::PastEnd ended = trace::PastEnd::None;
-    QString why; ///< completes "rank N ..."
+    QString why; ///< It completes "rank N ...".
     quint64 differsSince = 0;
-    QString difference = {}; ///< why it may differ from the live run since that event; completes "rank N ..."
-    quint64 origin = 0;      ///< see trace::VerifyControl, as the next one
+    /// It says why the process may differ from the live run since that event, and completes "rank N ...".
+    QString difference = {};
+    quint64 origin = 0; ///< `origin` and `untouched` are as in trace::VerifyControl.
     bool untouched = false;
-    QString report = {}; ///< of the check that has stopped a debug build
+    QString report = {}; ///< This is the report of the check that has stopped a debug build.
 
     static ReplayStatus from(const messages::Replay& replay, const messages::Progress& progress);
     /// A sentence about the end of a rank that replays a stored log.
@@ -60,10 +64,10 @@ struct RewindState {
     quint64 logBytes = 0;
     quint64 memoryBudget = 0;
     quint64 diskBudget = 0;
-    quint64 replayBytes = 0; ///< of past processes, shadows, probes and snapshots
-    QString forkHazard;      ///< completes "the rank ..." if a shadow takes its checkpoints
-    QString shadowFailure;   ///< the same, if that shadow has failed
-    ReplayStatus alone;      ///< the end of a rank that replays a stored log
+    quint64 replayBytes = 0; ///< Past processes, shadows, probes and snapshots take this much.
+    QString forkHazard;      ///< It completes "the rank ..." if a shadow takes its checkpoints.
+    QString shadowFailure;   ///< It completes "the rank ..." if that shadow has failed.
+    ReplayStatus alone;      ///< It describes the end of a rank that replays a stored log.
 
     void update(const messages::LogState& state);
     /// Completes "rank N ...".

@@ -29,7 +29,7 @@ class StepRelay : public QObject, public std::enable_shared_from_this<StepRelay>
 
     QProcess m_srun;
     StepReader m_reader;
-    QString m_lastReason; ///< how the last gdb has ended
+    QString m_lastReason; ///< It says how the last gdb has ended.
     std::map<int, QPointer<mi::MiTransport>> m_gdbs;
 };
 
