@@ -16,7 +16,7 @@ namespace stopline::replay::questions {
 [[nodiscard]] PastQuery<seek::ProgramFiles> programFiles();
 /// The latest calls that start a communication, up to the one that begins with this event.
 [[nodiscard]] PastQuery<seek::CallList> callsUpTo(std::uint64_t event);
-/// The same with the stacks of Python. The list is empty for other programs.
+/// Like callsUpTo(), with the stacks of Python. The list is empty for other programs.
 [[nodiscard]] PastQuery<seek::CallList> pythonCalls(const seek::ScanRange& range);
 
 [[nodiscard]] PastQuery<seek::ExecutedPlace> placeAt(const seek::Mark& moment);
@@ -31,7 +31,7 @@ namespace stopline::replay::questions {
 [[nodiscard]] PastQuery<seek::Spot> branchOfPath(const seek::PathRequest& request);
 
 [[nodiscard]] PastQuery<seek::Spot> printingStatement(const seek::OutputRequest& line);
-/// For a rank that has exited.
+/// It applies to a rank that has exited.
 [[nodiscard]] PastQuery<seek::Spot> lastLine();
 
 /// The return addresses, innermost first, of the call that begins with this event.
