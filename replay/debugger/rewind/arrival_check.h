@@ -10,8 +10,8 @@ namespace stopline::replay {
 [[nodiscard]] int depthOf(const QVector<mi::Frame>& frames);
 
 struct ArrivalMismatch {
-    QString text;            ///< completes "rank N ..."; empty if the place is right
-    bool onlyThread = false; ///< another thread stands there
+    QString text;            ///< It completes "rank N ...", and is empty if the place is right.
+    bool onlyThread = false; ///< Another thread stands there.
 };
 /// `view` and `found` describe a stopped process.
 [[nodiscard]] ArrivalMismatch checkArrival(const Target& target, const RankView& view,

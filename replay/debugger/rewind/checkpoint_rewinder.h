@@ -8,7 +8,7 @@
 namespace stopline::replay {
 
 /// Reaches a cut without restarting the job. A rank whose target lies behind its live process is played by a
-/// past process, forked from its nearest checkpoint.
+/// past process, forked from its nearest checkpoint. RewindControl owns it.
 class CheckpointRewinder : public Rewinder {
   public:
     CheckpointRewinder(RankTable& ranks, PastProcesses& pasts, ReExecution::Services services);
@@ -30,15 +30,15 @@ class CheckpointRewinder : public Rewinder {
     /// The stages come in this order. Those with nothing to do are skipped.
     enum class Stage {
         Idle,
-        Pausing,   ///< live processes that still run
-        Advancing, ///< the live job, if a target lies ahead of it
-        Restoring, ///< past processes run to their events
-        RunningOn, ///< from there to places between events
+        Pausing,   ///< Live processes that still run are paused.
+        Advancing, ///< The live job advances, if a target lies ahead of it.
+        Restoring, ///< Past processes run to their events.
+        RunningOn, ///< They run on from there to places between events.
     };
     struct RankState {
-        RankArrival present; ///< of the live process
+        RankArrival present; ///< The live process stands here.
         RankArrival arrival;
-        bool restored = false; ///< by this rewind
+        bool restored = false; ///< This rewind has restored the rank.
     };
 
     RankState& stateOf(RankId rank) { return m_states[std::size_t(rank.value())]; }
@@ -65,14 +65,14 @@ class CheckpointRewinder : public Rewinder {
     ReExecution::Services m_services;
     ReExecution m_forward;
     Stage m_stage = Stage::Idle;
-    std::unique_ptr<QObject> m_stageContext; ///< ends the connections and timers of a stage
+    std::unique_ptr<QObject> m_stageContext; ///< Destroying it ends the connections and timers of a stage.
     RewindRequest m_request;
     std::vector<RankState> m_states;
     std::set<RankId> m_awaited;
     QPointer<Approach> m_approach;
-    bool m_advanced = false; ///< this rewind has moved the live job
+    bool m_advanced = false; ///< This rewind has moved the live job.
     bool m_cancelled = false;
-    int m_searchedJob = 0; ///< the last one in which a target was a result of the seeker
+    int m_searchedJob = 0; ///< This is the last job in which a target was a result of the seeker.
     QString m_note;
 };
 

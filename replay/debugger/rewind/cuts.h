@@ -27,8 +27,8 @@ namespace stopline::replay {
 [[nodiscard]] QString whyCollectiveWaits(const Timeline& timeline, const Cut& cut, RankId rank);
 /// Whether a process that stopped at `from` can reach `to` by continuing.
 [[nodiscard]] bool canRunForward(const RankView& view, const Target& from, const Target& to);
-/// A rank that has a process and no event yet is somewhere between its start and MPI_Init: that is not "not
-/// started".
+/// Keeps a target from meaning "not started". A rank that has a process and no event yet is somewhere between
+/// its start and MPI_Init.
 void keepStarted(Target& target);
 /// The targets stand for a job that has not been started.
 [[nodiscard]] bool isNotStarted(const std::vector<Target>& targets);

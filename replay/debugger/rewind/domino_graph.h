@@ -11,7 +11,7 @@ namespace stopline::replay {
 /// The computation of one rank from a checkpoint to the next.
 struct CheckpointInterval {
     int rank = 0;
-    int index = 0; ///< -1: before the rank's oldest checkpoint
+    int index = 0; ///< The index -1 is the time before the rank's oldest checkpoint.
     friend auto operator<=>(const CheckpointInterval&, const CheckpointInterval&) = default;
 };
 
@@ -20,11 +20,11 @@ struct DominoMessage {
     std::uint64_t sendEvent = 0;
     int receiver = 0;
     std::uint64_t receiveEvent = 0;
-    bool dropped = false; ///< its contents are not in the log
+    bool dropped = false; ///< Its contents are not in the log.
 };
 
-/// The paper attaches vectors to the messages. Here they are computed from the trace, so the program sends
-/// nothing extra.
+/// A plain value with the messages between checkpoint intervals. The paper attaches vectors to the messages.
+/// Here they are computed from the trace, so the program sends nothing extra.
 class DominoGraph {
   public:
     /// `checkpoints` has, for each rank, the ascending numbers of the last events before its checkpoints.
@@ -35,8 +35,9 @@ class DominoGraph {
     [[nodiscard]] std::span<const DominoMessage> messages() const { return m_messages; }
 
     struct Dependences {
-        std::map<CheckpointInterval, std::uint64_t> lastSends; ///< intervals to replay, and up to which event
-        std::vector<std::size_t> messages; ///< dropped messages that these replays regenerate
+        /// Each of these intervals must be replayed up to this event.
+        std::map<CheckpointInterval, std::uint64_t> lastSends;
+        std::vector<std::size_t> messages; ///< These replays regenerate these dropped messages.
     };
     /// Algorithm 3. Each interval is replayed by a process of its own, only as far as needed. Every message
     /// that one waits for was sent earlier in the recorded run, so the replays cannot deadlock.
@@ -55,7 +56,7 @@ class DominoGraph {
     };
     std::vector<std::vector<std::uint64_t>> m_checkpoints;
     std::vector<DominoMessage> m_messages;
-    std::vector<std::vector<Step>> m_steps; ///< by rank, in program order
+    std::vector<std::vector<Step>> m_steps; ///< They are indexed by rank, and are in program order.
 };
 
 } // namespace stopline::replay

@@ -9,7 +9,8 @@
 namespace stopline::replay {
 
 /// Has the agents of one job drop the messages that can be regenerated, and regenerates them when a past
-/// process needs them. Results of collectives and file reads are always kept.
+/// process needs them. Results of collectives and file reads are always kept. CheckpointKeeper owns one for
+/// each job that uses domino logging.
 class DominoLog : public QObject {
   public:
     DominoLog(const RankTable& ranks, PastProcesses& pasts, std::function<const Timeline&()> timeline);
@@ -24,7 +25,7 @@ class DominoLog : public QObject {
     };
     [[nodiscard]] Counts received() const { return m_received; }
     [[nodiscard]] Counts kept() const;
-    /// For the present checkpoints.
+    /// Returns the graph for the present checkpoints.
     [[nodiscard]] DominoGraph graph() const;
 
   private:
@@ -34,8 +35,8 @@ class DominoLog : public QObject {
         Contents contents = Contents::Logged;
     };
     struct RankLog {
-        std::vector<agent::LoggedMessage> unmatched;     ///< by event
-        std::map<std::uint64_t, std::size_t> byPosition; ///< its receives
+        std::vector<agent::LoggedMessage> unmatched;     ///< They are ordered by event.
+        std::map<std::uint64_t, std::size_t> byPosition; ///< It indexes the rank's receives.
     };
 
     void onData(RankId rank, agent::DataHeader header, const QByteArray& bytes);
@@ -52,9 +53,9 @@ class DominoLog : public QObject {
     std::function<const Timeline&()> m_timeline;
     std::map<RankId, RankLog> m_logs;
     std::vector<DominoMessage> m_messages;
-    std::vector<Stored> m_stored; ///< parallel to m_messages
+    std::vector<Stored> m_stored; ///< It is parallel to `m_messages`.
     Counts m_received;
-    std::multimap<std::uint64_t, std::size_t> m_requested; ///< by hash
+    std::multimap<std::uint64_t, std::size_t> m_requested; ///< The keys are hashes.
     std::set<RankId> m_listing;
     std::vector<std::function<void()>> m_whenPruned;
 };

@@ -7,14 +7,14 @@
 namespace stopline::replay {
 
 /// Runs a rank under gdb from its event to the last stop of a mark. It puts a breakpoint at the address, and
-/// picks the visit by thread, ordinal, stack depth and values.
+/// picks the visit by thread, ordinal, stack depth and values. An Approach owns it.
 class MarkFollower : public QObject {
   public:
     struct Outcome {
         enum class Kind { Arrived, Missed, Failed };
         Kind kind = Kind::Arrived;
-        bool doubtful = false; ///< it may be another visit of the address
-        Mark retry = {};       ///< after a miss: the nearest position that another attempt can reach
+        bool doubtful = false; ///< This may be another visit of the address.
+        Mark retry = {};       ///< After a miss, this is the nearest position that another attempt can reach.
     };
     using Done = std::function<void(const Outcome&, const QString& problem)>;
 
@@ -39,14 +39,15 @@ class MarkFollower : public QObject {
     Mark m_mark;
     seek::Stop m_wanted;
     Done m_done;
-    bool m_restored; ///< the rank only has to return from the signal handler of the stop's checkpoint
+    bool m_restored; ///< The rank only has to return from the signal handler of the stop's checkpoint.
     int m_breakpoint = 0;
-    int m_passes = 0;  ///< of the wanted thread
-    int m_earlier = 0; ///< its last visit before the ordinal that had the wanted values
+    int m_passes = 0;  ///< It counts the passes of the wanted thread.
+    int m_earlier = 0; ///< This is that thread's last visit before the ordinal that had the wanted values.
     VisitSearch m_visits;
     QElapsedTimer m_searching;
     bool m_othersPassed = false;
-    bool m_passedLikely = false; ///< a visit that differs only in variables that may be unset
+    /// The rank has passed a visit that differs only in variables that may be unset.
+    bool m_passedLikely = false;
     // A visit has had the wanted values in its innermost frame.
     bool m_ownMatched = false;
     bool m_otherMatched = false;

@@ -8,7 +8,7 @@
 
 namespace stopline::replay {
 
-/// Owns the past processes, and remembers where their live processes wait.
+/// Owns the past processes, and remembers where their live processes wait. Core owns it.
 class PastProcesses : public QObject {
     Q_OBJECT
   public:
@@ -22,7 +22,7 @@ class PastProcesses : public QObject {
 
     /// Forks a past process and makes it current. `present` is where the live process is.
     RankProcess* start(RankId rank, const Target& target, const RankArrival& present, bool deferGdb = false);
-    /// Null if the rank is not in the past, as the next one.
+    /// These two return null if the rank is not in the past.
     [[nodiscard]] RankProcess* process(RankId rank) const;
     [[nodiscard]] const RankArrival* present(RankId rank) const;
     /// The event nearest to a past process at which a checkpoint of the live process shows the rank without
@@ -31,8 +31,8 @@ class PastProcesses : public QObject {
     /// The live process has moved on unseen.
     void setPresent(RankId rank, const RankArrival& present);
 
-    /// Stops the use of this job's checkpoints; an empty reason allows it again. `rerun`: the ranks cannot
-    /// even go on from where they are.
+    /// Stops the use of this job's checkpoints. An empty reason allows it again. With `rerun`, the ranks
+    /// cannot even go on from where they are.
     void distrust(const QString& why, bool rerun) {
         m_distrust = why;
         m_mustRerun = rerun;

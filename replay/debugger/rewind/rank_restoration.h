@@ -9,6 +9,7 @@
 namespace stopline::replay {
 
 /// Brings saved ranks that join a job of restored ranks to their targets. The other ranks are not touched.
+/// SavedRankCommands owns it.
 class RankRestoration final : public Rewinder {
   public:
     /// These are about to connect. Call it before each start().
@@ -35,7 +36,7 @@ class RankRestoration final : public Rewinder {
 
     const Recording* m_recording = nullptr;
     std::set<RankId> m_expected;
-    Approach* m_approach = nullptr; ///< a child; null between rewinds
+    Approach* m_approach = nullptr; ///< It is a child of this object, and is null between rewinds.
 };
 
 } // namespace stopline::replay

@@ -15,7 +15,8 @@
 namespace stopline::replay {
 
 /// Reaches a cut by running the real program: the live job continues if the cut lies ahead of it, and is
-/// started again otherwise.
+/// started again otherwise. RewindControl owns one, and CheckpointRewinder has another to advance the live
+/// job.
 class ReExecution : public Rewinder {
 
   public:
@@ -27,7 +28,7 @@ class ReExecution : public Rewinder {
         std::function<std::vector<Target>(std::vector<Target> targets)> close;
         std::function<bool()> mayRestart = [] { return true; };
         std::function<QString()> whyNoRestart = [] { return QString(); };
-        std::function<int()> job = [] { return 0; }; ///< as in Mark::job
+        std::function<int()> job = [] { return 0; }; ///< See Mark::job.
     };
     ReExecution(const RankTable& ranks, Services services)
         : m_ranks(ranks), m_services(std::move(services)) {}
@@ -57,7 +58,7 @@ class ReExecution : public Rewinder {
 
     const RankTable& m_ranks;
     Services m_services;
-    Approach* m_approach = nullptr; ///< a child; null between rewinds
+    Approach* m_approach = nullptr; ///< It is a child of this object, and is null between rewinds.
 };
 
 } // namespace stopline::replay

@@ -12,15 +12,16 @@
 
 namespace stopline::replay {
 
-/// The state of the one rewind that can be under way, and the choice of the Rewinder that performs it.
+/// Keeps the state of the one rewind that can be under way, and chooses the Rewinder that performs it. Core
+/// owns it. A rewinder is active exactly while the ranks move.
 class RewindControl : public QObject {
     Q_OBJECT
   public:
     enum class State {
         Idle,
-        Surveying, ///< a rewind was requested; the ranks' present places are being read
-        Moving,    ///< a Rewinder drives the ranks; user breakpoints are not inserted
-        Arriving,  ///< the ranks have stopped; breakpoints and source lines are being restored
+        Surveying, ///< A rewind was requested, and the ranks' present places are being read.
+        Moving,    ///< A Rewinder drives the ranks. The user's breakpoints are not inserted.
+        Arriving,  ///< The ranks have stopped. Breakpoints and source lines are being restored.
     };
 
     /// Rewinders that are added later are preferred.
@@ -40,7 +41,7 @@ class RewindControl : public QObject {
     /// Enters Moving with the preferred rewinder that accepts the request. If none does, the rewind fails
     /// with their reasons.
     void start(const RewindRequest& request);
-    /// The same with this rewinder, and no other.
+    /// Like start(), but it tries only this rewinder.
     void startWith(Rewinder& rewinder, const RewindRequest& request);
     /// Why the preferred rewinders did not perform the last rewind.
     [[nodiscard]] const QStringList& fallbackReasons() const { return m_reasons; }
@@ -61,9 +62,9 @@ class RewindControl : public QObject {
     void finish(const RewindOutcome& outcome);
 
     RewindRequest m_request;
-    std::size_t m_next = 0; ///< the rewinder to ask next
+    std::size_t m_next = 0; ///< This rewinder is asked next.
     QStringList m_reasons;
-    std::vector<std::unique_ptr<Rewinder>> m_rewinders; ///< preferred first
+    std::vector<std::unique_ptr<Rewinder>> m_rewinders; ///< The preferred one is first.
     State m_state = State::Idle;
     Rewinder* m_active = nullptr;
     std::weak_ptr<bool> m_survey;

@@ -11,26 +11,27 @@
 namespace stopline::replay {
 
 struct RewindRequest {
-    std::vector<Target> from;   ///< each rank's last stop; as long as `to`
-    std::vector<Target> to;     ///< by rank
-    bool allStopped = false;    ///< there are processes, and none of them runs
-    QString restartReason = {}; ///< the user has agreed to a re-execution for this reason
+    std::vector<Target> from;   ///< It has each rank's last stop, and is as long as `to`.
+    std::vector<Target> to;     ///< It is indexed by rank.
+    bool allStopped = false;    ///< There are processes, and none of them runs.
+    QString restartReason = {}; ///< The user has agreed to a re-execution for this reason.
 };
 
 /// Where a rewind has left one rank.
 struct RankArrival {
     Target target;
-    bool exact = false; ///< it is at the target, in the right round of any loop
+    bool exact = false; ///< The rank is at the target, in the right round of any loop.
 };
 
 struct RewindOutcome {
     bool ok = false;
-    QString text;                             ///< for the user: why ranks are not exactly at their targets
-    std::vector<RankArrival> arrivals;        ///< by rank; empty if nothing moved
-    std::optional<std::vector<Target>> retry; ///< the ranks overshot: rewind again, to these targets
-    bool refused = false;                     ///< no rank has stayed on the way to its target
-    QString restartReason = {};               ///< why only a re-execution could reach the targets
-    QString warning = {};                     ///< said even where nobody waits for the move
+    QString text;                      ///< It tells the user why ranks are not exactly at their targets.
+    std::vector<RankArrival> arrivals; ///< They are indexed by rank. There are none if nothing has moved.
+    /// The ranks have overshot, and must be rewound again to these targets.
+    std::optional<std::vector<Target>> retry;
+    bool refused = false;       ///< No rank has stayed on the way to its target.
+    QString restartReason = {}; ///< It says why only a re-execution could reach the targets.
+    QString warning = {};       ///< It is shown even if nobody waits for the move.
 };
 
 /// Why a rewind is cancelled. A rewinder that leaves the ranks elsewhere words its own consequence.
@@ -74,8 +75,9 @@ class Rewinder : public QObject {
   signals:
     void started();
     void progressed();
-    void silent(stopline::RankId rank); ///< its agent or gdb does not answer
-    /// In place of finished(): it cannot get there after all, and the next rewinder takes over.
+    void silent(stopline::RankId rank); ///< The rank's agent or gdb does not answer.
+    /// It replaces finished() if the rewinder cannot reach the targets after all. The next rewinder takes
+    /// over.
     void declined(const QString& why);
     void finished(const stopline::replay::RewindOutcome& outcome);
 };

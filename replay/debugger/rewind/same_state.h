@@ -4,8 +4,8 @@
 
 namespace stopline::replay {
 
-/// Two processes of a rank have stopped at the same visit of one address. Most leftovers in their registers
-/// and stacks are ignored, and the others make it false.
+/// Returns true if two processes of a rank have stopped at the same visit of one address. Most leftovers in
+/// their registers and stacks are ignored. The others make the result false.
 [[nodiscard]] bool isSameState(const seek::StopState& one, const seek::StopState& other);
 
 } // namespace stopline::replay
