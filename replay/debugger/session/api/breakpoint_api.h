@@ -34,7 +34,7 @@ class BreakpointApi : public Interface {
     /// The ids of the breakpoints that have caused the rank's present stop.
     [[nodiscard]] virtual QVector<int> hitBy(RankId rank) const = 0;
     [[nodiscard]] virtual QVector<UserBreakpoint> list() const = 0;
-    /// Every gdb concerned has accepted or refused the breakpoint.
+    /// Returns true if every gdb concerned has accepted or refused the breakpoint.
     [[nodiscard]] virtual bool settled(int id) const = 0;
     /// The most recent messages of logpoints in this job.
     [[nodiscard]] virtual const std::deque<std::pair<RankId, mi::LoggedMessage>>& log() const = 0;

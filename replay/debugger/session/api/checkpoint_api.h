@@ -25,9 +25,9 @@ class CheckpointApi : public Interface {
     /// The place of the rank's live process, if it has one.
     [[nodiscard]] virtual std::optional<Place> logEnd(RankId rank) const = 0;
     [[nodiscard]] virtual QString summary(RankId rank) const = 0;
-    /// Empty without domino logging.
+    /// There is no result without domino logging.
     [[nodiscard]] virtual std::optional<DominoShare> domino() const = 0;
-    /// With domino logging: the intervals that must be replayed to regenerate the messages of the one that
+    /// Lists the intervals that domino logging must replay to regenerate the messages of the interval that
     /// contains `event`.
     [[nodiscard]] virtual QStringList dependenceSet(RankId rank, EventIndex event) const = 0;
 };

@@ -9,16 +9,16 @@ namespace stopline::replay {
 /// Why the session does not accept a command now. Code decides by the reason. The text is for the user.
 struct CommandRefusal {
     enum class Reason : std::uint8_t {
-        None, ///< the command is accepted
-        Busy, ///< with a move, or with the reading of a recording
+        None, ///< The command is accepted.
+        Busy, ///< A move or the reading of a recording is under way.
         ExternalJob,
         OpenedRecording,
         NoProgram,
         NoJob,
         JobExists,
-        RankState, ///< no rank of the focus is in a state for it
+        RankState, ///< No rank of the focus is in a state for the command.
         NoStopline,
-        NoDestination, ///< such as an earlier call, or a command to undo
+        NoDestination, ///< The command lacks a goal, such as an earlier call or a command to undo.
         NoSeeker,
         NoMessageData,
         NoCheckpoints,

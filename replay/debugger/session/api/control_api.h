@@ -6,7 +6,7 @@
 
 namespace stopline::replay {
 
-/// Running forwards. Commands act on the focus, except those that start or end the job.
+/// Runs the ranks forwards. Commands act on the focus, except those that start or end the job.
 class ControlApi : public Interface {
   public:
     virtual void run() = 0;
@@ -25,7 +25,7 @@ class ControlApi : public Interface {
     virtual void replay() = 0;
 
     [[nodiscard]] virtual CommandRefusal refusalOf(Verb verb) const = 0;
-    /// Its text, which is empty if the verb can be used now.
+    /// Returns the text of refusalOf(), which is empty if the verb can be used now.
     [[nodiscard]] QString whyNot(Verb verb) const { return refusalOf(verb).text; }
     /// The progress of the operation that cancel() would end; empty if there is none.
     [[nodiscard]] virtual QString operation() const = 0;

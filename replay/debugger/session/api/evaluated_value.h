@@ -18,7 +18,8 @@ struct EvaluatedValue {
     return value.contains(u"<optimized out>") ? QString() : doubt;
 }
 
-/// For a presenter that has only one field: "5 <the assignment at line 7 may still be pending>".
+/// Joins both for a presenter that has only one field, as in "5 <the assignment at line 7 may still be
+/// pending>".
 [[nodiscard]] inline QString textWithDoubt(const QString& value, const QString& doubt) {
     return doubt.isEmpty() ? value : QStringLiteral("%1 <%2>").arg(value, doubt);
 }

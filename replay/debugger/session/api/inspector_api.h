@@ -26,7 +26,8 @@ class InspectorApi : public Interface {
     virtual Task<EvaluatedValue> evaluate(RankId rank, FrameId frame, const QString& expression) = 0;
     /// Performs an assignment that the user has asked for, and gives the new value.
     virtual Task<EvaluatedValue> assign(RankId rank, FrameId frame, const QString& expression) = 0;
-    /// As `print`: assign() if the whole expression is an assignment, and otherwise evaluate().
+    /// Acts as `print` does: it calls assign() if the whole expression is an assignment, and otherwise
+    /// evaluate().
     Task<EvaluatedValue> print(RankId rank, FrameId frame, const QString& expression);
     /// As evaluate() in the frame that findFrame() gives. It spares a rank of a large job the start of its
     /// gdb where it can.
@@ -49,7 +50,7 @@ class InspectorApi : public Interface {
 
     /// The input for ArrayLayout.
     virtual Task<QJsonValue> describeArray(RankId rank, FrameId frame, const QString& expression) = 0;
-    /// The rank's process stands still, so its memory can be read.
+    /// Returns true if the rank's process stands still, so its memory can be read.
     [[nodiscard]] virtual bool readable(RankId rank) const = 0;
     virtual Task<QByteArray> readMemory(RankId rank, quint64 address, qsizetype size) = 0;
     /// The paths of the loaded libraries that do not belong to the system or to MPI.

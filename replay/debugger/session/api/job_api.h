@@ -18,15 +18,16 @@ class JobApi : public Interface {
     [[nodiscard]] virtual const LaunchSpec& launch() const = 0;
     /// Turns the checks of the next Run on or off.
     virtual void setChecks(bool on) = 0;
-    /// Run stops all ranks before main.
+    /// If it is set, Run stops all ranks before main.
     virtual void setStopAtStart(bool stop) = 0;
-    /// Makes that stop, until it is set again, the first line of a Python script instead of its MPI_Init.
+    /// Moves that stop from a Python script's MPI_Init to its first line, until setStopAtStart() is called
+    /// again.
     virtual void setStopAtFirstLine() = 0;
     virtual void setRewindSettings(const RewindSettings& settings) = 0;
     virtual void setReplayBy(ReplayBy how) = 0;
     /// The limit on events of all ranks together; 0 means none.
     virtual void setHistoryEvents(quint64 most) = 0;
-    /// The same in bytes of memory.
+    /// The limit on the memory of those events, in bytes.
     virtual void setHistoryBytes(quint64 /*most*/) {}
     /// The number of jobs that have been started.
     [[nodiscard]] virtual std::uint32_t launches() const = 0;
@@ -43,7 +44,7 @@ class JobApi : public Interface {
 
     /// Both streams of a rank in this execution. Rank -1 is the launcher.
     [[nodiscard]] virtual QByteArray output(RankId rank) const = 0;
-    /// No bytes end the input, as in a read.
+    /// An empty array ends the input, as in a read.
     virtual void writeInput(const QByteArray& bytes) = 0;
 };
 

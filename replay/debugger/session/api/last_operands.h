@@ -8,12 +8,13 @@
 
 namespace stopline::replay {
 
-/// For LastValueApi::find(), which then finds the operands, and afterwards for an evaluation.
+/// Wraps an expression for LastValueApi::find(), which then finds the operands, and afterwards for an
+/// evaluation.
 [[nodiscard]] inline QString withLastOperands(const QString& expression) {
     return QStringLiteral("$_stopline_last(%1)").arg(expression);
 }
 
-/// Some operands are lost, and the last value of each is also its present one.
+/// Returns true if some operands are lost, and the last value of each is also its present one.
 [[nodiscard]] inline bool hasAllOperands(const OptimisedVariables& found) {
     return !found.last.isEmpty() && found.notes.isEmpty() &&
            std::ranges::all_of(

@@ -8,8 +8,8 @@ namespace stopline::replay {
 /// The last value that a variable, or a member of one, had in this call before it was optimised out.
 struct LastValue {
     QString name;
-    int hiddenBy = 0;   ///< so many variables of the same name in inner blocks
-    QString value = {}; ///< empty: there is none, and `remark` says why
+    int hiddenBy = 0;   ///< This many variables in inner blocks have the same name.
+    QString value = {}; ///< If it is empty, there is no value, and `remark` says why.
     QString file = {};
     int line = 0;
     bool earlierIteration = false;
@@ -22,7 +22,7 @@ struct LastValue {
 /// A variable that has the location of others.
 struct MergedVariable {
     QString name;
-    QString place; ///< "register rbx" or "memory"
+    QString place; ///< It is a text such as "register rbx" or "memory".
     QStringList others;
 
     [[nodiscard]] QString text() const;
@@ -35,9 +35,10 @@ struct OptimisedVariables {
 
     /// The entries of a variable and of its members.
     [[nodiscard]] QVector<LastValue> lastOf(const QString& name, int hiddenBy = 0) const;
-    /// Null unless it is merged.
+    /// Returns null unless the variable is merged.
     [[nodiscard]] const MergedVariable* mergedOf(const QString& name, int hiddenBy = 0) const;
-    /// Both as text. Only the lines about members begin with a name.
+    /// Returns the results of lastOf() and mergedOf() as text. Only the lines about members begin with a
+    /// name.
     [[nodiscard]] QStringList linesAbout(const QString& name, int hiddenBy = 0) const;
 };
 

@@ -9,7 +9,7 @@ namespace stopline::replay {
 struct Question {
     QString title;
     QString text;
-    QString acceptLabel; ///< names the action, as in "Re-execute"
+    QString acceptLabel; ///< It names the action, as in "Re-execute".
     /// It guards against a slip of the hand. A script or an assistant needs no consent for the action.
     bool onlyForPeople = false;
 };
@@ -22,7 +22,7 @@ class NoticeApi : public Interface {
     using Asker = std::function<void(const Question&, const Answer&)>;
 
     virtual void say(Severity severity, const QString& text, const QString& remedy = {}) = 0;
-    /// A front end without a user sets none.
+    /// A front end without a user sets no asker.
     virtual void setAsker(Asker asker) = 0;
 };
 

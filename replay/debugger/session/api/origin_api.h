@@ -28,9 +28,10 @@ class OriginApi : public Interface {
     virtual Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) = 0;
     /// Starts a chain at an operation that has made a NaN or an infinity.
     virtual Status findNan(NanList::Request request) = 0;
-    /// The same for an entry of nans().
+    /// Like findNan(), for an entry of nans().
     virtual Status visitNan(qsizetype operation) = 0;
-    /// Without an index, the likely choice. `repeats`: goes on for as long as there is a likely one.
+    /// Without an index, it follows the likely choice. With `repeats`, it goes on for as long as there is a
+    /// likely one.
     virtual Status follow(std::optional<qsizetype> choice, bool repeats = false) = 0;
     /// Lists the operands of another term of the last link's sum, from 1.
     virtual Status showTerm(quint64 term) = 0;
@@ -48,7 +49,8 @@ class OriginApi : public Interface {
     [[nodiscard]] virtual const NanList& nans() const = 0;
     /// The link that a rank was last taken to.
     [[nodiscard]] virtual std::optional<qsizetype> current() const = 0;
-    /// The operands of the last link are still being read, or the next search is about to begin.
+    /// Returns true if the operands of the last link are still being read, or the next search is about to
+    /// begin.
     [[nodiscard]] virtual bool reading() const = 0;
     /// For an expression whose evaluation has failed with `plain`: makes its calls in a copy of the rank.
     virtual Task<QString> evaluateCalls(RankId rank, QString expression, Error plain) = 0;

@@ -15,7 +15,7 @@ class OutputLog : public Interface {
     struct Printed {
         RankId rank;
         int stream;
-        EventIndex seenAt; ///< roughly the rank's event when the line arrived
+        EventIndex seenAt; ///< This is roughly the rank's event when the line arrived.
         QByteArray text;
     };
 
@@ -28,10 +28,10 @@ class OutputLog : public Interface {
     [[nodiscard]] virtual const std::deque<Printed>& lines() const = 0;
     [[nodiscard]] virtual qint64 droppedLines() const = 0;
     [[nodiscard]] virtual QByteArray unfinishedLine(RankId rank, int stream) const = 0;
-    /// For the statement that printed one of lines().
+    /// Returns the query for the statement that printed one of lines().
     [[nodiscard]] virtual Result<seek::OutputRequest> queryFor(std::size_t index) const = 0;
-    /// The same with the rank, as a step of a search. A flight recording has the output of all ranks as one
-    /// text, so replays must find the rank that prints the line.
+    /// Like queryFor(), but it also finds the rank, as a step of a search. A flight recording has the output
+    /// of all ranks as one text, so replays must find the rank that prints the line.
     virtual Task<Source> sourceOf(std::size_t index) const = 0;
 };
 

@@ -14,12 +14,13 @@ struct VisitQuery {
     QString file;
     int line = 0;
     QVector<RankId> ranks;
-    bool untilTrue = false; ///< go to the first visit at which the expression is not 0
-    std::map<RankId, seek::SectionRequest> sections = {}; ///< for each rank, if the expression is a section
-    QStringList further = {};                             ///< expressions
+    bool untilTrue = false; ///< The search goes to the first visit at which the expression is not 0.
+    /// If the expression is a section, each rank has an entry.
+    std::map<RankId, seek::SectionRequest> sections = {};
+    QStringList further = {}; ///< These are further expressions.
     QString condition = {};
-    std::map<RankId, seek::ScanRange> ranges = {}; ///< by default, the whole past
-    bool summarises = false;                       ///< only the first visits and the notable ones are listed
+    std::map<RankId, seek::ScanRange> ranges = {}; ///< By default, the whole past is searched.
+    bool summarises = false;                       ///< Only the first visits and the notable ones are listed.
 
     [[nodiscard]] seek::ScanRange rangeOf(RankId rank) const {
         return ranges.contains(rank) ? ranges.at(rank) : seek::ScanRange();
@@ -36,10 +37,11 @@ struct VisitQuery {
 
 struct RankVisits {
     RankId rank{0};
-    std::vector<seek::Visit> visits = {};           ///< so far; with VisitQuery::untilTrue at most one
-    std::optional<seek::VisitSummary> summary = {}; ///< once the rank's search is complete
+    /// These are the visits so far. With VisitQuery::untilTrue, there is at most one.
+    std::vector<seek::Visit> visits = {};
+    std::optional<seek::VisitSummary> summary = {}; ///< It is set once the rank's search is complete.
     QString error = {};
-    std::vector<std::string> doubts = {}; ///< as in seek::Answer
+    std::vector<std::string> doubts = {}; ///< See seek::Answer.
 };
 
 struct PastValues {
@@ -54,7 +56,7 @@ struct PastValues {
 struct LineDestination {
     QString file;
     int line = 0;
-    std::vector<seek::ScanRange> ranges = {}; ///< the last one is the widest
+    std::vector<seek::ScanRange> ranges = {}; ///< The last one is the widest.
     Place otherwise = {};
 };
 
@@ -63,20 +65,20 @@ struct LineDestination {
 class PastValuesApi : public Interface {
   public:
     virtual Status start(const VisitQuery& query) = 0;
-    /// The same as a scan, which is no operation; see ScanApi. It cannot go to a visit.
+    /// Like start(), but as a scan, which is no operation; see ScanApi. It cannot go to a visit.
     virtual Status scan(const VisitQuery& query) = 0;
-    /// Of the last start() or scan().
+    /// The result of the last start() or scan().
     [[nodiscard]] virtual const Status& result() const = 0;
     /// Replaces the values by the rows of another question, for goTo().
     virtual void adopt(PastValues rows) = 0;
     [[nodiscard]] virtual ScanApi& scans() = 0;
     /// `index` is one of RankVisits::visits.
     virtual Status goTo(RankId rank, std::size_t index) = 0;
-    /// Of the last query. They stay after a cancel.
+    /// The values of the last query. They stay after a cancel.
     [[nodiscard]] virtual const PastValues& values() const = 0;
-    /// Further values may come.
+    /// Returns true while further values may come.
     [[nodiscard]] virtual bool searching() const = 0;
-    /// For variables that are optimised out.
+    /// Gives access to the variables that are optimised out.
     [[nodiscard]] virtual LastValueApi& lastValues() = 0;
     /// Moves several ranks in one command. It keeps values().
     virtual Status goToLines(const std::map<RankId, LineDestination>& destinations) = 0;

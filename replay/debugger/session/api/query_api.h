@@ -17,8 +17,8 @@ class QueryApi : public QObject {
     Q_OBJECT
   public:
     struct Followed {
-        OriginChain chain; ///< its operands have only the names that the seeker knows
-        OriginChoice last; ///< whose search has given the last link
+        OriginChain chain; ///< Its operands have only the names that the seeker knows.
+        OriginChoice last; ///< The search for this choice has given the last link.
     };
     struct Writer {
         RankId rank;
@@ -38,17 +38,18 @@ class QueryApi : public QObject {
         const seek::Answer reply = co_await send(rank, question.query());
         co_return question.read(rank, reply);
     }
-    /// As `origin` and `operand`: adds the links of one choice to a copy of the chain.
+    /// Adds the links of one choice to a copy of the chain, as `origin` and `operand` do.
     virtual Task<Followed> follow(OriginChain chain, OriginChoice choice) = 0;
-    /// As `origin` at its last link: tests whether that has its value from an input.
+    /// Tests whether the last link has its value from an input, as `origin` does.
     virtual Task<OriginChain> findInput(Followed followed) = 0;
     /// Looks for the line of a message or of a temporary file in the files of rank 0.
     virtual Task<inputs::Source> originalOf(inputs::Source source) = 0;
-    /// As `first-nan`. After a cancel, nans() has the operations so far.
+    /// Searches as `first-nan` does. After a cancel, nans() has the operations so far.
     virtual Task<> findNans() = 0;
     [[nodiscard]] virtual const NanList& nans() const = 0;
     [[nodiscard]] virtual const OutputLog& output() const = 0;
-    /// As `goto-output ... in FILE`, for the statement that writes a text into the line with this number.
+    /// Finds the statement that writes a text into the line with this number, as `goto-output ... in FILE`
+    /// does.
     virtual Task<Writer> writerOfLine(QString file, qsizetype number, QString text) = 0;
     /// An experiment that cannot be made has lost outcomes.
     virtual Task<experiment::Trial> test(RankId rank, experiment::Request request) = 0;

@@ -6,14 +6,14 @@
 
 namespace stopline::replay {
 
-inline constexpr int kMostRacingRanks = 16'384; ///< the vector clocks of so many take 2 GB
+inline constexpr int kMostRacingRanks = 16'384; ///< The vector clocks of this many ranks take 2 GB.
 
 /// The races of the recording. They are found in the background, and SessionEvents::racesChanged() follows.
 class RaceApi : public Interface {
   public:
     /// The reference is valid until SessionEvents::timelineReplaced().
     [[nodiscard]] virtual const RaceAnalysis& analysis() const = 0;
-    /// As of the last racesChanged(), by rank and call.
+    /// The races as of the last racesChanged(), ordered by rank and call.
     [[nodiscard]] virtual const std::vector<Race>& foundRaces() const = 0;
     /// racesChanged() follows even if the recording has not grown.
     virtual void lookForRaces() = 0;

@@ -9,7 +9,7 @@ namespace stopline::replay {
 /// The state of the ranks, and the focus.
 class RankApi : public Interface {
   public:
-    /// 0 before the first Run has counted them.
+    /// It is 0 until the first Run has counted the ranks.
     [[nodiscard]] virtual int rankCount() const = 0;
     [[nodiscard]] virtual RankView rank(RankId rank) const = 0;
     /// As rank(), with the agent's latest report for a rank that runs. No signal announces those reports.
@@ -17,10 +17,10 @@ class RankApi : public Interface {
     /// Reads the trace of one rank into the timeline without stopping it.
     virtual void lookAt(RankId rank) = 0;
     [[nodiscard]] virtual Cut places() const = 0;
-    /// There is a job, and none of its ranks runs.
+    /// Returns true if there is a job, and none of its ranks runs.
     [[nodiscard]] virtual bool allStopped() const = 0;
 
-    /// There is a job that has not ended, or a past process.
+    /// Returns true if there is a job that has not ended, or a past process.
     [[nodiscard]] virtual bool jobExists() const = 0;
     /// As jobExists(), but false once only the launcher remains.
     [[nodiscard]] virtual bool anyoneLives() const = 0;

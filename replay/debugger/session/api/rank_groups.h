@@ -8,7 +8,7 @@
 
 namespace stopline::replay {
 
-/// Named sets of ranks.
+/// Named sets of ranks. Core owns it.
 class RankGroups : public QObject {
     Q_OBJECT
   public:

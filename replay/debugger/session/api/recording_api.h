@@ -14,7 +14,7 @@ class RecordingApi : public Interface {
     /// The reference is valid until SessionEvents::timelineReplaced().
     [[nodiscard]] virtual const Timeline& timeline() const = 0;
     [[nodiscard]] virtual bool hasEvents() const = 0;
-    /// It was made with the checks of arguments and buffers.
+    /// Returns true if the recording was made with the checks of arguments and buffers.
     [[nodiscard]] virtual bool hasChecks() const = 0;
     /// The path of the file that is shown without a job, or empty.
     [[nodiscard]] virtual QString openedRecording() const = 0;

@@ -17,7 +17,7 @@ struct RecordingFile;
 /// How the execution on show was started, and its live processes and files.
 class RunApi : public Interface {
   public:
-    /// Nothing without a live process. It ignores a past process that plays the rank.
+    /// There is no result without a live process. It ignores a past process that plays the rank.
     [[nodiscard]] virtual std::optional<RankView> liveRank(RankId rank) const = 0;
     [[nodiscard]] virtual std::vector<RankView> liveRanks() const = 0;
     /// Null if the rank has had no agent.

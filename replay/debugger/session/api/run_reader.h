@@ -13,10 +13,11 @@ struct Implementations;
 
 struct CallQuestion {
     RankId rank{0};
-    QVector<mi::Frame> frames;              ///< from the innermost one to that of the call
-    QString source;                         ///< the text of its file
-    std::map<int, quint64> iterations = {}; ///< by the first line of a loop; by default the latest one
-    bool onlyRecent = false;                ///< a long call may be read only since the last few MPI calls
+    QVector<mi::Frame> frames; ///< They go from the innermost frame to that of the call.
+    QString source;            ///< This is the text of the call's file.
+    /// It chooses an iteration for a loop, by the loop's first line. The default is the latest.
+    std::map<int, quint64> iterations = {};
+    bool onlyRecent = false; ///< A long call may be read only since the last few MPI calls.
     seek::WantedPlace wanted = {};
 };
 
@@ -25,41 +26,44 @@ struct NotedValue {
     QString name;
     QString text;
     Role role = Role::Assigned;
-    QString good = {}; ///< if the good run has another value
-    QString now = {};  ///< if no later line shows that the variable has another value at the stop
+    QString good = {}; ///< It is set if the good run has another value.
+    QString now = {};  ///< It is set if no later line shows that the variable has another value at the stop.
 };
 
 struct LineNote {
     QVector<NotedValue> values;
     bool isSkipped = false;
-    quint64 iteration = 0; ///< of the loop that begins here, from 1
+    quint64 iteration = 0; ///< This is the iteration of the loop that begins here, from 1.
     quint64 iterations = 0;
-    bool isUnderWay = false;    ///< that loop can have more iterations
-    bool isInEndedLoop = false; ///< so its indices may have moved on
-    int bodyLine = 0;           ///< the first one that has run in that iteration
-    QString moment = {}; ///< "iteration 2 of 5", if a loop around it shows an earlier one than its latest
-    int momentFrom = 0;  ///< the first line of the outermost such loop
+    bool isUnderWay = false;    ///< That loop can have more iterations.
+    bool isInEndedLoop = false; ///< The line's loop has ended, so its indices may have moved on.
+    int bodyLine = 0;           ///< This is the first line that has run in that iteration.
+    /// It is a text such as "iteration 2 of 5", if an enclosing loop shows an earlier iteration than its
+    /// latest.
+    QString moment = {};
+    int momentFrom = 0; ///< This is the first line of the outermost such loop.
 };
 
 struct CallNotes {
     std::map<int, LineNote> lines;
     QStringList doubts;
-    bool isBlurred = false;          ///< by optimisation
-    bool isPartial = false;          ///< only recent lines were read
-    std::optional<seek::Spot> place; ///< the wanted one; without a line, the rank stands there
+    bool isBlurred = false;          ///< Optimisation has blurred the lines.
+    bool isPartial = false;          ///< Only recent lines were read.
+    std::optional<seek::Spot> place; ///< This is the wanted place. If it has no line, the rank stands there.
 };
 
 struct FileVisits {
     struct Line {
-        std::map<RankId, quint64> counts; ///< of each rank that has answered
+        std::map<RankId, quint64> counts; ///< Each rank that has answered has an entry.
         bool isBlurred = false;
     };
-    std::map<int, Line> lines; ///< those with code
+    std::map<int, Line> lines; ///< These are the lines with code.
     QStringList doubts;
 };
 
 /// Reads the past for one view, with one task at a time. It moves no rank, and never re-executes the job. A
-/// task gives way to any other query of a rank, and then fails with ErrorCode::Cancelled.
+/// task gives way to any other query of a rank, and then fails with ErrorCode::Cancelled. The view shares it,
+/// and it must not outlive the session.
 class RunReader {
   public:
     virtual ~RunReader() = default;

@@ -14,16 +14,16 @@ namespace stopline::replay {
 /// The saved ranks of a flight recording. Only as many are restored as the memory allows.
 class SavedRankApi : public QObject {
   public:
-    /// Nothing unless the rank is restored, or can be.
+    /// There is no result unless the rank is restored, or can be.
     [[nodiscard]] virtual std::optional<LoneRank> savedEvents(RankId rank) const = 0;
     /// Nothing unless the job was recorded with --history.
     [[nodiscard]] virtual std::optional<HistorySource> history() const = 0;
-    /// The rank is saved and not restored.
+    /// Returns true if the rank is saved and not restored.
     [[nodiscard]] virtual bool canRestore(RankId rank) const = 0;
     /// Begins an operation that brings the rank to the end of its saved time. Other ranks may give way.
     virtual Status restore(RankId rank) = 0;
-    /// The same as a step of an operation that has surveyed the ranks. It takes the first of `ranks`, and as
-    /// many others as fit. `done` learns whether they have arrived.
+    /// Like restore(), but as a step of an operation that has surveyed the ranks. It takes the first of
+    /// `ranks`, and as many others as fit. `done` learns whether they have arrived.
     virtual Status restoreFor(Verb verb, const QVector<RankId>& ranks,
                               const std::function<void(bool)>& done) = 0;
     /// Its agent has failed to restore it, so it is not tried again.

@@ -12,7 +12,7 @@ namespace stopline::replay {
 /// Bookmarks, and saving the run with them.
 class SavingApi : public Interface {
   public:
-    /// Those of the execution on show, oldest first.
+    /// The bookmarks of the execution on show, oldest first.
     [[nodiscard]] virtual const std::vector<UserBookmark>& bookmarks() const = 0;
     /// The origin chain that an opened run was saved with. goToBookmark() takes the names of its links.
     [[nodiscard]] virtual const std::vector<UserBookmark>& savedChain() const = 0;
@@ -27,14 +27,15 @@ class SavingApi : public Interface {
     enum class Data { None, IfSmall, Needed };
     struct Request {
         QString file;
-        std::optional<QVector<RankId>> imaged; ///< by default as many as can be restored together
+        /// These ranks get images. By default, as many do as can be restored together.
+        std::optional<QVector<RankId>> imaged;
         std::function<void(const QString&)> progress;
         Data data = Data::None;
         QVector<OriginLink> chain = {};
-        bool hasFailed = false; ///< the run has; a later recording then does not replace the file
+        bool hasFailed = false; ///< The run has failed, so a later recording does not replace the file.
     };
     [[nodiscard]] virtual QString whyNotSave() const = 0;
-    /// A file has all events and bookmarks of the run on show.
+    /// Returns true if a file has all events and bookmarks of the run on show.
     [[nodiscard]] virtual bool isSaved() const = 0;
     /// Gives a sentence about the file. The saving goes on when the task is destroyed.
     virtual Task<QString> save(const Request& request) = 0;

@@ -34,7 +34,7 @@ class ScanApi : public Interface {
     virtual Task<OriginChoice> locate(RankId rank, QString expression) = 0;
     /// Empty unless a scan is under way.
     [[nodiscard]] virtual QString progress() const = 0;
-    /// For scans in the background. It must not outlive the session.
+    /// Makes a reader for scans in the background. The reader must not outlive the session.
     [[nodiscard]] virtual std::shared_ptr<RunReader> newReader() const = 0;
 };
 

@@ -15,10 +15,10 @@ using PartHandler = std::function<void(const seek::Answer&)>;
 class SearchApi : public Interface {
   public:
     [[nodiscard]] virtual CommandRefusal refusalOfSearch() const = 0;
-    /// Its text, which is empty if the past can be searched now.
+    /// Returns the text of refusalOfSearch(), which is empty if the past can be searched now.
     [[nodiscard]] QString whyNotSearch() const { return refusalOfSearch().text; }
     [[nodiscard]] virtual bool searching() const = 0;
-    /// Of the last search.
+    /// The result of the last search.
     [[nodiscard]] virtual const Status& searchResult() const = 0;
     /// Re-executes a job that has ended without checkpoints, so that its past can be searched.
     virtual Status revive() = 0;
@@ -35,7 +35,7 @@ class SearchApi : public Interface {
     [[nodiscard]] virtual Coverage coverageOfOutput() const = 0;
     /// Takes a rank to the statement that printed the line.
     virtual Status goToOutput(qint64 line) = 0;
-    /// The same for the `nth` line with this text in a file that one of the ranks has written.
+    /// Like goToOutput(), for the `nth` line with this text in a file that one of the ranks has written.
     virtual Status goToWritten(const QVector<RankId>& ranks, const QString& file, const QString& text,
                                int nth) = 0;
     /// Takes a rank to a result of its seeker.
@@ -46,7 +46,7 @@ class SearchApi : public Interface {
     /// The verdicts on the intervals that the rank's past process has replayed, or on all of its history.
     /// There are none for a rank in the present. It is no operation, so the ranks may move meanwhile.
     virtual Task<std::vector<verify::Verdict>> verify(RankId rank, bool wholeHistory) = 0;
-    /// Those tasks then fail. Verification goes on in the background.
+    /// Makes the tasks of verify() fail. Verification goes on in the background.
     virtual void stopVerifying() = 0;
 
     [[nodiscard]] virtual bool hasSeeker(RankId rank) const = 0;
@@ -57,7 +57,7 @@ class SearchApi : public Interface {
     Task<seek::Answer> askSeeker(RankId rank, const seek::Query& query) {
         return askSeeker(rank, query, nullptr);
     }
-    /// A query has not been answered yet.
+    /// Returns true if a query has not been answered yet.
     [[nodiscard]] virtual bool seekerIsBusy(RankId rank) const = 0;
 };
 

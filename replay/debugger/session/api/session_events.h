@@ -53,7 +53,7 @@ class SessionEvents : public QObject {
     void comparisonChanged();
     void pastValuesChanged();
     void findingsChanged();
-    void findingsProgressed(); ///< FindingApi::busy() or percent() may differ
+    void findingsProgressed(); ///< FindingApi::busy() or percent() may have changed.
 };
 
 } // namespace stopline::replay

@@ -17,14 +17,14 @@
 
 namespace stopline::replay {
 
-/// Most events of all ranks together that are shown, if nothing else is said: about 3 GB.
+/// The default limit on the shown events of all ranks together. They take about 3 GB.
 inline constexpr quint64 kDefaultHistoryEvents = 500'000'000;
 
-/// Whom run control acts on: all ranks, one, or a chosen few.
+/// The ranks that run control acts on: all ranks, one, or a group.
 struct Focus {
-    std::optional<RankId> rank; ///< the one it is on; nullopt: all ranks, or those of `group`
-    QVector<RankId> group = {}; ///< two or more, ascending, while it is on a chosen few; else empty
-    /// On these, in any order; on all when there are none.
+    std::optional<RankId> rank; ///< Without a rank, the focus is on `group`, or else on all ranks.
+    QVector<RankId> group = {}; ///< It has two or more ranks in ascending order, or is empty.
+    /// The ranks may be in any order. An empty list means all ranks.
     [[nodiscard]] static Focus of(QVector<RankId> ranks) {
         std::sort(ranks.begin(), ranks.end());
         ranks.erase(std::unique(ranks.begin(), ranks.end()), ranks.end());
@@ -47,21 +47,21 @@ struct Focus {
 struct HistoryEntry {
     Verb verb = Verb::Run;
     Focus focus;
-    Cut before;   ///< event 0 everywhere: not started
-    Cut after;    ///< filled in at the next stop or command
-    QString note; ///< for the user, e.g. where undo ended up if not exactly there
+    Cut before;   ///< Event 0 in every rank means that the job was not started.
+    Cut after;    ///< It is filled in at the next stop or command.
+    QString note; ///< It tells the user, for example, where an inexact undo has ended.
 };
 
 struct UserBreakpoint : BreakpointSpec {
     int id = 0;
     bool enabled = true;
-    std::optional<RankId> onlyRank; ///< set if `ranks` has one member
-    // From gdb, the first rank that has it:
+    std::optional<RankId> onlyRank; ///< It is set if `ranks` has one member.
+    // These come from the gdb of the first rank that has the breakpoint.
     QString file;
     int line = 0;
     bool pending = true;
-    QString refused; ///< why the gdb of a rank will not have it; empty: none has refused it
-    int hits = 0;    ///< sum over ranks, continuing over re-executions
+    QString refused; ///< It says why the gdb of a rank has refused the breakpoint, and is empty if none has.
+    int hits = 0;    ///< This is the sum over all ranks. It continues over re-executions.
 };
 
 enum class Severity { Info, Warning, Error };
@@ -70,25 +70,27 @@ enum class Severity { Info, Warning, Error };
 struct Departure {
     RankId rank{0};
     EventIndex event{0};
-    QString recorded; ///< call as recorded
-    QString executed; ///< call as executed
+    QString recorded; ///< This is the call as it was recorded.
+    QString executed; ///< This is the call as it was executed.
     SourceLocation where;
-    QString memory; ///< "the heap is not where it was: …"; empty where no buffer is known to be elsewhere
+    /// It is a text such as "the heap is not where it was: …", or empty if no buffer is known to have moved.
+    QString memory;
     /// `memory` as the last part of a sentence: "; the heap …", or empty.
     [[nodiscard]] QString memoryPart() const {
         return memory.isEmpty() ? QString() : QStringLiteral("; ") + memory;
     }
 };
 
-/// Line that the user sees and can go to.
+/// The two frontiers of a point, which the user sees and can go to.
 enum class Frontier { Past, Future };
 
 /// How far the present execution has been compared with the recording.
 struct ReplayComparison {
-    bool again = false;           ///< it is not the first of this recording
-    bool equal = true;            ///< as far as it has been compared
-    QVector<EventIndex> compared; ///< last event found equal, by rank; empty before there are ranks
-    QVector<RankId> live;         ///< have gone on behind the end of the recording
+    bool again = false; ///< This execution is not the first of its recording.
+    bool equal = true;  ///< The execution is equal as far as it has been compared.
+    /// It has each rank's last event that was found equal, and is empty before there are ranks.
+    QVector<EventIndex> compared;
+    QVector<RankId> live; ///< These ranks have gone on after the end of the recording.
     /// By rank, the last event up to which the sent data is known to be equal too. Empty without
     /// --check-data.
     QVector<EventIndex> comparedData;
@@ -96,37 +98,41 @@ struct ReplayComparison {
 
 /// A message of which one half has been made and not the other.
 struct OpenMessage {
-    Message message;  ///< without the halves that this execution has not made
-    bool made = true; ///< false: open in the recording, and this execution has made neither half again
-    QString held{}; ///< "held for the message from rank 2, event 7": of a receive that was chosen to get it;
-                    ///< else empty
-    QString gone{}; ///< "rank 1 killed by SIGKILL (Killed)": where the missing half would be of a rank that
-                    ///< has ended; else empty
+    Message message; ///< It lacks the halves that this execution has not made.
+    /// If it is false, the message is open in the recording, and this execution has made neither half again.
+    bool made = true;
+    /// For a receive with a chosen message, it is a text such as "held for the message from rank 2, event 7".
+    /// Otherwise it is empty.
+    QString held{};
+    /// If the missing half belongs to a rank that has ended, it is a text such as "rank 1 killed by SIGKILL
+    /// (Killed)". Otherwise it is empty.
+    QString gone{};
     friend bool operator==(const OpenMessage&, const OpenMessage&) = default;
 };
 
-/// Numbered stops of the job so far, for the diagram: places and reasons by rank.
+/// One numbered stop of the job, for the diagram. The places and reasons are indexed by rank.
 struct StopSummary {
     int number = 0;
     Cut places;
-    QVector<StopWhy> why; ///< None: was not stopped by this stop
+    QVector<StopWhy> why; ///< None means that this stop did not stop the rank.
 };
 
 struct ExecutionSummary {
-    int number = 1; ///< in the order in which they were made
-    int from = 0;   ///< number of the one with which it shares its beginning; 0: none
-    QString text;   ///< by what it differs from the one that it was made of; empty for the first
+    int number = 1; ///< Executions are numbered in the order in which they were made.
+    int from = 0;   ///< It shares its beginning with the execution of this number, or with none if that is 0.
+    /// It says how the execution differs from the one that it came from, and is empty for the first.
+    QString text;
     quint64 events = 0;
     bool shown = true;
-    QString outcome{}; ///< how it ended, or what its ranks do: "rank 0 exited with code 1", "still running"
+    QString outcome{}; ///< It says how the execution has ended or what its ranks do, such as "still running".
 };
 
-/// Where a rank is not the same in two executions.
+/// The place at which a rank first differs between two executions.
 struct ExecutionDifference {
     RankId rank{0};
-    EventIndex same{0}; ///< last event that is the same
-    QString first;      ///< what follows in the one; empty: it ends there
-    QString second;     ///< in the other
+    EventIndex same{0}; ///< This is the last event that is the same in both.
+    QString first;  ///< It describes what follows in the first execution, and is empty if that ends there.
+    QString second; ///< It describes what follows in the second execution.
 };
 
 /// Why ranks cannot resume, worded for one rank and for several; %1 names them. Empty if they can.

@@ -7,16 +7,16 @@ namespace stopline::replay {
 
 struct ThreadStack {
     RankId rank{0};
-    int thread = 0;            ///< gdb's number
-    QVector<mi::Frame> frames; ///< innermost first
-    QString problem;           ///< why there are no frames
+    int thread = 0;            ///< This is gdb's number.
+    QVector<mi::Frame> frames; ///< The innermost is first.
+    QString problem;           ///< It says why there are no frames.
 };
 
 enum class Threads {
     Selected,
     All,
-    SelectedForMerging, ///< starts no gdb in a large job; the frames may then have the level -1, and cannot
-                        ///< be selected
+    /// It starts no gdb in a large job. The frames may then have the level -1, and cannot be selected.
+    SelectedForMerging,
 };
 
 /// The threads of stopped ranks.

@@ -11,11 +11,11 @@ namespace stopline::replay {
 struct Trust {
     trust::State state = trust::State::Unchecked;
     RankId rank{0};
-    QString reason = {}; ///< completes "rank N ..."
+    QString reason = {}; ///< It completes "rank N ...".
     SourceLocation location = {};
     trust::Report report = {};
     bool inGoodRun = false;
-    bool isShown = false; ///< the user needs no further warning
+    bool isShown = false; ///< The user needs no further warning.
 
     [[nodiscard]] bool isDoubtful() const { return state > trust::State::Unchecked; }
     /// "rank 3 sends other data in MPI_Send than it did live (halo.c:12)"

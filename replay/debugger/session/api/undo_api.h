@@ -8,7 +8,7 @@ namespace stopline::replay {
 /// The commands that can be undone and redone, and the numbered stops.
 class UndoApi : public Interface {
   public:
-    /// Oldest first, without those that were undone.
+    /// The oldest command is first. Those that were undone are left out.
     [[nodiscard]] virtual QVector<HistoryEntry> entries() const = 0;
     [[nodiscard]] virtual std::optional<HistoryEntry> nextUndo() const = 0;
     [[nodiscard]] virtual std::optional<HistoryEntry> nextRedo() const = 0;

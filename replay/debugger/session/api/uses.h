@@ -32,7 +32,7 @@ class Explainer;
 class FindingApi;
 class MemoryApi;
 
-// Few files need these, so those include the headers themselves.
+// Few files need these interfaces, so those files include the headers themselves.
 class PastValuesApi;
 class QueryApi;
 class RunApi;
@@ -41,7 +41,8 @@ class SavingApi;
 class TimeSteps;
 class TrustLedger;
 
-/// One implementation of each interface. A session has one, and so has a test that plays a session.
+/// One implementation of each interface. A session has one, and so has a test that plays a session. Debugger
+/// owns it.
 struct Implementations {
     SessionEvents& events;
     NoticeApi& notices;
@@ -144,7 +145,7 @@ class Uses {
     const Implementations* m_all;
 };
 
-/// For the classes that assemble a front end.
+/// Only the classes that assemble a front end use it.
 using UsesAll =
     Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, UndoApi, BreakpointApi, InspectorApi,
          ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi, CheckpointApi, SearchApi, OriginApi,
