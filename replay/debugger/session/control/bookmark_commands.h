@@ -14,7 +14,7 @@ class StopSystem;
 class TravelCommands;
 class VerbRules;
 
-/// Sets the user's bookmarks and goes to them.
+/// Sets the user's bookmarks and goes to them. ControlSystem owns it.
 class BookmarkCommands : public QObject {
   public:
     BookmarkCommands(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
@@ -39,8 +39,8 @@ class BookmarkCommands : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     TravelCommands& m_travel;
-    std::vector<UserBookmark>& m_bookmarks;   ///< of the execution on show
-    const std::vector<UserBookmark>& m_chain; ///< likewise
+    std::vector<UserBookmark>& m_bookmarks; ///< These two belong to the execution on show.
+    const std::vector<UserBookmark>& m_chain;
 };
 
 } // namespace stopline::replay

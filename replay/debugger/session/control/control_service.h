@@ -9,6 +9,7 @@
 
 namespace stopline::replay {
 
+/// Implements ControlApi by forwarding to the parts that run the ranks. ControlSystem owns it.
 class ControlService final : public ControlApi {
   public:
     ControlService(RecordingOpener& opener, const VerbRules& rules, RewindOperation& operation,

@@ -17,7 +17,8 @@
 
 namespace stopline::replay {
 
-/// The commands that move ranks, forwards and within the recording, and the rules for using them.
+/// The commands that move ranks, forwards and within the recording, and the rules for using them. Debugger
+/// owns it.
 class ControlSystem {
   public:
     ControlSystem(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs);

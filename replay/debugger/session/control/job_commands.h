@@ -19,7 +19,7 @@ class RewindOperation;
 class StopSystem;
 class VerbRules;
 
-/// Run, Restart, Replay run and Kill.
+/// Carries out Run, Restart, Replay run and Kill. ControlSystem owns it.
 class JobCommands : public QObject {
     Q_OBJECT
   public:

@@ -18,9 +18,8 @@ class RunToLine;
 class StopHandler;
 class StopSystem;
 
-/// Carries the user's Continue and step commands from the past into the present.
-///
-/// A past process runs until it needs a call that the log lacks. Its live process is in that call, or between
+/// Carries the user's Continue and step commands from the past into the present. ControlSystem owns it. A
+/// past process runs until it needs a call that the log lacks. Its live process is in that call, or between
 /// it and the call before. The live process then runs to the call without breakpoints, because the user has
 /// seen that stretch already, and takes the command over.
 class PastRunner : public QObject {
@@ -36,7 +35,7 @@ class PastRunner : public QObject {
     [[nodiscard]] bool leaveStop(RankProcess* rank, Verb verb, std::function<void()> repeat);
 
   private:
-    /// A Continue without breakpoints would show nothing of the rest of the past.
+    /// Returns true if a Continue without breakpoints would show nothing of the rest of the past.
     [[nodiscard]] bool passesUnseen(RankId rank);
     void onReplayEnded(RankId rank, trace::PastEnd how, const QString& why);
     /// Returns true if the stop of a past process is replaced by something else.
@@ -66,9 +65,10 @@ class PastRunner : public QObject {
     StopHandler& m_stopHandler;
     RewindOperation& m_operation;
     const RestartGuard& m_guard;
-    std::map<RankId, Verb> m_verbs; ///< the last command of each rank
+    std::map<RankId, Verb> m_verbs; ///< It has the last command of each rank.
     std::function<void()> m_repeat;
-    std::map<RankId, QPointer<RankProcess>> m_crossing; ///< started by crossAssignment(), not resumed yet
+    /// crossAssignment() has started these processes, which are not resumed yet.
+    std::map<RankId, QPointer<RankProcess>> m_crossing;
 };
 
 } // namespace stopline::replay

@@ -14,16 +14,17 @@ class RankTable;
 class RecordSystem;
 
 /// Decides whether the job may be ended in favour of a re-execution, and asks the user where there is one.
+/// ControlSystem owns it.
 class RestartGuard {
   public:
     RestartGuard(Core& core, RecordSystem& record);
 
-    /// A move may re-execute the job without a further question.
+    /// Returns true if a move may re-execute the job without a further question.
     [[nodiscard]] bool allows() const;
-    /// The user can allow what allows() does not.
+    /// Returns true if the user can allow a re-execution that allows() does not.
     [[nodiscard]] bool negotiable() const;
     [[nodiscard]] bool hasCheckpoints() const;
-    /// The mode lets no move end the job, and the job lives.
+    /// Returns true if the job lives, and the mode lets no move end it.
     [[nodiscard]] bool forbidden() const;
     /// A clause that says why allows() is false.
     [[nodiscard]] QString whyNot() const;
@@ -37,10 +38,10 @@ class RestartGuard {
     [[nodiscard]] const QString& agreedReason() const { return m_agreed; }
     void endMove() { m_agreed.clear(); }
 
-    /// For a command that always ends the job. `command` is the subject of a sentence. Without a live job or
-    /// a user, the answer is yes and comes at once.
+    /// Asks before a command that always ends the job. `command` is the subject of a sentence. Without a live
+    /// job or a user, the answer is yes and comes at once.
     void askForCommand(const QString& command, const std::function<void(bool)>& then);
-    /// The same for a move to the time before the launch, which also asks in the mode that always
+    /// Like askForCommand(), for a move to the time before the launch. It also asks in the mode that always
     /// re-executes.
     void askForUnlaunch(const QString& command, const std::function<void(bool)>& then);
     /// Tells why a move restarts the job, and how long that will take.
@@ -59,7 +60,7 @@ class RestartGuard {
     QString m_agreed;
 
     struct JobState {
-        QString divergence; ///< of a replay that had all inputs of the live rank
+        QString divergence; ///< It describes the divergence of a replay that had all inputs of the live rank.
     };
     PerJob<JobState> m_job;
 };

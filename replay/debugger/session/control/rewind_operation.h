@@ -31,7 +31,8 @@ class RewindControl;
 class SessionEvents;
 class StopSystem;
 
-/// Takes a rewind through its states as one operation that the user can watch and cancel.
+/// Takes a rewind through its states as one operation that the user can watch and cancel. ControlSystem owns
+/// it.
 class RewindOperation : public QObject {
     Q_OBJECT
   public:
@@ -43,7 +44,7 @@ class RewindOperation : public QObject {
     void survey(std::function<void()> then, StartCause cause = StartCause::Move);
     /// Calls `then` unless the user prefers to keep the live job; see RestartGuard::askForCommand().
     void confirmEndOfJob(const QString& command, const std::function<void()>& then);
-    /// confirmEndOfJob(), and then survey().
+    /// Calls confirmEndOfJob(), and then survey().
     void surveyToEndJob(const QString& command, const std::function<void()>& then,
                         StartCause cause = StartCause::Move);
     /// survey() for a move that leaves the live job behind: to the time before the launch, or else to another
@@ -52,9 +53,9 @@ class RewindOperation : public QObject {
     void cancelSurvey(const QString& why);
     /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
-    /// The same with a rewinder that RewindControl follows. It is no step in the history of commands.
+    /// Like start(), with a rewinder that RewindControl follows. It adds no step to the history of commands.
     void startWith(Rewinder& rewinder, Verb verb, std::vector<Target> to, std::function<void(bool)> done);
-    /// The last rewind has failed and left no trace, also not in the history of commands.
+    /// Returns true if the last rewind has failed and left no trace, not even in the history of commands.
     [[nodiscard]] bool refused() const { return m_refused; }
     /// Runs when the ranks have arrived, and calls its argument to let the move end.
     using Review = std::function<void(const std::function<void()>&)>;
@@ -101,11 +102,11 @@ class RewindOperation : public QObject {
     Verb m_verb = Verb::Go;
     std::vector<Target> m_goal;
     bool m_refused = false;
-    std::vector<Command> m_doneBefore; ///< at the survey, as the next one
+    std::vector<Command> m_doneBefore; ///< These two are the stacks of commands at the time of the survey.
     std::vector<Command> m_undoneBefore;
     QString m_search;
     QString m_series;
-    QString m_note; ///< why the first attempt was repeated
+    QString m_note; ///< It says why the first attempt was repeated.
     std::function<void(bool)> m_done;
     Review m_review;
 };

@@ -1,5 +1,6 @@
 #include "replay/debugger/session/control/run_control.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/job/frames/python_frames.h"
@@ -73,6 +74,7 @@ void RunControl::stepOut() {
 }
 
 void RunControl::stepInstruction(Verb how) {
+    STOPLINE_ASSERT(how == Verb::StepInto || how == Verb::StepOver, "an instruction is stepped into or over");
     resumeCommand(how, [how](RankProcess* rank) { rank->stepInstruction(how); });
 }
 

@@ -27,7 +27,7 @@ class SessionEvents;
 class StopSystem;
 class VerbRules;
 
-/// Continue, Pause and the steps, on the ranks of the focus.
+/// Carries out Continue, Pause and the steps on the ranks of the focus. ControlSystem owns it.
 class RunControl : public QObject {
     Q_OBJECT
   public:

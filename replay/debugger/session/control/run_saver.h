@@ -13,7 +13,8 @@ class JobFiles;
 struct RunToSave;
 class SessionSave;
 
-/// Saves the run on show: a live job through its agents, and an opened recording as a copy.
+/// Saves the run on show: a live job through its agents, and an opened recording as a copy. At most one save
+/// is under way. ControlSystem owns it.
 class RunSaver final : public SavingApi {
   public:
     RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const JobFiles& files,
@@ -56,11 +57,12 @@ class RunSaver final : public SavingApi {
     const JobFiles& m_files;
     const VerbRules& m_rules;
     BookmarkCommands& m_bookmarks;
-    std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way
+    /// It receives the signals of the save, and is null if none is under way.
+    std::unique_ptr<QObject> m_request;
     std::unique_ptr<SessionSave> m_save;
     std::pair<int, quint64> m_savedExtent;
     QString m_savedFile;
-    QDateTime m_savedAt; ///< its modification time
+    QDateTime m_savedAt; ///< This is the modification time of that file.
     bool m_hasNewBookmark = false;
 };
 

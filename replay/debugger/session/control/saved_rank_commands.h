@@ -17,10 +17,10 @@ class RewindOperation;
 class StopSystem;
 class VerbRules;
 
-/// Restores a saved rank when it is shown or searched, and ends others if memory is short.
+/// Restores a saved rank when it is shown or searched, and ends others if memory is short. ControlSystem owns
+/// it.
 class SavedRankCommands final : public SavedRankApi {
   public:
-    /// ControlSystem owns it.
     SavedRankCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
                       const VerbRules& rules, RewindOperation& operation);
 
@@ -51,7 +51,7 @@ class SavedRankCommands final : public SavedRankApi {
     RewindOperation& m_operation;
     RankRestoration m_restoration;
     std::weak_ptr<const RankId> m_kept;
-    std::set<RankId> m_unusable; ///< their restoration has failed
+    std::set<RankId> m_unusable; ///< The restoration of these ranks has failed.
 };
 
 } // namespace stopline::replay

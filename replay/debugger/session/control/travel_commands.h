@@ -24,7 +24,7 @@ class StopSystem;
 class StoplineSelection;
 class VerbRules;
 
-/// Go to stopline, Roll back and Forward.
+/// Carries out Go to stopline, Roll back and Forward. ControlSystem owns it.
 class TravelCommands {
 
   public:
@@ -49,7 +49,7 @@ class TravelCommands {
     bool refusesPlaces(const std::vector<Target>& to);
     /// Starts a rewind that can be undone. Call it at the end of a survey.
     void travelTo(Verb verb, std::vector<Target> to);
-    /// The same as a further leg of the last command.
+    /// Like travelTo(), but the rewind is a further leg of the last command.
     void travelOn(Verb verb, std::vector<Target> to);
 
   private:

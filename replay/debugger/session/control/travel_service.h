@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+/// Implements TravelApi by forwarding to TravelCommands and UndoCommands. ControlSystem owns it.
 class TravelService final : public TravelApi {
   public:
     TravelService(TravelCommands& travel, UndoCommands& undo) : m_travel(travel), m_undo(undo) {}

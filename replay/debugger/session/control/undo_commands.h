@@ -28,7 +28,7 @@ class StopSystem;
 class TravelCommands;
 class VerbRules;
 
-/// Undo, Redo and showing another execution.
+/// Carries out Undo and Redo, and shows another execution. ControlSystem owns it.
 class UndoCommands {
 
   public:

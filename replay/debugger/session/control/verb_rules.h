@@ -22,7 +22,7 @@ class RewindControl;
 class StopSystem;
 class StoplineSelection;
 
-/// Decides which commands are available, and explains why the others are not.
+/// Decides which commands are available, and explains why the others are not. ControlSystem owns it.
 class VerbRules {
 
   public:
@@ -30,9 +30,9 @@ class VerbRules {
 
     [[nodiscard]] CommandRefusal refusalOf(Verb verb) const;
     [[nodiscard]] QString whyNot(Verb verb) const { return refusalOf(verb).text; }
-    /// A rewind or the preparation of a replay is under way.
+    /// Returns true if a rewind or the preparation of a replay is under way.
     [[nodiscard]] bool busy() const;
-    /// The verb is unavailable wherever the ranks are.
+    /// Returns true if the verb is unavailable wherever the ranks are.
     [[nodiscard]] bool blocked(Verb verb) const;
     [[nodiscard]] static Refusal outermost(const QString& function);
 
@@ -40,7 +40,7 @@ class VerbRules {
     [[nodiscard]] CommandRefusal refusalOfStart(Verb verb) const;
     [[nodiscard]] CommandRefusal refusalOfPause() const;
     [[nodiscard]] CommandRefusal refusalOfResume(Verb verb) const;
-    /// No rank of the focus is in this state.
+    /// Returns the refusal that no rank of the focus is in this state.
     [[nodiscard]] CommandRefusal nobodyIs(const QString& state) const;
     [[nodiscard]] QString whyNoEarlierCall() const;
 
