@@ -12,13 +12,13 @@
 
 namespace stopline::replay {
 
-/// The state that all subsystems of a session share.
+/// The state that all subsystems of a session share. Debugger owns it.
 struct Core {
     SessionEvents events;
     RankTable ranks;
     PastProcesses pasts{ranks};
     RewindControl rewind;
-    JobScope job; ///< its state may refer to the members above
+    JobScope job; ///< The state in it may refer to the members above.
     Notices notices{events, job};
     LaunchSettings launch;
     RankFocus focus{events, ranks};

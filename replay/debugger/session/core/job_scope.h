@@ -11,20 +11,21 @@
 namespace stopline::replay {
 
 struct JobStart {
-    bool replay = false;         ///< follow the recording instead of making a new one
-    std::vector<Target> targets; ///< of the rewind that starts the job; otherwise empty
-    std::function<void()> ready; ///< optional: called when the order logs of a replay are built
+    bool replay = false;         ///< The job follows the recording instead of making a new one.
+    std::vector<Target> targets; ///< If a rewind starts the job, these are its targets.
+    std::function<void()> ready; ///< If it is set, it is called when the order logs of a replay are built.
 };
 
 /// Owns all state that belongs to one job; see PerJob. That state outlasts the job's processes, so that a job
 /// that has ended can be looked at. It is destroyed when another job starts or another execution is shown.
+/// Core owns it.
 class JobScope : public QObject {
     Q_OBJECT
 
   public:
-    /// The previous job has been told to end, and the new one has no process yet.
+    /// Call it when the previous job has been told to end, and the new one has no process yet.
     void begin(const JobStart& how);
-    /// An execution without a job is shown.
+    /// Call it when an execution without a job is shown.
     void clear();
 
     [[nodiscard]] const JobStart& start() const { return m_start; }

@@ -5,7 +5,7 @@
 
 namespace stopline::replay {
 
-/// What the next run starts.
+/// Holds the installation, and the launch that the next run starts. Core owns it.
 class LaunchSettings {
 
   public:

@@ -14,7 +14,7 @@ namespace stopline::replay {
 
 class SessionEvents;
 
-/// Sends messages to the user and remembers which ones must not be repeated.
+/// Sends messages to the user and remembers which ones must not be repeated. Core owns it.
 class Notices final : public NoticeApi {
 
   public:
@@ -31,7 +31,7 @@ class Notices final : public NoticeApi {
     void withdraw();
 
     void setAsker(Asker asker) override { m_asker = std::move(asker); }
-    /// False in a script.
+    /// Returns false in a script.
     [[nodiscard]] bool canAsk() const { return static_cast<bool>(m_asker); }
     /// Without an asker the answer is no.
     void ask(const Question& question, const Answer& answer) {

@@ -10,7 +10,7 @@ namespace stopline::replay {
 class RankTable;
 class SessionEvents;
 
-/// The ranks that commands act on, and the rank that is shown.
+/// Holds the ranks that commands act on, and the rank that is shown. Core owns it.
 class RankFocus {
 
   public:
