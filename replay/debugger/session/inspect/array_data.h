@@ -38,10 +38,11 @@ struct ArrayOverview {
     qint64 height = 1;
     qint64 columnsPerCell = 1;
     qint64 rowsPerCell = 1;
-    std::vector<ValueRange> cells; ///< row by row
+    std::vector<ValueRange> cells; ///< They are stored row by row.
 };
 
-/// A copy of one rank's slice, with statistics and overviews that grow as elements are appended.
+/// A copy of one rank's slice, with statistics and overviews that grow as elements are appended. Its viewers
+/// share it through Arrays.
 class ArrayData {
   public:
     ArrayData(RankId rank, ArrayLayout layout);
@@ -52,7 +53,7 @@ class ArrayData {
     [[nodiscard]] qint64 count() const { return m_count; }
     [[nodiscard]] double value(qint64 index) const;
     [[nodiscard]] QByteArrayView bytes() const { return m_bytes; }
-    /// Exact: it reads back as the same value.
+    /// The text is exact, so it reads back as the same value.
     [[nodiscard]] QString text(qint64 index) const;
     [[nodiscard]] const ValueRange& range() const { return m_range; }
     /// "6 values, min 1 at [0], max 9 at [4], mean 3.5, 1 NaN (first at [2])"

@@ -16,15 +16,15 @@ struct ArrayLayout {
         qint64 first = 0;
         qint64 length = 0;
         qint64 step = 1;
-        qint64 stride = 0;  ///< bytes; 0 on the slowest axes if they select among `blocks`
-        bool fixed = false; ///< a single index
+        qint64 stride = 0;  ///< It counts bytes. It is 0 on the slowest axes if they select among `blocks`.
+        bool fixed = false; ///< The axis has a single index.
     };
     enum class Element { Real, Signed, Unsigned };
 
-    QVector<Axis> axes;      ///< fastest first
-    QVector<quint64> blocks; ///< the first element of each separately allocated part
+    QVector<Axis> axes;      ///< The fastest is first.
+    QVector<quint64> blocks; ///< Each is the address of the first element of a separately allocated part.
     Element element = Element::Real;
-    int size = 8; ///< of an element
+    int size = 8; ///< This is the size of an element.
     QString type;
     bool fortran = false;
 
@@ -45,7 +45,7 @@ struct ArrayLayout {
     [[nodiscard]] qint64 rows() const { return count() / columns(); }
     [[nodiscard]] QString columnLabel(qint64 column) const;
     [[nodiscard]] QString rowLabel(qint64 row) const;         ///< "[2][:]" or "(:,3)"
-    [[nodiscard]] QStringList subscripts(qint64 index) const; ///< in source order
+    [[nodiscard]] QStringList subscripts(qint64 index) const; ///< They are in source order.
     [[nodiscard]] QString label(qint64 index) const;          ///< "[2][5]" or "(6,3)"
     [[nodiscard]] QString shapeText() const;                  ///< "[0:4][0:8]" or "(1:8,1:4)"
 

@@ -9,15 +9,16 @@ namespace stopline::replay {
 /// A grid of MPI_Cart_create.
 struct ProcessGrid {
     std::vector<qint64> extents;
-    QVector<RankId> members; ///< the last dimension varies fastest
-    QString name;            ///< "communicator 2"
+    QVector<RankId> members; ///< The last dimension varies fastest.
+    QString name;            ///< An example is "communicator 2".
 };
 
 /// What the job says about the placement.
 struct PlacementFacts {
-    QVector<RankId> ranks; ///< that were asked for, with those that have no array
+    QVector<RankId> ranks; ///< These are all ranks that were asked for, including those that have no array.
     std::optional<ProcessGrid> cartesian = {};
-    std::map<RankId, std::vector<qint64>> offsets = {}; ///< the values of PlacementRequest::offsets
+    /// These are the values of PlacementRequest::offsets.
+    std::map<RankId, std::vector<qint64>> offsets = {};
 };
 
 using WholeArrayPtr = std::shared_ptr<const WholeArray>;

@@ -15,7 +15,8 @@ namespace stopline::replay {
 
 class InspectorApi;
 
-/// Copies an array out of stopped ranks, a few milliseconds at a time. Deleting the reader cancels it.
+/// Copies an array out of stopped ranks, a few milliseconds at a time. The verb or panel that wants the array
+/// owns the reader, and deleting it cancels the copy. The InspectorApi must outlive it.
 class ArrayReader : public QObject {
     Q_OBJECT
   public:
@@ -43,7 +44,7 @@ class ArrayReader : public QObject {
   private:
     struct Source {
         std::shared_ptr<ArrayData> data;
-        qint64 pid = 0; ///< 0 if only gdb can read the memory: another host, or a core file
+        qint64 pid = 0; ///< It is 0 if only gdb can read the memory, as on another host or in a core file.
     };
     using Descriptions = std::map<RankId, Result<QJsonValue>>;
     Task<> describe(QVector<RankId> ranks, QString function, QString expression, OwnSlices own);

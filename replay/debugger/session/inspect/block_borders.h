@@ -7,8 +7,8 @@ namespace stopline::replay {
 
 /// Ghost cells are copies of the neighbour's cells, so equal layers on both sides confirm a border.
 struct BorderEvidence {
-    int confirmed = 0;   ///< borders
-    ArrayPoint ghosts{}; ///< the confirmed width along each axis, or 0
+    int confirmed = 0;   ///< This many borders are confirmed.
+    ArrayPoint ghosts{}; ///< It has the confirmed width along each axis, or 0.
     /// Two ranks whose ghost cells differ from the cells that they should mirror at that width.
     std::optional<std::pair<RankId, RankId>> unequal = {};
     /// The mean difference of the values that face each other.

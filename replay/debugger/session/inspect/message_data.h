@@ -10,7 +10,7 @@ namespace stopline::replay {
 
 struct PayloadRequest {
     CallRef call;
-    std::optional<trace::ValueType> as = {}; ///< in place of the datatype
+    std::optional<trace::ValueType> as = {}; ///< If it is set, it replaces the datatype.
 
     /// Reads "RANK EVENT [as TYPE]".
     [[nodiscard]] static Result<PayloadRequest> parse(const Timeline& timeline, const QString& text);
@@ -19,7 +19,7 @@ struct PayloadRequest {
 [[nodiscard]] bool movesData(const Timeline& timeline, CallRef call);
 /// The messages that the call sends, posts or completes, or both sides of its collective.
 Task<QVector<Payload>> readPayloads(Uses<RecordingApi, SearchApi> session, PayloadRequest request);
-/// For the array viewer. A structure becomes a row of doubles.
+/// Converts a payload for the array viewer. A structure becomes a row of doubles.
 [[nodiscard]] std::shared_ptr<const ArrayData> payloadArray(const Payload& payload);
 
 } // namespace stopline::replay

@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+/// A verb or a panel makes one for the ranks' present places.
 class RankAlignment {
   public:
     using Access = Uses<RankApi, RecordingApi>;
@@ -15,20 +16,20 @@ class RankAlignment {
 
     /// False if the shown rank runs, or has made no MPI call. Then all answers are empty.
     [[nodiscard]] bool possible() const { return m_alignment.has_value(); }
-    /// Must be complete before the other functions are used.
+    /// Call it until it is complete, before the other functions are used.
     bool advance(Deadline deadline);
 
     [[nodiscard]] const QVector<RankId>& earlier() const { return m_earlier; }
     [[nodiscard]] const QVector<RankId>& later() const { return m_later; }
     /// "ranks 1-3 are in an earlier iteration than rank 0"; empty if none of `ranks` is in another one.
     [[nodiscard]] QString driftText(const QVector<RankId>& ranks) const;
-    /// For TravelApi::bring(): the nearest cut, without the ranks that are there.
+    /// Returns the nearest cut for TravelApi::bring(), without the ranks that are already there.
     [[nodiscard]] std::vector<std::optional<Place>> moves() const;
 
   private:
     RankId m_shown;
     Cut m_places;
-    std::vector<std::optional<Moment>> m_moments; ///< by rank
+    std::vector<std::optional<Moment>> m_moments; ///< They are indexed by rank.
     std::optional<Alignment> m_alignment;
     std::size_t m_compared = 0;
     QVector<RankId> m_earlier;

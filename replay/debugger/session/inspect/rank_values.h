@@ -19,7 +19,7 @@ struct AnswerGroup {
     QVector<RankId> ranks;
     QString text;
     bool failed = false;
-    std::optional<long double> number; ///< wide enough for every 64-bit integer
+    std::optional<long double> number; ///< The type is wide enough for every 64-bit integer.
     bool outlier = false;
     QMap<QString, QVector<RankId>> doubts = {}; ///< Each reason has the ranks that gave it.
 
@@ -32,7 +32,7 @@ struct AnswerGroup {
 
 /// The number in a value as gdb prints it.
 [[nodiscard]] std::optional<long double> numberIn(const QString& value);
-/// In the order of their first ranks. Finding outliers takes at least four values.
+/// The groups are in the order of their first ranks. Finding outliers takes at least four values.
 [[nodiscard]] QVector<AnswerGroup> groupAnswers(const QVector<RankAnswer>& answers);
 /// "min 1 (rank 0), max 7 (ranks 2-3)"; empty without two different finite numbers.
 [[nodiscard]] QString extremesText(const QVector<AnswerGroup>& groups);

@@ -8,15 +8,15 @@
 
 namespace stopline::replay {
 
-/// The source files and functions of a program and its own libraries. A thread of its own reads them, so this
-/// works before the first run and delays no rank.
+/// Lists the source files and functions of a program and its own libraries. A thread of its own reads them,
+/// so this works before the first run and delays no rank. The verb or window that creates the index owns it.
 class SourceIndex : public QObject {
     Q_OBJECT
   public:
     SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QString& program);
     ~SourceIndex() override;
     [[nodiscard]] bool done() const { return m_done; }
-    /// A file has no function and line 0.
+    /// The entry of a file has no function, and has line 0.
     [[nodiscard]] const QVector<SourceLocation>& entries() const { return m_entries; }
     /// Why one of the files cannot be read completely; empty if the entries are complete.
     [[nodiscard]] const QString& problem() const { return m_problem; }

@@ -13,9 +13,9 @@ struct StackNode {
         FrameId frame = {};
     };
     SourceLocation location;
-    bool library = false; ///< stands for a run of library frames, or for ranks without a stack
+    bool library = false; ///< The node stands for a run of library frames, or for ranks without a stack.
     QVector<Member> members;
-    std::vector<StackNode> children; ///< callees, in the order of their first ranks
+    std::vector<StackNode> children; ///< These are the callees, in the order of their first ranks.
 
     [[nodiscard]] QVector<RankId> ranks() const;
     /// "0-3,7", or "0-3 (8 threads)".

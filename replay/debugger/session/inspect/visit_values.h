@@ -5,7 +5,7 @@
 
 namespace stopline::replay {
 
-/// Nothing for a value that is missing or is no number.
+/// There is no result for a value that is missing or is not a number.
 [[nodiscard]] std::optional<double> numberOf(const seek::VisitValue& value);
 /// A missing value is its reason in angle brackets.
 [[nodiscard]] QString visitValueText(const seek::VisitValue& value);

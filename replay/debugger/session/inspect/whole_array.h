@@ -11,12 +11,13 @@ namespace stopline::replay {
 /// One number for each range of a slice, the fastest in memory first. Missing ranges have length 1.
 using ArrayPoint = std::array<qint64, 3>;
 
-/// As the user has typed it. Lists are in the order of the subscripts.
+/// The placement as the user has typed it. Lists are in the order of the subscripts.
 struct PlacementRequest {
-    QString grid;    ///< "2x3"; empty: that of a Cartesian communicator
-    QString offsets; ///< expressions for the global subscripts of each rank's first element that is no ghost
-    QString ghosts;  ///< one width for all ranges, or one for each
-    bool transposed = false; ///< the ranks are numbered along the other end of the subscripts
+    QString grid; ///< An example is "2x3". If it is empty, a Cartesian communicator gives the grid.
+    /// These expressions give the global subscripts of each rank's first element that is no ghost.
+    QString offsets;
+    QString ghosts;          ///< It has one width for all ranges, or one for each.
+    bool transposed = false; ///< The ranks are numbered along the other end of the subscripts.
 
     friend bool operator==(const PlacementRequest&, const PlacementRequest&) = default;
     /// Removes the clauses grid, offset, ghost and transposed from the text of a command.
@@ -26,8 +27,8 @@ struct PlacementRequest {
 /// The part of a rank's slice that is left without its ghost cells.
 struct ArrayBlock {
     std::shared_ptr<const ArrayData> data;
-    ArrayPoint ghosts{}; ///< below its first element
-    ArrayPoint origin{}; ///< the global subscripts of its first element
+    ArrayPoint ghosts{}; ///< These ghost cells lie below the first element.
+    ArrayPoint origin{}; ///< These are the global subscripts of the first element.
     ArrayPoint extent{1, 1, 1};
     ArrayPoint upperGhosts{};
 
@@ -40,15 +41,15 @@ struct ArrayBlock {
 };
 
 struct WholeArray {
-    std::vector<ArrayBlock> blocks; ///< never empty
+    std::vector<ArrayBlock> blocks; ///< There is at least one.
     std::size_t dimensions = 1;
     bool fortran = false;
     ArrayPoint origin{};
     ArrayPoint extent{1, 1, 1};
-    QString placement;                     ///< "grid 2x2 of communicator 2"
-    QStringList doubts;                    ///< about the placement
-    bool fits = true;                      ///< the blocks of each row and column of the grid have one size
-    std::optional<PlacementRequest> found; ///< the request, if the values have added to it
+    QString placement;                     ///< An example is "grid 2x2 of communicator 2".
+    QStringList doubts;                    ///< They concern the placement.
+    bool fits = true;                      ///< The blocks of each row and column of the grid have one size.
+    std::optional<PlacementRequest> found; ///< This is the completed request, if the values have added to it.
 
     /// The position of a range among the subscripts, from 0. It is its own inverse.
     [[nodiscard]] std::size_t subscriptOf(std::size_t axis) const {
@@ -60,33 +61,34 @@ struct WholeArray {
 
 /// One element of a whole array.
 struct ArrayCell {
-    const ArrayBlock* block = nullptr; ///< null: none
+    const ArrayBlock* block = nullptr; ///< It is null if there is no such element.
     ArrayPoint point{};
     double value = 0;
 
     [[nodiscard]] qint64 element() const { return block->elementAt(point); }
-    /// Exact.
+    /// The text is exact.
     [[nodiscard]] QString text() const { return block->data->text(element()); }
 };
 
-/// Reads a whole array or one plane of it, for its statistics and a picture.
+/// Reads a whole array or one plane of it, for its statistics and a picture. It shares the array, and works
+/// in slices.
 class ArrayScan {
   public:
     struct Plane {
         std::size_t fixedAxis = 2;
         qint64 subscript = 0;
     };
-    static constexpr qint64 kMostCells = 400; ///< on each side of the picture
+    static constexpr qint64 kMostCells = 400; ///< Each side of the picture has at most this many cells.
 
     ArrayScan(std::shared_ptr<const WholeArray> array, std::optional<Plane> plane);
 
-    /// Must be complete before the results are used.
+    /// Call it until it is complete, before the results are used.
     bool advance(Deadline deadline);
     [[nodiscard]] double progress() const { return double(m_block) / double(m_array->blocks.size()); }
 
     [[nodiscard]] const WholeArray& array() const { return *m_array; }
     [[nodiscard]] const ValueRange& range() const { return m_range; }
-    /// Of the absolute values, without 0.
+    /// The range of the absolute values, without 0.
     [[nodiscard]] const ValueRange& magnitudes() const { return m_magnitudes; }
     [[nodiscard]] qint64 count() const { return m_count; }
     [[nodiscard]] qint64 nonFiniteCount() const { return m_nonFinite; }
@@ -116,7 +118,7 @@ class ArrayScan {
     std::array<qint64, 2> m_perCell{1, 1};
     std::vector<ArrayCell> m_picture;
     std::size_t m_block = 0;
-    qint64 m_next = 0; ///< among the elements of that block that are read
+    qint64 m_next = 0; ///< This is the next of the elements that are read in that block.
     qint64 m_count = 0;
     qint64 m_nonFinite = 0;
     long double m_sum = 0;
