@@ -20,7 +20,7 @@ class TraceFollower;
 class TrustLedger;
 
 /// Looks after the job's data logs and checkpoints: configures them, prepares the next rewind while the user
-/// is idle, and says when they cannot be used.
+/// is idle, and says when they cannot be used. JobSystem owns it.
 class CheckpointKeeper final : public QObject, public CheckpointApi {
     Q_OBJECT
   public:
@@ -57,7 +57,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
     const TrustLedger* m_trust = nullptr;
     bool m_stoplineIsNew = false;
     bool m_stopIsNew = false;
-    bool m_saidGpu = false; ///< once for all re-executions
+    bool m_saidGpu = false; ///< The notice is given once for all re-executions.
     QTimer m_idle;
     QTimer m_prune;
     QTimer m_changed;

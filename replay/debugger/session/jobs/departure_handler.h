@@ -17,7 +17,8 @@ class RewindControl;
 class SessionEvents;
 class TraceFollower;
 
-/// Reports a departure, frees the ranks from the recorded order and branches the recording.
+/// Reports a departure, frees the ranks from the recorded order and branches the recording. JobSystem owns
+/// it.
 class DepartureHandler {
 
   public:

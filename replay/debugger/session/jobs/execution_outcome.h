@@ -14,7 +14,7 @@ class RankViews;
 class RecordSystem;
 class StopSystem;
 
-/// Describes how the execution on show stands or has ended.
+/// Describes how the execution on show stands or has ended. JobSystem owns it.
 class ExecutionOutcome {
 
   public:
@@ -24,8 +24,8 @@ class ExecutionOutcome {
     [[nodiscard]] QString text() const;
     /// How the ranks stand, or have ended.
     [[nodiscard]] QString ofRanks() const;
-    /// "rank 1 killed by SIGKILL (Killed)" of a rank that has ended while others have not, or badly; empty of
-    /// any other.
+    /// Returns a text such as "rank 1 killed by SIGKILL (Killed)" for a rank that has ended badly, or before
+    /// others. It is empty for any other rank.
     [[nodiscard]] QString goneText(RankId rank) const;
     /// Call when the job is gone.
     void noteEnd();
@@ -35,7 +35,7 @@ class ExecutionOutcome {
   private:
     struct Standing {
         QStringList parts;
-        bool othersRun = false; ///< ranks that `parts` does not mention
+        bool othersRun = false; ///< Some ranks run that `parts` does not mention.
     };
     [[nodiscard]] Standing standing() const;
 

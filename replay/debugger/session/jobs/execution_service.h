@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+/// Implements ExecutionApi by forwarding to the parts that keep and compare executions. JobSystem owns it.
 class ExecutionService final : public ExecutionApi {
   public:
     ExecutionService(RecordSystem& record, const ExecutionOutcome& outcome)

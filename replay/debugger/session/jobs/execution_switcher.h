@@ -24,7 +24,7 @@ class SessionEvents;
 class StopSystem;
 class TraceFollower;
 
-/// Replaces the execution on show by a kept one or by a new branch, and keeps the old one.
+/// Replaces the execution on show by a kept one or by a new branch, and keeps the old one. JobSystem owns it.
 class ExecutionSwitcher : public QObject {
     Q_OBJECT
   public:

@@ -15,7 +15,8 @@ class RecordingSetup;
 class SessionEvents;
 class StopSystem;
 
-/// Attached processes or core files as the ranks of the session. They have no trace.
+/// Makes attached processes or core files the ranks of the session. They have no trace. JobSystem owns this
+/// object.
 class ExternalJob : public QObject {
   public:
     ExternalJob(Core& core, StopSystem& stops, RecordingSetup& setup);
@@ -36,7 +37,7 @@ class ExternalJob : public QObject {
     RankRouter& m_router;
     RecordingSetup& m_setup;
     std::vector<RankProcess*> m_processes;
-    QString m_closing; ///< the summary, once close() was called
+    QString m_closing; ///< It holds the summary once close() was called.
 };
 
 } // namespace stopline::replay

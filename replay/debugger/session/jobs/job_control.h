@@ -31,7 +31,7 @@ class RewindControl;
 class SessionEvents;
 class TraceFollower;
 
-/// Starts and ends the live job.
+/// Starts and ends the live job. JobSystem owns it.
 class JobControl : public QObject {
     Q_OBJECT
   public:
@@ -51,17 +51,17 @@ class JobControl : public QObject {
     [[nodiscard]] std::uint32_t launches() const { return m_launches; }
 
   signals:
-    void aboutToStart(); ///< the old job still exists
+    void aboutToStart(); ///< The old job still exists.
     /// A rank has connected. Receivers may add to `config`.
     void configuring(stopline::RankId rank, stopline::agent::RankConfig& config);
     void sized(int ranks);
     void spawned(stopline::JobKey key, int ranks, const stopline::replay::Spawner& spawner);
     void rankAdded(stopline::replay::RankProcess* rank);
-    void ending(); ///< end() is about to kill the job
-    void over();   ///< the job has ended and its traces are read; the user has not been told yet
+    void ending(); ///< end() is about to kill the job.
+    void over();   ///< The job has ended and its traces are read. The user has not been told yet.
 
   private:
-    /// `shown`: the job belongs to the execution on show, which learns how it has ended.
+    /// With `shown`, the job belongs to the execution on show, which learns how it has ended.
     void release(bool shown);
     void listenTo(Job* started, bool replay);
     void onRetired();

@@ -19,7 +19,7 @@ class RankTable;
 class RecordSystem;
 
 /// Protects the user's files across the jobs of a session, and decides which execution's files are the real
-/// ones.
+/// ones. JobSystem owns it.
 class JobFiles : public QObject {
   public:
     JobFiles(Core& core, RecordSystem& record);
@@ -33,15 +33,16 @@ class JobFiles : public QObject {
 
     /// Call when the ranks of the previous job are gone. The job may start when `then` is called.
     void beginJob(bool replay, const LaunchSpec& launch, const std::function<void()>& then);
-    /// For RankConfig::files.
+    /// Returns the value for RankConfig::files.
     [[nodiscard]] const QByteArray& settings() const { return m_settings; }
     void watch(RankProcess* rank);
-    /// The next job repeats this execution. `chosen`: the user has picked the outcome of a race in it.
+    /// The next job repeats this execution. `chosen` says that the user has picked the outcome of a race in
+    /// it.
     void noteExecution(int number, bool chosen);
     /// The job has departed from its recording.
     void noteBranch(int number);
     void noteAssignment() { ++m_variant.assignments; }
-    /// `keepsLayer`: past processes may still read the files of the run.
+    /// With `keepsLayer`, past processes may still read the files of the run.
     void endJob(bool keepsLayer = false);
     void close();
 
@@ -55,11 +56,11 @@ class JobFiles : public QObject {
     };
     struct Run {
         Variant variant;
-        bool finished = false; ///< all ranks have succeeded
-        bool setAside = false; ///< its files are to go beside the real ones
+        bool finished = false; ///< All ranks have succeeded.
+        bool setAside = false; ///< Its files are to go beside the real ones.
         RunProgress progress;
-        std::set<int> succeeded; ///< ranks that exited with code 0
-        bool publishes = false;  ///< a replay of this session's own job
+        std::set<int> succeeded; ///< These ranks have exited with code 0.
+        bool publishes = false;  ///< The run is a replay of this session's own job.
         qint64 beginNs = 0;
         qint64 lastActiveNs = 0;
     };
@@ -80,12 +81,12 @@ class JobFiles : public QObject {
     LaunchFiles& m_launchFiles;
     FileProtection m_protection;
     QByteArray m_settings;
-    std::optional<Unloaded> m_unloaded; ///< merely viewing a recording creates no store
+    std::optional<Unloaded> m_unloaded; ///< Merely viewing a recording creates no store.
     std::shared_ptr<Run> m_run;
-    std::shared_ptr<Run> m_furthest; ///< null for a recording file
+    std::shared_ptr<Run> m_furthest; ///< It is null for a recording file.
     std::set<QString> m_accepted;
     QTimer m_nextPublish;
-    Variant m_variant; ///< of the next job
+    Variant m_variant; ///< It belongs to the next job.
     bool m_launcherLogsReported = false;
     bool m_closed = false;
 };

@@ -12,6 +12,7 @@ class RecordingImporter;
 class RecordSystem;
 class StopSystem;
 
+/// Implements JobApi by forwarding to the parts of several subsystems. JobSystem owns it.
 class JobService final : public JobApi {
   public:
     JobService(Core& core, RecordSystem& record, StopSystem& stops, JobFiles& files, ExternalJob& external,

@@ -16,7 +16,7 @@
 
 namespace stopline::replay {
 
-/// Starts and ends jobs, opens recordings, and switches between executions.
+/// Starts and ends jobs, opens recordings, and switches between executions. Debugger owns it.
 class JobSystem {
   public:
     JobSystem(Core& core, RecordSystem& record, StopSystem& stops);

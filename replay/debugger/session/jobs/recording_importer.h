@@ -26,11 +26,11 @@ class SessionEvents;
 
 /// Why a job may have to start.
 enum class StartCause : std::uint8_t {
-    Move,  ///< the user wants to get to a place, and may not expect a job
-    Replay ///< the user has asked for the job
+    Move,  ///< The user wants to get to a place, and may not expect a job.
+    Replay ///< The user has asked for the job.
 };
 
-/// Shows a recording file in place of a job, and prepares its replay.
+/// Shows a recording file in place of a job, and prepares its replay. JobSystem owns it.
 class RecordingImporter : public QObject {
     Q_OBJECT
   public:
@@ -41,7 +41,8 @@ class RecordingImporter : public QObject {
     void setLauncher(const LauncherChoice& choice) { m_launcher = choice; }
     void open(const QString& file);
     void leave();
-    /// If a file is shown, asks whether its command may run: always for somebody else's, and else for a move.
+    /// If a file is shown, asks whether its command may run. It always asks for another user's file, and
+    /// otherwise only for a move.
     void confirmCommand(StartCause cause, const std::function<void(bool)>& then);
     /// If a file is shown, takes its command, input and values for the job that is about to start.
     void prepareReplay();
@@ -51,7 +52,7 @@ class RecordingImporter : public QObject {
   signals:
     /// The recording is about to be replaced by the file's.
     void installing(const stopline::replay::LoadedRecording& loaded);
-    /// The same for the start of the file.
+    /// The recording is about to be replaced by the start of the file.
     void previewing();
     void replayPrepared();
     void openedAlone(stopline::RankId rank);
@@ -63,7 +64,7 @@ class RecordingImporter : public QObject {
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options);
     void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
-    /// Its output and its bookmarks.
+    /// Takes over the recording's output and bookmarks.
     void takeUsersState(LoadedRecording& loaded);
     void announceLoneRanks();
 
@@ -81,7 +82,7 @@ class RecordingImporter : public QObject {
     std::shared_ptr<const LoneRanks> m_stored;
     LauncherChoice m_launcher;
     int m_openings = 0;
-    bool m_previewing = false; ///< the start of a file is shown while the rest is read
+    bool m_previewing = false; ///< The start of a file is shown while the rest is read.
 };
 
 } // namespace stopline::replay

@@ -31,6 +31,7 @@ class StoplineSelection;
 class TraceFollower;
 
 /// Keeps everything that refers to ranks and events consistent when the recording is replaced or gains ranks.
+/// JobSystem owns it.
 class RecordingSetup : public QObject {
   public:
     RecordingSetup(Core& core, RecordSystem& record, StopSystem& stops);
