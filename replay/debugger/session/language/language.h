@@ -13,11 +13,12 @@ struct OpenModules;
 struct FrameContext {
     mi::GdbSession& gdb;
     mi::Scope scope;
-    /// Those of `gdb`. Only modules(), open(), parts(), update() and close() need them.
+    /// These are the open modules of `gdb`. Only modules(), open(), parts(), update() and close() need them.
     OpenModules* openModules = nullptr;
 };
 
-/// The expressions, locations and values of a language. The default requests leave the work to gdb.
+/// The expressions, locations and values of a language. The default requests leave the work to gdb. All
+/// sessions share the objects that cLanguage(), fortranLanguage() and pythonLanguage() return.
 class Language {
   public:
     template <typename T>
@@ -25,13 +26,14 @@ class Language {
 
     /// The strings are regular expressions, in which spaces are ignored.
     struct Traits {
-        QString literal; ///< a string or a character
-        QString skipped; ///< further tokens in which the next two are not looked for
+        QString literal; ///< It matches a string or a character.
+        QString skipped; ///< It matches further tokens in which assignments and calls are not looked for.
         QString assignment;
         QString call;
-        QString wholeAssignment; ///< it sees () in the place of each literal and each pair of brackets
+        QString wholeAssignment; ///< It sees () in the place of each literal and each pair of brackets.
         QString operatorWord;
-        QString path; ///< from a variable to one of its members, without the member's name
+        /// It matches the path from a variable to one of its members, without the member's name.
+        QString path;
         QString handlePrefix = {};
         bool hasModules = false;
     };
@@ -39,11 +41,11 @@ class Language {
     explicit Language(const Traits& traits);
     virtual ~Language() = default;
 
-    /// An operator in it would change the rank.
+    /// Returns true if an operator in the expression would change the rank.
     [[nodiscard]] bool assigns(const QString& expression) const;
-    /// The whole expression is an assignment or an increment, so `print` may perform it.
+    /// Returns true if the whole expression is an assignment or an increment, so `print` may perform it.
     [[nodiscard]] bool isAssignment(const QString& expression) const;
-    /// It may run a function of the program in the rank itself.
+    /// Returns true if the expression may run a function of the program in the rank itself.
     [[nodiscard]] bool calls(const QString& expression) const;
     [[nodiscard]] bool startsWithOperatorWord(const QString& text) const {
         return text.contains(m_operatorWord);
@@ -64,7 +66,7 @@ class Language {
     /// Completes the names in an expression for evaluate() and open(), and fails if it would assign. It may
     /// answer at once, as may update().
     virtual void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const;
-    /// The same for assign().
+    /// Like qualify(), for assign().
     virtual void qualifyChange(FrameContext in, const QString& expression,
                                const Handler<QString>& handler) const;
     // These are as in InspectorApi.
@@ -103,7 +105,7 @@ class Language {
 /// The error for an expression that assigns where it may only look.
 [[nodiscard]] Error refusedAssignment(const QString& expression);
 
-/// C if it is unknown.
+/// An unknown language counts as C.
 [[nodiscard]] const Language& languageOf(FrameId frame);
 [[nodiscard]] const Language& languageOfHandle(const QString& handle);
 /// As languageOf(), but asks gdb about an unknown one in a process that has Fortran code.
