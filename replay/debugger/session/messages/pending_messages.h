@@ -20,7 +20,8 @@ class RecordSystem;
 class SourceLocator;
 class StopSystem;
 
-/// The messages that are open, and the ranks that wait for each other, where the ranks stand now.
+/// Lists the open messages and the ranks that wait for each other, at the ranks' present places.
+/// MessageSystem owns it.
 class PendingMessages final : public MessageApi {
 
   public:

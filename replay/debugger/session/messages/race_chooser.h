@@ -23,7 +23,7 @@ class StopSystem;
 class UndoCommands;
 class VerbRules;
 
-/// Runs a new execution in which a race gets another message.
+/// Runs a new execution in which a race gets another message. MessageSystem owns it.
 class RaceChooser {
 
   public:

@@ -32,7 +32,8 @@ class TraceFollower;
 class TravelCommands;
 class VerbRules;
 
-/// Stop at next race: goes to a recorded race, or runs the job until one is found.
+/// Carries out Stop at next race: it goes to a recorded race, or runs the job until one is found.
+/// MessageSystem owns it.
 class RaceExplorer : public QObject {
 
   public:
@@ -47,10 +48,10 @@ class RaceExplorer : public QObject {
   private:
     struct RaceWalk {
         bool on = false;
-        bool over = false;             ///< the job has stopped or ended; its last events still count
-        std::set<CallRef> known;       ///< races found before the search
-        std::vector<EventIndex> where; ///< the ranks' events when one last moved
-        QElapsedTimer since;           ///< that move
+        bool over = false;             ///< The job has stopped or ended, and its last events still count.
+        std::set<CallRef> known;       ///< These races were found before the search.
+        std::vector<EventIndex> where; ///< These were the ranks' events when one of them last moved.
+        QElapsedTimer since;           ///< It runs from that move.
     };
     /// The first recorded race ahead of the ranks of the focus.
     [[nodiscard]] std::optional<Race> nextRecordedRace() const;

@@ -16,14 +16,14 @@ class ReplayOrder;
 class SessionEvents;
 class SourceLocator;
 
-/// Analyses the growing recording for races, a slice per turn of the event loop.
+/// Analyses the growing recording for races, a slice per turn of the event loop. MessageSystem owns it.
 class RaceFinder : public QObject {
     Q_OBJECT
   public:
     RaceFinder(Core& core, RecordSystem& record);
 
     [[nodiscard]] const RaceAnalysis& analysis() const;
-    /// As of the last finished(), by rank and call.
+    /// The races as of the last finished(), ordered by rank and call.
     [[nodiscard]] const std::vector<Race>& found() const;
     void findSoon();
     [[nodiscard]] QString noRacesText() const;
@@ -40,8 +40,8 @@ class RaceFinder : public QObject {
     const SourceLocator& m_sources;
     const ReplayOrder& m_order;
 
-    bool m_racesDue = false;  ///< findSome() is scheduled
-    bool m_racesWait = false; ///< it waits for the order logs to be built
+    bool m_racesDue = false;  ///< findSome() is scheduled.
+    bool m_racesWait = false; ///< findSome() waits for the order logs to be built.
     std::vector<Race> m_foundRaces;
 };
 

@@ -7,6 +7,7 @@
 
 namespace stopline::replay {
 
+/// Implements RaceApi by forwarding to the parts that find, visit and decide races. MessageSystem owns it.
 class RaceService final : public RaceApi {
   public:
     RaceService(RaceFinder& finder, RaceExplorer& explorer, RaceChooser& chooser)
