@@ -11,8 +11,8 @@
 
 namespace stopline::replay {
 
-/// Owns the execution on show. Branches and other executions replace its recording, so do not keep references
-/// to that or its timeline. References to execution() and its members stay valid.
+/// Holds the execution on show. RecordSystem owns it. Branches and other executions replace its recording, so
+/// do not keep references to that or its timeline. References to execution() and its members stay valid.
 class CurrentRecording {
 
   public:

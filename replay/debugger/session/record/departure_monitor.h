@@ -32,7 +32,7 @@ class RewindControl;
 class SourceLocator;
 
 /// Detects that a replay differs from the recording: in a call, in the data sent, or by waiting for something
-/// that never comes.
+/// that never comes. RecordSystem owns it.
 class DepartureMonitor : public QObject {
     Q_OBJECT
   public:
@@ -42,10 +42,10 @@ class DepartureMonitor : public QObject {
     /// Gives a rank of a replay its recorded values.
     void giveValues(RankId rank, agent::RankConfig& config);
     [[nodiscard]] const std::optional<Departure>& departure() const { return m_job->departure; }
-    /// The job is a replay that is compared with the recording.
+    /// Returns true if the job is a replay that is compared with the recording.
     [[nodiscard]] bool compares() const { return m_job->again; }
     [[nodiscard]] ReplayComparison comparison() const;
-    /// Some rank has not reached the end of the recording.
+    /// Returns true if some rank has not reached the end of the recording.
     [[nodiscard]] bool replaying() const;
 
     void onDifference(const Difference& difference);
@@ -78,9 +78,9 @@ class DepartureMonitor : public QObject {
     void warnOfUncomparedData(const RankProcess* rank);
     void compareSent(const RankProcess* rank, const trace::MappingHeader& header);
     [[nodiscard]] std::vector<Doing> whatRanksDo() const;
-    /// Who waits for what the departed rank sent in the recording.
+    /// Reports the ranks that wait for messages which the departed rank sent in the recording.
     void sayWaitingFor(const Departure& found);
-    /// Receives that have been posted with the source that they had in the recording cannot be given back to
+    /// Reports receives that were posted with their recorded source, because those cannot be given back to
     /// MPI.
     void sayBound();
 
@@ -93,13 +93,14 @@ class DepartureMonitor : public QObject {
     RecordedValues& m_values;
 
     struct JobState {
-        bool again = false; ///< the job is a replay
+        bool again = false; ///< The job is a replay.
         std::optional<Departure> departure;
         QVector<EventIndex> comparedAtDeparture;
-        std::map<int, QByteArray> givenValues;                  ///< by rank
-        std::map<int, std::vector<EventIndex>> givenMarks;      ///< by rank; the hashes of sent data in those
-        std::map<int, Still> still;                             ///< by rank
-        std::set<std::pair<int, std::uint64_t>> standstillSaid; ///< rank and event
+        std::map<int, QByteArray> givenValues; ///< The keys of these three maps are ranks.
+        /// The given values have hashes of sent data at these events.
+        std::map<int, std::vector<EventIndex>> givenMarks;
+        std::map<int, Still> still;
+        std::set<std::pair<int, std::uint64_t>> standstillSaid; ///< Each entry is a rank and an event.
         bool liveSaid = false;
     };
     PerJob<JobState> m_job;

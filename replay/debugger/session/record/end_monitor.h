@@ -8,7 +8,8 @@ class DepartureMonitor;
 class RankProcess;
 class RankTable;
 
-/// Records how each rank ends. A replay in which a rank ends differently is a departure.
+/// Records how each rank ends. A replay in which a rank ends differently is a departure. RecordSystem owns
+/// it.
 class EndMonitor {
   public:
     EndMonitor(Core& core, CurrentRecording& recording, DepartureMonitor& departures);

@@ -18,7 +18,7 @@ class StoplineSelection;
 class TraceFollower;
 
 /// Restarts the timeline at a later event when it exceeds its limit, or when a rank has overwritten unread
-/// events.
+/// events. RecordSystem owns it.
 class EventTrimmer : public QObject {
 
   public:
@@ -44,7 +44,7 @@ class EventTrimmer : public QObject {
     ExecutionStore& m_executions;
     TraceFollower& m_follower;
 
-    bool m_startingAnew = false; ///< a trim is scheduled
+    bool m_startingAnew = false; ///< A trim is scheduled.
 };
 
 } // namespace stopline::replay

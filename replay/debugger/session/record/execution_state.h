@@ -14,28 +14,29 @@ namespace stopline::replay {
 /// The message that the user chose for a racing receive or probe.
 struct ChosenMessage {
     RankId receiver{-1};
-    EventIndex event{0}; ///< begin of the receive or probe
+    EventIndex event{0}; ///< The receive or probe begins with this event.
     RankId sender{-1};
     EventIndex send{0};
-    MaybeCall insteadOf{}; ///< the send that it matched originally
+    MaybeCall insteadOf{}; ///< It originally matched this send.
     friend bool operator==(const ChosenMessage&, const ChosenMessage&) = default;
 };
 
 struct ExecutionHead {
     int number = 1;
-    int from = 0; ///< the execution that it branched from
+    int from = 0; ///< It has branched from this execution.
     QString text;
     std::optional<ChosenMessage> chosen;
-    QString end;     ///< how its ranks ended by themselves; empty if they did not
-    QString outcome; ///< set once it is kept or killed; otherwise the ranks tell
+    QString end; ///< It says how the ranks have ended by themselves, and is empty if they have not.
+    /// It is set once the execution is kept or killed. Until then, the ranks tell the outcome.
+    QString outcome;
 };
 
 /// The program's standard input and output.
 struct Transcript {
-    using Streams = std::map<std::pair<int, int>, QByteArray>; ///< by rank and stream
+    using Streams = std::map<std::pair<int, int>, QByteArray>; ///< The key is a rank and a stream.
 
-    std::map<int, QByteArray> outputs; ///< as shown, by rank
-    Streams recorded;                  ///< for the comparison with a replay
+    std::map<int, QByteArray> outputs; ///< This is each rank's output as it is shown.
+    Streams recorded;                  ///< A replay is compared with these.
     QByteArray input;
     bool inputEnded = false;
 };
@@ -47,9 +48,9 @@ struct ExecutionState {
     LaunchSpec spec;
     Transcript io;
     RecordedValues values;
-    std::map<int, QString> programs; ///< by rank
+    std::map<int, QString> programs; ///< The keys are ranks.
     SavedPlaces places;
-    bool outsideReported = false; ///< the user knows of processes that Stopline does not see
+    bool outsideReported = false; ///< The user knows of processes that Stopline does not see.
 };
 
 } // namespace stopline::replay

@@ -26,14 +26,15 @@ class ProgramIo;
 class SessionEvents;
 class SourceLocator;
 
+/// An execution that is not on show. ExecutionStore owns it.
 struct KeptExecution : ExecutionState {
     std::unique_ptr<Recording> recording;
     std::vector<Command> commands;
-    std::vector<RankView> views; ///< empty if unknown
-    bool part = false;           ///< only the beginning of another execution, up to a gap in the trace
+    std::vector<RankView> views; ///< It is empty if the views are unknown.
+    bool part = false; ///< This is only the beginning of another execution, up to a gap in the trace.
 };
 
-/// Numbers the executions and keeps those that are not on show.
+/// Numbers the executions and keeps those that are not on show. RecordSystem owns it.
 class ExecutionStore {
 
   public:
@@ -46,8 +47,8 @@ class ExecutionStore {
     /// Starts a new execution that branches from the one on show.
     void branch(const QString& text, const std::optional<ChosenMessage>& chosen);
     int newNumber() { return ++m_executionsSoFar; }
-    /// "held for the message from rank 2, event 7", where this execution was made by choosing that for this
-    /// receive or probe.
+    /// Returns a text such as "held for the message from rank 2, event 7", if this execution was made by
+    /// choosing that message for this receive or probe.
     [[nodiscard]] QString heldText(RankId rank, EventIndex event) const;
 
     /// A copy of the execution on show, without its recording, commands and views.
@@ -74,9 +75,9 @@ class ExecutionStore {
     const SourceLocator& m_sources;
     const ProgramIo& m_io;
     const DepartureMonitor& m_departures;
-    ExecutionHead& m_execution; ///< of the one on show
+    ExecutionHead& m_execution; ///< It belongs to the execution on show.
 
-    std::deque<KeptExecution> m_keptExecutions; ///< oldest first
+    std::deque<KeptExecution> m_keptExecutions; ///< The oldest is first.
     int m_executionsSoFar = 1;
 };
 

@@ -16,7 +16,8 @@ namespace stopline::replay {
 struct Core;
 class Notices;
 
-/// Detects changes to the program and to the files on its command line since the recording.
+/// Detects changes to the program and to the files on its command line since the recording. RecordSystem owns
+/// it.
 class LaunchFiles {
 
   public:
@@ -28,7 +29,7 @@ class LaunchFiles {
     /// Adds the findings of the file journal. A file that the job itself changes is not reported.
     void noteAccesses(const QStringList& changedInputs, const QStringList& outputs);
     void warnOfChanges();
-    /// The next refusesProgram() would refuse.
+    /// Returns true if the next refusesProgram() would refuse.
     [[nodiscard]] bool programChanged() const;
     /// Refuses the operation, once, if a program has been rebuilt.
     bool refusesProgram();
@@ -37,10 +38,10 @@ class LaunchFiles {
   private:
     Notices& m_notices;
 
-    std::map<QString, std::pair<qint64, qint64>> m_files; ///< size and modification time
-    std::map<QString, std::string> m_builds;              ///< build ids, as recorded or accepted
+    std::map<QString, std::pair<qint64, qint64>> m_files; ///< Each file has its size and modification time.
+    std::map<QString, std::string> m_builds; ///< These are the build ids, as recorded or accepted.
     std::set<QString> m_rebuilt;
-    std::set<QString> m_journaledInputs; ///< canonical paths
+    std::set<QString> m_journaledInputs; ///< The paths are canonical.
 };
 
 } // namespace stopline::replay

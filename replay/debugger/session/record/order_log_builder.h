@@ -16,8 +16,8 @@
 
 namespace stopline::replay {
 
-/// Builds the order logs of a recording on a worker thread. The recording must not change meanwhile.
-/// Destruction cancels and waits.
+/// Builds the order logs of a recording on a worker thread. ReplayOrder owns it. The recording must not
+/// change meanwhile. The destructor cancels the work and waits for the thread.
 class OrderLogBuilder : public QObject {
     Q_OBJECT
   public:
@@ -25,7 +25,7 @@ class OrderLogBuilder : public QObject {
     /// Calls `done` once, from the event loop. For `enough`, see Recording::makeReplayLogs().
     OrderLogBuilder(Recording& recording, ReplayBy how, std::vector<std::uint64_t> enough, Done done);
     ~OrderLogBuilder() override;
-    /// Empty at first.
+    /// The text is empty at first.
     [[nodiscard]] QString progress() const;
 
   signals:

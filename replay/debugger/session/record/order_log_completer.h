@@ -14,7 +14,7 @@ class CurrentRecording;
 class SessionEvents;
 
 /// Makes the whole order logs for a job that started with partial ones. It works in slices on the main
-/// thread, because the job adds to the recording meanwhile.
+/// thread, because the job adds to the recording meanwhile. ReplayOrder owns one for each such job.
 class OrderLogCompleter : public QObject {
     Q_OBJECT
   public:

@@ -18,8 +18,8 @@ class Notices;
 class RankTable;
 class SessionEvents;
 
-/// The program's standard input and output. A replay gets the same input, and its output is compared with the
-/// recorded one.
+/// Keeps the program's standard input and output. RecordSystem owns it. A replay gets the same input, and its
+/// output is compared with the recorded one.
 class ProgramIo {
 
   public:
@@ -53,12 +53,12 @@ class ProgramIo {
     SessionEvents& m_events;
     const RankTable& m_ranks;
     Notices& m_notices;
-    Transcript& m_transcript;        ///< of the execution on show
-    std::vector<OutputRun>& m_order; ///< likewise
+    Transcript& m_transcript; ///< These two belong to the execution on show.
+    std::vector<OutputRun>& m_order;
 
     struct JobState {
-        Streams streams;                             ///< of this job
-        std::set<std::pair<int, int>> streamsDiffer; ///< already reported
+        Streams streams;                             ///< This job has printed these.
+        std::set<std::pair<int, int>> streamsDiffer; ///< These differences have been reported.
     };
     PerJob<JobState> m_job;
     bool m_hasDroppedOutput = false;

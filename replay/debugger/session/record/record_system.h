@@ -20,8 +20,8 @@
 
 namespace stopline::replay {
 
-/// The execution on show: its recording, how that is filled from the ranks' traces, and how a replay is held
-/// to it. It controls no process.
+/// The subsystem for the execution on show. It fills the recording from the ranks' traces, and holds a replay
+/// to it. It controls no process. Debugger owns it.
 class RecordSystem {
   public:
     explicit RecordSystem(Core& core);

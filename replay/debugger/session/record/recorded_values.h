@@ -10,11 +10,12 @@
 
 namespace stopline::replay {
 
-/// The times and random bytes that the recorded run was given, and hashes of the data that it sent.
+/// The times and random bytes that the recorded run was given, and hashes of the data that it sent. Each
+/// ExecutionState has its own copy.
 class RecordedValues {
 
   public:
-    /// In the format of tracelib/format/logs/values.h.
+    /// The bytes have the format of tracelib/format/logs/values.h.
     [[nodiscard]] QByteArray of(RankId rank) const;
     void set(RankId rank, const QByteArray& values) { m_values[rank] = values; }
     /// Keeps `values` if they reach further than the known ones.

@@ -17,6 +17,7 @@ namespace stopline::replay {
 class KeptProgram;
 
 /// Reads a recording file on a worker thread, and keeps the file's metadata while it is shown or replayed.
+/// RecordSystem owns it.
 class RecordingOpener : public QObject {
 
   public:
@@ -42,7 +43,8 @@ class RecordingOpener : public QObject {
     /// The file that is shown or that the job replays, or null.
     [[nodiscard]] const LoadedRecording* file() const { return m_opened ? m_opened.get() : m_origin.get(); }
     [[nodiscard]] QString openedPath() const;
-    /// Of the file that was read last. Null unless it has copies of files that have changed.
+    /// The kept program of the file that was read last. It is null unless that has copies of files that have
+    /// changed.
     [[nodiscard]] const std::shared_ptr<const KeptProgram>& kept() const { return m_kept; }
     /// A job is about to replay the opened file.
     const LoadedRecording& beginReplay();
@@ -60,7 +62,7 @@ class RecordingOpener : public QObject {
     std::shared_ptr<const KeptProgram> m_kept;
     QString m_path;
     int m_percent = 0;
-    int m_serial = 0; ///< results of earlier reads are dropped
+    int m_serial = 0; ///< The results of earlier reads are dropped.
     std::atomic<bool> m_cancelled{false};
     std::thread m_thread;
 };

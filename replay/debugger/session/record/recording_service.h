@@ -10,6 +10,7 @@
 
 namespace stopline::replay {
 
+/// Implements RecordingApi by forwarding to the parts that hold and fill the recording. RecordSystem owns it.
 class RecordingService final : public RecordingApi {
   public:
     RecordingService(const CurrentRecording& recording, const RecordingOpener& opener,

@@ -25,7 +25,7 @@ class Notices;
 class RankTable;
 class SessionEvents;
 
-/// The order logs that force a replay to match messages as the recording did.
+/// Keeps the order logs that force a replay to match messages as the recording did. RecordSystem owns it.
 class ReplayOrder : public QObject {
     Q_OBJECT
   public:
@@ -70,7 +70,8 @@ class ReplayOrder : public QObject {
 
     struct JobState {
         std::shared_ptr<const ReplayLogs> logs;
-        std::vector<ControlMessage> controls; ///< without those that would keep ranks from their targets
+        /// It lacks the messages that would keep ranks from their targets.
+        std::vector<ControlMessage> controls;
         std::unique_ptr<OrderLogCompleter> completer;
     };
     PerJob<JobState> m_job;

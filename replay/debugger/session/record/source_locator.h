@@ -19,7 +19,7 @@ class CurrentRecording;
 class Notices;
 class RecordingOpener;
 
-/// Maps call sites to source lines, with a cache.
+/// Maps call sites to source lines, with a cache. RecordSystem owns it.
 class SourceLocator {
 
   public:
@@ -27,7 +27,8 @@ class SourceLocator {
 
     [[nodiscard]] SourceLocation siteOf(RankId rank, CodeAddress address) const;
     [[nodiscard]] SourceLocation sourceOf(CallRef call) const;
-    /// Of the rank's job, as opposed to a file that it replays. Null while they are not known.
+    /// The lines of the rank's job, as opposed to a file that it replays. It is null while they are not
+    /// known.
     [[nodiscard]] const SourceLines* linesOf(RankId rank) const;
     /// The file name of the program or library with this call, which has no source line. Empty if unknown.
     [[nodiscard]] QString moduleWithoutLines(RankId rank, CodeAddress address) const;
@@ -35,7 +36,7 @@ class SourceLocator {
     void loadLines(RankProcess* rank);
     [[nodiscard]] QString program(RankId rank) const;
     void setProgram(RankId rank, const QString& path) { m_programOf[rank.value()] = path; }
-    /// The rank called exec; `recorded` if it had called MPI before.
+    /// Call it when the rank has called exec. `recorded` says that it had called MPI before.
     void onProgramReplaced(RankId rank, const QString& path, bool recorded);
     void forgetSites() { m_sites.clear(); }
     void forgetSymbols();
@@ -47,11 +48,12 @@ class SourceLocator {
     Notices& m_notices;
     const CurrentRecording& m_recording;
     const RecordingOpener& m_opener;
-    std::map<int, QString>& m_programOf; ///< of the execution on show, by rank
+    std::map<int, QString>& m_programOf; ///< It has each rank's program in the execution on show.
 
-    std::map<QString, std::shared_ptr<SourceLines>> m_symbols;               ///< by program
-    std::map<int, QString> m_hostOf;                                         ///< by rank
-    mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites; ///< by rank and address
+    std::map<QString, std::shared_ptr<SourceLines>> m_symbols; ///< The keys come from layoutOf().
+    std::map<int, QString> m_hostOf;                           ///< The keys are ranks.
+    /// The key is a rank and an address.
+    mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites;
 };
 
 } // namespace stopline::replay

@@ -12,7 +12,7 @@ struct Core;
 class CurrentRecording;
 class SessionEvents;
 
-/// The selected point, its frontiers and the stopline.
+/// Holds the selected point, its frontiers and the stopline. RecordSystem owns it.
 class StoplineSelection final : public StoplineApi {
 
   public:

@@ -23,7 +23,7 @@ class SessionEvents;
 class TraceIntake;
 
 /// Fetches the traces of the live ranks without stopping them, and takes them in a few milliseconds at a time
-/// so that the window never waits. It fetches nothing during a rewind.
+/// so that the window never waits. It fetches nothing during a rewind. RecordSystem owns it.
 class TraceFollower : public QObject {
     Q_OBJECT
   public:
@@ -65,7 +65,7 @@ class TraceFollower : public QObject {
     };
     void setTimer();
     void tick();
-    /// False when there is nobody to ask.
+    /// Returns false if there is no rank to ask.
     bool fetch(const std::function<bool(RankProcess*)>& which);
     void takeSoon();
     /// True if the pending events are of running ranks, and nobody waits for them.
@@ -87,15 +87,15 @@ class TraceFollower : public QObject {
     bool m_taking = false;
     bool m_lookPending = false;
     int m_fetching = 0;
-    std::uint64_t m_generation = 0;   ///< answers for an earlier recording are dropped
-    std::map<int, Pending> m_pending; ///< by rank: fetched and not fully taken in
-    int m_lastTaken = -1;             ///< the pending rank that had the last turn
+    std::uint64_t m_generation = 0;   ///< Answers for an earlier recording are dropped.
+    std::map<int, Pending> m_pending; ///< The events of these ranks are fetched, and not fully taken in.
+    int m_lastTaken = -1;             ///< This pending rank had the last turn.
     std::vector<std::function<void()>> m_whenTaken;
     std::vector<std::function<void()>> m_waiting;
     QTimer m_timer;
     QTimer m_rest;
     QElapsedTimer m_told;
-    bool m_untold = false; ///< the timeline has grown since the last timelineChanged()
+    bool m_untold = false; ///< The timeline has grown since the last timelineChanged().
 };
 
 } // namespace stopline::replay

@@ -16,14 +16,14 @@ class DepartureMonitor;
 class LaunchSettings;
 class Notices;
 
-/// Decodes a live rank's trace into the recording and reports what is wrong with it.
+/// Decodes a live rank's trace into the recording and reports what is wrong with it. RecordSystem owns it.
 class TraceIntake : public QObject {
     Q_OBJECT
   public:
     TraceIntake(Core& core, CurrentRecording& recording, DepartureMonitor& departures);
 
-    /// Takes in a piece of what the rank's image holds; `grown` is set when the timeline has grown. Returns
-    /// whether that was all of it.
+    /// Takes in a piece of the rank's image, and sets `grown` if the timeline has grown. Returns true if
+    /// nothing is left.
     bool take(RankProcess* rank, std::size_t most, std::chrono::microseconds budget, bool& grown);
 
   signals:

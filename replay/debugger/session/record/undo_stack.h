@@ -20,12 +20,12 @@ class SessionEvents;
 struct Command {
     HistoryEntry shown;
     std::vector<Target> before;
-    std::map<int, int> hits; ///< breakpoint hit counts before the command, by id
-    int execution = 0;       ///< the execution that `before` belongs to; 0 for the one on show
-    bool stood = true;       ///< there was a job to bring back
+    std::map<int, int> hits; ///< These were the breakpoints' hit counts before the command, by id.
+    int execution = 0;       ///< `before` belongs to this execution. 0 means the one on show.
+    bool stood = true;       ///< There was a job to bring back.
 };
 
-/// The undo and redo stacks, and the numbered stops.
+/// Holds the undo and redo stacks, and the numbered stops. RecordSystem owns it.
 class UndoStack final : public UndoApi {
 
   public:
@@ -67,7 +67,7 @@ class UndoStack final : public UndoApi {
 
     std::vector<Command> m_commands;
     std::vector<Command> m_redoList;
-    bool m_open = false; ///< the ranks of the last command have not all stopped
+    bool m_open = false; ///< The ranks of the last command have not all stopped.
     QVector<StopSummary> m_stopList;
 };
 
