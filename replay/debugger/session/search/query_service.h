@@ -5,6 +5,7 @@
 
 namespace stopline::replay {
 
+/// Implements QueryApi with the searches of SearchSystem. Debugger owns it.
 class QueryService final : public QueryApi {
   public:
     QueryService(Core& core, RecordSystem& record, StopSystem& stops, SearchSystem& searches);

@@ -8,6 +8,7 @@
 
 namespace stopline::replay {
 
+/// Implements RunApi from the rank table, the recording and the job's files. Debugger owns it.
 class RunService final : public RunApi {
   public:
     RunService(const RankTable& ranks, const RecordSystem& record, JobFiles& files)

@@ -10,6 +10,7 @@
 
 namespace stopline::replay {
 
+/// Implements SearchApi by forwarding to the parts that search. SearchSystem owns it.
 class SearchService final : public SearchApi {
   public:
     SearchService(const RankTable& ranks, SearchOperation& search, ReverseCommands& reverse,

@@ -10,7 +10,8 @@
 
 namespace stopline::replay {
 
-/// Searches of the past: reverse execution, the origin of a value, and the statement that printed a line.
+/// The subsystem that searches the past: reverse execution, the origin of a value, and the statement that
+/// printed a line. Debugger owns it.
 class SearchSystem {
   public:
     SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// VariableInspector::callHelper() for a task.
+/// Wraps VariableInspector::callHelper(), so that a task can await it.
 template <typename... Arguments>
 Future<Result<QJsonValue>> askGdb(VariableInspector& inspector, RankId rank, FrameId frame,
                                   const char* helper, const Arguments&... arguments) {

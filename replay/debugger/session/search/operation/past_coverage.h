@@ -13,7 +13,7 @@ class RankTable;
 /// How much of these parts of the run a replay can reach.
 [[nodiscard]] Coverage coverageOfHistory(const RankTable& table, const CurrentRecording& recording,
                                          const std::map<RankId, seek::ScanRange>& ranges);
-/// The same for the whole run of all ranks.
+/// This overload covers the whole run of all ranks.
 [[nodiscard]] Coverage coverageOfHistory(const RankTable& table, const CurrentRecording& recording);
 
 } // namespace stopline::replay

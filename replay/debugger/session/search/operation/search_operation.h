@@ -32,8 +32,8 @@ class WaitingQueries;
 /// Where a search leads. The other ranks stay where they are.
 using Destinations = std::map<RankId, Target>;
 
-/// A search of the past and the move to its result, as one operation that can be cancelled and undone. No
-/// rank moves during the search.
+/// Runs a search of the past and the move to its result, as one operation that can be cancelled and undone.
+/// SearchSystem owns it. No rank moves during the search.
 class SearchOperation : public QObject {
     Q_OBJECT
   public:
@@ -45,9 +45,9 @@ class SearchOperation : public QObject {
     [[nodiscard]] CommandRefusal refusal() const;
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const { return refusal().text; }
-    /// For reading the data logs, which needs no seeker.
+    /// Like refusal(), for reading the data logs, which needs no seeker.
     [[nodiscard]] CommandRefusal refusalOfLogs() const;
-    /// The ranks replay the logs of a recording, without a job.
+    /// Returns true if the ranks replay the logs of a recording, without a job.
     [[nodiscard]] bool replaysAlone() const;
     /// Runs the search, and moves to its destinations. If the job has ended without checkpoints, it is
     /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
@@ -56,13 +56,13 @@ class SearchOperation : public QObject {
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
     /// Cancels the search under way, and fails the operation.
     void abort(const QString& problem);
-    /// Of the last operation.
+    /// The result of the last operation.
     [[nodiscard]] const Status& result() const { return m_result; }
 
-    // The steps of searches.
-    /// Of a stopped process, for a query. A live process can be asked while its rank is in the past.
+    // Returns the mark of a stopped process, for a query. A live process can be asked while its rank is in
+    // the past. The functions from here on are the steps of searches.
     Future<Result<Mark>> markOf(RankProcess* process) const;
-    /// The same for the process that the rank shows. An error ends the task.
+    /// Like markOf(), for the process that the rank shows. An error ends the task.
     Task<Mark> currentMark(RankId rank) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
     [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why) const;
@@ -79,9 +79,9 @@ class SearchOperation : public QObject {
     /// The last lines of ranks that have exited, where gdb can look at them.
     Task<Destinations> lastLines(const QVector<RankId>& ranks) const;
 
-    /// For the task of begin(): moves ranks to where its search starts, in the same step of the history.
+    /// Moves ranks to the start of the search, in the same step of the history. The task of begin() calls it.
     Future<> moveFirst(const Destinations& targets);
-    /// During a search: replaces the verb's name in the progress.
+    /// Replaces the verb's name in the progress of the present search.
     void setTitle(const QString& title);
     /// While the text is not empty, the searches and the pauses between them count as one operation.
     void setSeriesProgress(const QString& text);
@@ -104,7 +104,7 @@ class SearchOperation : public QObject {
     [[nodiscard]] std::vector<Target> presentWith(const Destinations& targets) const;
     /// One of these becomes the shown rank.
     void moveTo(const Destinations& targets);
-    /// Without a move. An empty `problem` means success.
+    /// Ends the operation without a move. An empty `problem` means success.
     void end(const QString& problem);
     void search(const std::function<void()>& work);
     void showProgress(const QString& text);
@@ -127,12 +127,12 @@ class SearchOperation : public QObject {
     TravelCommands& m_travel;
     SavedRankApi& m_savedRanks;
     WaitingQueries* m_waiting; ///< A child, so that it outlives the tasks.
-    bool m_inHistory = false;  ///< the operation has moved ranks before its search
+    bool m_inHistory = false;  ///< The operation has moved ranks before its search.
     bool m_cancelled = false;
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
     QString m_title;
-    std::function<void()> m_survey; ///< keeps other commands out
+    std::function<void()> m_survey; ///< While it exists, other commands are kept out.
     Status m_result = Unit{};
     TaskGroup m_tasks;
 };

@@ -22,7 +22,7 @@ class WaitingQueries : public QObject {
 
     /// Calls `send` when the rank is restored.
     void add(RankId rank, std::function<void()> send);
-    /// The rank has a process that is not yet at its place.
+    /// Returns true if the rank has a process that is not yet at its place.
     [[nodiscard]] bool isRestoring(RankId rank) const { return m_restoring.contains(rank); }
     /// A query counts as under way while the result exists.
     [[nodiscard]] std::shared_ptr<void> noteSent();

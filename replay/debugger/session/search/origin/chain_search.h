@@ -10,7 +10,7 @@ namespace stopline::replay {
 class CurrentRecording;
 class SearchOperation;
 
-/// Extends copies of a chain from rank to rank, until their value was computed.
+/// Extends copies of a chain from rank to rank, until their value was computed. OriginCommands owns it.
 class ChainSearch {
     Q_DECLARE_TR_FUNCTIONS(ChainSearch)
 
@@ -20,7 +20,7 @@ class ChainSearch {
         qsizetype linksBefore;
     };
     struct Outcome {
-        OriginChain chain; ///< the operands of its answer have no names yet
+        OriginChain chain; ///< The operands of its answer have no names yet.
         std::optional<LastQuery> lastQuery = {};
 
         /// The last of the new links that has an exact place.

@@ -9,6 +9,7 @@ namespace stopline::replay {
 
 class RankTable;
 
+/// OriginCommands owns it. The objects that its constructor gets must outlive it.
 class FilePassage {
     Q_DECLARE_TR_FUNCTIONS(FilePassage)
 

@@ -11,6 +11,7 @@ class RankTable;
 class SearchOperation;
 
 /// Asks the ranks' seekers for the operations that make NaNs and infinities, and keeps their list.
+/// OriginCommands and QueryService each own one.
 class NanScan {
   public:
     NanScan(const RankTable& ranks, const CurrentRecording& recording, const SearchOperation& search)
@@ -24,7 +25,7 @@ class NanScan {
     void markVisited(qsizetype operation);
 
   private:
-    /// `errors` gets the rank's, which completes "rank N ...".
+    /// `errors` gets the rank's error, which completes "rank N ...".
     Task<> ask(RankId rank, std::map<RankId, std::string>& errors);
     void add(RankId rank, const seek::Answer& answer);
     [[nodiscard]] quint64 depthOf(RankId rank, EventIndex event) const;

@@ -22,6 +22,7 @@ class StopSystem;
 class VariableInspector;
 
 /// Keeps the chain of a value and its operands. The commands fail at once, or begin a search operation.
+/// SearchSystem owns it.
 class OriginCommands final : public QObject, public OriginApi {
     Q_OBJECT
   public:
@@ -118,14 +119,14 @@ class OriginCommands final : public QObject, public OriginApi {
         OriginChain chain;
         std::optional<ChainSearch::LastQuery> query;
     };
-    std::map<qsizetype, Fork> m_forks; ///< by link
+    std::map<qsizetype, Fork> m_forks; ///< The keys are links.
     std::optional<qsizetype> m_current;
-    std::optional<ChainSearch::LastQuery> m_lastQuery; ///< of `m_chain`
-    bool m_repeats = false;                            ///< a series of searches is under way
-    std::optional<qsizetype> m_visited;                ///< the destination of the visit under way
-    std::optional<ChainSearch::Outcome>
-        m_outcome;       ///< of the search under way; it counts once the rank has arrived
-    TaskGroup m_reading; ///< the work between two operations
+    std::optional<ChainSearch::LastQuery> m_lastQuery; ///< It belongs to `m_chain`.
+    bool m_repeats = false;                            ///< A series of searches is under way.
+    std::optional<qsizetype> m_visited;                ///< The visit under way goes to this link.
+    /// This is the outcome of the search under way. It counts once the rank has arrived.
+    std::optional<ChainSearch::Outcome> m_outcome;
+    TaskGroup m_reading; ///< It runs the work between two operations.
 };
 
 } // namespace stopline::replay

@@ -11,7 +11,7 @@ struct Core;
 class Notices;
 
 /// Takes a rank to the statement that printed a line. Lines are numbered from 0 in the order in which
-/// SessionEvents::outputAdded() completes them.
+/// SessionEvents::outputAdded() completes them. SearchSystem owns it.
 class OutputMoments final : public QObject, public OutputLog {
   public:
     OutputMoments(Core& core, SearchOperation& search);

@@ -12,7 +12,8 @@ struct Core;
 class Notices;
 class StopSystem;
 
-/// Reverse step, next, finish and continue, for the stopped ranks of the focus.
+/// Carries out reverse step, next, finish and continue on the stopped ranks of the focus. SearchSystem owns
+/// it.
 class ReverseCommands {
   public:
     ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control, SearchOperation& search);

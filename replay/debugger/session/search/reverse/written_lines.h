@@ -8,11 +8,11 @@ namespace stopline::replay {
 class Notices;
 
 struct LineOfFile {
-    QString file; ///< relative to the job's directory
+    QString file; ///< The path is relative to the job's directory.
     QString text;
-    int nth = 1; ///< among the lines that contain the text
-    qsizetype number =
-        0; ///< not 0: the line with this number is wanted, and the statement that writes the text
+    int nth = 1; ///< It counts among the lines that contain the text.
+    /// Unless it is 0, it selects the line, and the statement that writes the text is wanted.
+    qsizetype number = 0;
 };
 
 struct LineWriter {

@@ -7,7 +7,7 @@ namespace stopline::replay {
 
 class SourceLines;
 
-/// The lines of a function that the program has passed to MPI_Op_create.
+/// The lines of a function that the program has passed to MPI_Op_create. TrustMonitor keeps these objects.
 class ReductionOperator {
   public:
     ReductionOperator(const SourceLines& lines, std::uint64_t entry);

@@ -21,7 +21,7 @@ class SearchOperation;
 class StopSystem;
 
 /// Has the agents verify the intervals that are on show, keeps the verdicts, and gives each past process its
-/// own.
+/// own. SearchSystem owns it.
 class ReplayVerifier : public QObject {
   public:
     using Handler = std::function<void(const std::vector<Verdict>&)>;
@@ -50,10 +50,10 @@ class ReplayVerifier : public QObject {
         std::shared_ptr<TaskGroup> task = std::make_shared<TaskGroup>();
     };
     struct RankState {
-        std::vector<Verdict> kept; ///< latest last
-        quint64 presentStop = 0;   ///< of the live rank, to which the verdicts with `toPresent` belong
+        std::vector<Verdict> kept; ///< The latest is last.
+        quint64 presentStop = 0;   ///< The verdicts with `toPresent` belong to this stop of the live rank.
         std::list<Wish> wishes;
-        std::optional<Segments> used; ///< by the last answer
+        std::optional<Segments> used; ///< The last answer has used these.
         std::optional<Question> open;
     };
     /// The kept verdicts on some segments, and the first segment without one.
@@ -67,7 +67,7 @@ class ReplayVerifier : public QObject {
     [[nodiscard]] std::optional<Verdict> obviousVerdict(const RankProcess* past) const;
     [[nodiscard]] static Coverage coverage(const RankState& state, Segments segments);
     [[nodiscard]] static Segments segmentsOf(const RankProcess& past);
-    /// The process of a restored rank is no truth, so the time after its last true image is left out.
+    /// The process of a restored rank is itself a replay, so the time after its last true image is left out.
     void verifyBetweenImages(RankId rank, const RankProcess& restored, Handler done);
     void refresh(RankId rank);
     /// Warns once the segments of the last answer are known to differ. Returns the next one to verify.

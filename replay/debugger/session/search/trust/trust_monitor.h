@@ -16,7 +16,7 @@ class RecordSystem;
 class ReplayVerifier;
 class RewindOperation;
 
-/// Joins the agents' reports with the verifier's verdicts.
+/// Joins the agents' reports with the verifier's verdicts. Debugger owns it.
 class TrustMonitor final : public TrustLedger {
   public:
     TrustMonitor(Core& core, const RecordSystem& record, const BreakpointApi& breakpoints,
@@ -30,9 +30,11 @@ class TrustMonitor final : public TrustLedger {
   private:
     struct RankState {
         QPointer<QObject> link;
-        trust::Report past;                              ///< of the latest past process with a difference
-        std::map<std::uint64_t, trust::Report> verified; ///< by first segment; only those with a doubt
-        std::map<std::uint64_t, std::optional<ReductionOperator>> operators; ///< by entry; read when needed
+        trust::Report past; ///< It comes from the latest past process with a difference.
+        /// Only reports with a doubt are kept, by their first segment.
+        std::map<std::uint64_t, trust::Report> verified;
+        /// They are read when they are needed. The keys are entry addresses.
+        std::map<std::uint64_t, std::optional<ReductionOperator>> operators;
     };
 
     void warnOfOperators(RankId rank);

@@ -13,20 +13,20 @@ class SearchOperation;
 class VariableInspector;
 
 /// Evaluates expressions that call functions. A copy of the rank makes the calls, so the rank stays
-/// unchanged.
+/// unchanged. OriginCommands and ValueLocator each own one.
 class CallEvaluator {
   public:
     struct Value {
         QString text;
-        Result<Scalar> scalar; ///< its address holds in the replays of `moment`
+        Result<Scalar> scalar; ///< Its address holds in the replays of `moment`.
         seek::Mark moment;
     };
 
     CallEvaluator(const RankTable& ranks, const SearchOperation& search, VariableInspector& inspector)
         : m_ranks(ranks), m_search(search), m_inspector(inspector) {}
 
-    /// In the rank's selected frame. The error `plain` of an evaluation without a copy stands if no copy is
-    /// tried.
+    /// Evaluates in the rank's selected frame. `plain` is the error of an evaluation without a copy, and is
+    /// the result if no copy is tried.
     Task<Value> evaluate(RankId rank, QString expression, Error plain) const;
     /// `arguments` are those of calls.evaluate.
     Task<Value> evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain) const;

@@ -10,18 +10,19 @@ class RankTable;
 class SearchOperation;
 class VariableInspector;
 
-/// gdb names the variables, the seeker finds their last values, and gdb then checks those against the source.
+/// Implements LastValueApi. gdb names the variables, the seeker finds their last values, and gdb then checks
+/// those against the source. PastValueSearch and ValueLocator each own one.
 class LastValueFinder final : public LastValueApi {
   public:
-    /// For a variable that is to be followed.
+    /// The start of a chain for a variable that is to be followed.
     struct Start {
-        QString kind; ///< as in Scalar
+        QString kind; ///< See Scalar::kind.
         seek::HeldValue held = {};
-        bool current = false; ///< it is not optimised out
+        bool current = false; ///< The variable is not optimised out.
     };
     struct Found {
         OptimisedVariables variables;
-        std::vector<Start> starts = {}; ///< one for each of `variables.last`
+        std::vector<Start> starts = {}; ///< There is one for each of `variables.last`.
     };
 
     LastValueFinder(const RankTable& ranks, const SearchOperation& search, VariableInspector& inspector)
@@ -29,9 +30,10 @@ class LastValueFinder final : public LastValueApi {
 
     Task<OptimisedVariables> find(RankId rank, FrameId frame, QString expression, Progress progress) override;
     void cancel(RankId rank) override;
-    /// During a search. It finds nothing unless the expression is a variable or member outside memory.
+    /// Call it during a search. It finds nothing unless the expression is a variable or member outside
+    /// memory.
     Task<Found> findStart(RankId rank, const QString& expression);
-    /// During a search; see withLastOperands().
+    /// Call it during a search; see withLastOperands().
     Task<Found> findOperands(RankId rank, const QString& expression);
 
   private:
@@ -43,7 +45,7 @@ class LastValueFinder final : public LastValueApi {
     const RankTable& m_ranks;
     const SearchOperation& m_search;
     VariableInspector& m_inspector;
-    std::vector<std::weak_ptr<Job>> m_jobs; ///< of find()
+    std::vector<std::weak_ptr<Job>> m_jobs; ///< These are the jobs of find().
 };
 
 } // namespace stopline::replay

@@ -8,6 +8,7 @@
 namespace stopline::replay {
 
 /// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
+/// SearchSystem owns it.
 class PastValueSearch final : public QObject, public PastValuesApi {
   public:
     PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);

@@ -8,6 +8,7 @@ namespace stopline::replay {
 
 class CurrentRecording;
 
+/// Implements ScanApi. PastValueSearch owns it.
 class Scans final : public ScanApi {
   public:
     using ReaderFactory = std::function<std::shared_ptr<RunReader>()>;

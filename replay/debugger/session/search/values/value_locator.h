@@ -7,11 +7,12 @@
 namespace stopline::replay {
 
 /// Finds the value with which a chain starts: in memory, in a register, or as the result of a call.
+/// OriginCommands and Scans each own one.
 class ValueLocator {
   public:
     struct Start {
         OriginChoice choice;
-        QString what = {}; ///< of the first link; empty for a value in memory
+        QString what = {}; ///< It describes the first link, and is empty for a value in memory.
         QStringList notes = {};
     };
 

@@ -5,14 +5,16 @@
 
 namespace stopline::replay {
 
-/// Asks the seekers of a query's ranks for their visits.
+/// Asks the seekers of a query's ranks for their visits. It keeps no results, and the SearchOperation must
+/// outlive it.
 class VisitCollector {
   public:
     VisitCollector(const RankTable& ranks, const SearchOperation& search)
         : m_ranks(ranks), m_search(search) {}
 
     Task<PastValues> collect(const VisitQuery& query) const;
-    /// The same for `values.query`, with partial results. `changed` is called whenever `values` has grown.
+    /// Like collect(), for `values.query` and with partial results. `changed` is called whenever `values` has
+    /// grown.
     Task<> collectInto(PastValues& values, const std::function<void()>& changed) const;
 
   private:
