@@ -5,8 +5,8 @@
 
 namespace stopline::replay {
 
-/// Gets the partial answers, again from the first one if the query is repeated.
-/// For a question that can wait. Other queries go first, such as that for the values in the source.
+/// Asks a question that can wait. Other queries go first, such as that for the values in the source. `onPart`
+/// gets the partial answers, again from the first one if the query is repeated.
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query, PartHandler onPart);
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query);
 

@@ -9,14 +9,14 @@ namespace stopline::replay {
 struct PythonStatement {
     int first = 0;
     int last = 0;
-    int blockEnd = 0;     ///< the last line of the block that it opens, or else `last`
-    int owner = 0;        ///< the first line of the enclosing def or class
-    QString keyword = {}; ///< its first word, apart from `async`
-    QString code = {};    ///< without comments
-    QString masked = {};  ///< the same with quotes for all characters of strings
+    int blockEnd = 0;     ///< This is the last line of the block that it opens, or else `last`.
+    int owner = 0;        ///< This is the first line of the enclosing def or class.
+    QString keyword = {}; ///< This is its first word, apart from `async`.
+    QString code = {};    ///< It has no comments.
+    QString masked = {};  ///< It is `code` with quotes in place of all characters of strings.
 
     [[nodiscard]] bool isLoop() const { return keyword == u"for" || keyword == u"while"; }
-    /// The interpreter reports its line when it runs.
+    /// Returns true if the interpreter reports the statement's line when it runs.
     [[nodiscard]] bool hasCode() const;
     /// The names, attributes and elements that it reads, without calls.
     [[nodiscard]] QStringList operands() const;

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// Numbered from 1. It is empty if `last` is below `first`.
+/// A range of time steps, which are numbered from 1. It is empty if `last` is below `first`.
 struct StepSpan {
     std::uint32_t first = 1;
     std::uint32_t last = 0;

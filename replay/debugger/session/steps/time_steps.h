@@ -31,7 +31,7 @@ class TimeSteps : public QObject {
     [[nodiscard]] bool busy(RankId rank) const;
     void cancel(RankId rank);
 
-    /// As of the last update.
+    /// The loops as of the last update.
     [[nodiscard]] std::span<const StepLoop> loops(RankId rank) const;
     /// Null if the rank has no loop, only those of its setup, or only some that its stacks may still replace.
     [[nodiscard]] const StepLoop* chosen(RankId rank) const;
@@ -40,16 +40,16 @@ class TimeSteps : public QObject {
     /// The choice holds for all ranks and later runs that have this loop. Null returns to the default.
     void choose(const StepLoop* loop);
 
-    /// From 1. It is 0 before the loop, and one more than the last step after it.
+    /// Steps count from 1. The result is 0 before the loop, and one more than the last step after it.
     [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event) const;
-    /// The same for a rank that may be between two calls. `stack`, innermost first, tells whether the next
-    /// step has begun.
+    /// This overload serves a rank that may be between two calls. `stack`, innermost first, tells whether the
+    /// next step has begun.
     [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event,
                                        const QVector<SourceLocation>& stack) const;
     [[nodiscard]] std::uint32_t stepOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     /// Includes a step that the rank has begun, but in which it has made no call yet.
     [[nodiscard]] std::uint32_t countOf(RankId rank) const;
-    /// The same, after a look at the rank's place.
+    /// This overload first looks at the rank's place.
     [[nodiscard]] std::uint32_t countOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     [[nodiscard]] QString textOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     /// "5", or "5–6" for a place between the calls of two steps that only its stack could tell apart.
@@ -66,10 +66,10 @@ class TimeSteps : public QObject {
 
         StepSearch search;
         std::vector<StepLoop> loops;
-        std::uint32_t calls = 0;  ///< at the last update
-        bool triedStacks = false; ///< in that update
+        std::uint32_t calls = 0;  ///< The rank had this many calls at the last update.
+        bool triedStacks = false; ///< That update has tried to read the stacks.
         bool busy = false;
-        std::optional<Effort> next; ///< an update that has to wait
+        std::optional<Effort> next; ///< This update has to wait.
         /// The head and the number of a step that the rank was seen to begin before its first call.
         mutable std::pair<QString, std::uint32_t> begun;
         TaskGroup tasks;
@@ -84,7 +84,7 @@ class TimeSteps : public QObject {
     [[nodiscard]] bool isBetweenSteps(RankId rank, EventIndex event) const;
 
     StepSearch::Access m_session;
-    const Timeline* m_timeline = nullptr; ///< that `m_ranks` refers to
+    const Timeline* m_timeline = nullptr; ///< `m_ranks` refers to this timeline.
     std::map<RankId, OfRank> m_ranks;
     std::optional<Choice> m_choice;
 };
