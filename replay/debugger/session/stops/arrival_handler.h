@@ -15,7 +15,7 @@ class RankTable;
 class RankTargets;
 class StopLocator;
 
-/// Makes the ranks ready for the user after a rewind, whichever Rewinder moved them.
+/// Makes the ranks ready for the user after a rewind, whichever Rewinder moved them. StopSystem owns it.
 class ArrivalHandler : public QObject {
 
   public:

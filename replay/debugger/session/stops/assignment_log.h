@@ -20,7 +20,7 @@ class RankTargets;
 class RecordSystem;
 
 /// Remembers the user's assignments to the program's variables, and has gdb repeat them in each re-execution.
-/// The live process is told of each one, and takes a checkpoint.
+/// The live process is told of each one, and takes a checkpoint. StopSystem owns it.
 class AssignmentLog : public QObject {
   public:
     AssignmentLog(Core& core, RecordSystem& record, RankTargets& targets);
@@ -55,7 +55,7 @@ class AssignmentLog : public QObject {
         QString place;
         int madeInJob = 0;
         int appliedInJob = 0;
-        bool inPast = false; ///< it was made in a past process
+        bool inPast = false; ///< It was made in a past process.
     };
     [[nodiscard]] const std::vector<Assignment>& shown() const;
     void install(RankProcess* rank, const std::vector<Assignment>& assignments);
@@ -70,11 +70,11 @@ class AssignmentLog : public QObject {
     const ExecutionStore& m_executions;
     const JobScope& m_scope;
     std::map<int, std::vector<Assignment>> m_byExecution{{0, {}}};
-    int m_execution = 0; ///< of the present job
+    int m_execution = 0; ///< This is the execution of the present job.
     int m_lastNumber = 0;
 
     struct JobState {
-        std::map<RankId, QPointer<RankProcess>> repeatedIn; ///< see repeatInCall()
+        std::map<RankId, QPointer<RankProcess>> repeatedIn; ///< See repeatInCall().
     };
     PerJob<JobState> m_job;
 };

@@ -18,29 +18,31 @@ struct MpiEntry {
 [[nodiscard]] QVector<MpiEntry> mpiEntries(const BreakpointSpec& spec);
 
 struct WatchedMemory {
-    QString expression; ///< C with a plain address; empty for a local variable, which gdb tracks itself
-    int registers = 0;  ///< debug registers that it takes
+    /// It is C with a plain address. It is empty for a local variable, which gdb tracks itself.
+    QString expression;
+    int registers = 0; ///< It takes this many debug registers.
     qint64 bytes = 0;
-    quint64 address = 0;     ///< in the process that has the watchpoint
-    quint64 liveAddress = 0; ///< a heap block can lie elsewhere in a past process
+    quint64 address = 0;     ///< It holds in the process that has the watchpoint.
+    quint64 liveAddress = 0; ///< A heap block can lie elsewhere in a past process.
 };
 
 struct InsertRequest {
     int id = 0;
     BreakpointSpec spec;
-    FrameId frame;        ///< of a watched expression; the default is the program's innermost one
-    WatchedMemory memory; ///< from an earlier process of the rank, if any
+    FrameId frame; ///< A watched expression is evaluated here. The default is the program's innermost frame.
+    WatchedMemory memory; ///< It comes from an earlier process of the rank, if there was one.
     int freeRegisters = int(processor::kDebugRegisters);
-    RankProcess* live = nullptr;  ///< of a past process
-    QVector<quint64> copies = {}; ///< of the line, in the versions of its loop that gdb leaves out
-    quint64 address = 0;          ///< stands for a line that gdb has lost
+    RankProcess* live = nullptr; ///< For a past process, this is its live process.
+    /// These are the line's addresses in the versions of its loop that gdb leaves out.
+    QVector<quint64> copies = {};
+    quint64 address = 0; ///< It stands for a line that gdb has lost.
 };
 
 struct Insertion {
-    QVector<int> numbers; ///< gdb's
+    QVector<int> numbers; ///< These are gdb's numbers.
     mi::Breakpoint first;
     WatchedMemory memory;
-    QStringList doubt = {}; ///< why it can miss visits of its line, and the remedy
+    QStringList doubt = {}; ///< It says why the breakpoint can miss visits of its line, and gives the remedy.
 };
 
 /// The process must be stopped. A resume that is asked for meanwhile waits for the insertion.

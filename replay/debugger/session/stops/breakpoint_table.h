@@ -26,7 +26,8 @@ class RankTable;
 class RewindControl;
 class SessionEvents;
 
-/// The user's breakpoints, and their copies in the gdb of each rank's current process.
+/// Holds the user's breakpoints, and their copies in the gdb of each rank's current process. StopSystem owns
+/// it. The breakpoints outlast a job, and their copies do not.
 class BreakpointTable final : public BreakpointApi {
 
   public:
@@ -63,26 +64,26 @@ class BreakpointTable final : public BreakpointApi {
     [[nodiscard]] const std::deque<std::pair<RankId, mi::LoggedMessage>>& log() const override {
         return m_job->log;
     }
-    /// By breakpoint id.
+    /// The keys are breakpoint ids.
     [[nodiscard]] std::map<int, int> hitCounts() const;
     void setHitCounts(const std::map<int, int>& hits);
-    /// The condition of the user's breakpoint that has stopped this rank; empty when it was another stop, or
-    /// when one without a condition would have stopped it as well.
+    /// The condition of the user's breakpoint that has stopped this rank. It is empty at another stop, and if
+    /// a breakpoint without a condition would have stopped the rank too.
     [[nodiscard]] QString conditionHit(RankProcess* rank) const;
-    /// Whether the breakpoint that has stopped this rank was there before the present stretch between two
-    /// events began, so that it has been stopped there every time.
+    /// Returns true if the breakpoint that has stopped this rank was set before the present stretch between
+    /// two events began, so that every visit in that stretch was a stop.
     [[nodiscard]] bool allVisitsWereStops(RankProcess* rank) const;
 
-    /// The breakpoint that has stopped this rank may have let it pass the same place before.
+    /// Returns true if the breakpoint that has stopped this rank may have let it pass the same place before.
     [[nodiscard]] bool skipsHits(const RankProcess* rank) const;
 
     /// A breakpoint in a rank's current process.
     struct Inserted {
         UserBreakpoint spec;
-        QVector<int> numbers; ///< gdb's
+        QVector<int> numbers; ///< These are gdb's numbers.
         WatchedMemory memory;
-        bool stopped = false;    ///< it has caused the present stop
-        bool missesHits = false; ///< it may have let the rank pass although its condition held
+        bool stopped = false;    ///< It has caused the present stop.
+        bool missesHits = false; ///< It may have let the rank pass although its condition held.
         bool spent = false;
     };
     [[nodiscard]] std::vector<Inserted> insertedIn(const RankProcess* rank) const;
@@ -93,31 +94,33 @@ class BreakpointTable final : public BreakpointApi {
     void followEdits();
     /// A breakpoint in one rank's current process.
     struct Copy {
-        QVector<int> numbers;            ///< gdb's; empty while it is not set
-        int request = 0;                 ///< identifies the insertion under way; 0 if there is none
-        QString refused;                 ///< gdb's error
-        std::optional<EventIndex> since; ///< the event after which it was set, unless that was at the start
+        QVector<int> numbers; ///< These are gdb's numbers. There are none while it is not set.
+        int request = 0;      ///< It identifies the insertion under way, and is 0 if there is none.
+        QString refused;      ///< This is gdb's error.
+        std::optional<EventIndex> since; ///< It was set after this event, unless it was set at the start.
     };
     /// One breakpoint in the processes of one job.
     struct Placement {
         std::map<RankId, Copy> copies;
-        std::set<RankId> late;         ///< it was added while these ranks ran
-        std::map<RankId, int> ignored; ///< hits so far; the live process goes on counting after a past one
+        std::set<RankId> late; ///< The breakpoint was added while these ranks ran.
+        /// These are the hits so far. The live process goes on counting after a past one.
+        std::map<RankId, int> ignored;
     };
     struct BreakpointState {
         explicit BreakpointState(JobScope& scope) : job(scope) {}
 
         UserBreakpoint shown;
         std::optional<LineAnchor> anchor;
-        QStringList binaries; ///< the program and its own libraries
+        QStringList binaries; ///< These are the program and its own libraries.
         PerJob<Placement> job;
         // These outlast a rewind:
         std::map<RankId, WatchedMemory> watched;
-        std::map<std::pair<RankId, int>, WatchedMemory>
-            watchedElsewhere;   ///< in the builds that are not shown
-        int build = 0;          ///< in which an address was given; see seek::Mark
-        std::set<RankId> hit;   ///< their ignore counts are used up
-        std::set<RankId> spent; ///< a temporary breakpoint was hit, or a watched variable has ended
+        /// This memory is watched in the builds that are not shown.
+        std::map<std::pair<RankId, int>, WatchedMemory> watchedElsewhere;
+        int build = 0;        ///< An address was given in this build; see seek::Mark.
+        std::set<RankId> hit; ///< These ranks have used up their ignore counts.
+        /// In these ranks, a temporary breakpoint was hit or a watched variable has ended.
+        std::set<RankId> spent;
 
         [[nodiscard]] const Copy& on(RankId rank) const;
         [[nodiscard]] bool isSet() const;
@@ -127,7 +130,7 @@ class BreakpointTable final : public BreakpointApi {
     };
 
     [[nodiscard]] QString whyNot(const BreakpointSpec& spec) const;
-    /// On all its ranks. It is no longer listed.
+    /// Returns true if the breakpoint is spent on all its ranks. It is then no longer listed.
     [[nodiscard]] bool isSpent(const BreakpointState& state) const;
     void dropSpent();
     BreakpointState* find(int id);

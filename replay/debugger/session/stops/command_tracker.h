@@ -20,7 +20,7 @@ class RecordSystem;
 class SessionEvents;
 class StopLocator;
 
-/// Enters commands into the history and detects when their ranks have all stopped.
+/// Enters commands into the history and detects when their ranks have all stopped. StopSystem owns it.
 class CommandTracker : public QObject {
     Q_OBJECT
   public:
@@ -38,8 +38,8 @@ class CommandTracker : public QObject {
     void listStop();
 
   signals:
-    void commandFinished(); ///< before SessionEvents::stopped()
-    void stopShown();       ///< after it
+    void commandFinished(); ///< It comes before SessionEvents::stopped().
+    void stopShown();       ///< It comes after SessionEvents::stopped().
 
   private:
     SessionEvents& m_events;

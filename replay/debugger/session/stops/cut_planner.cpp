@@ -1,5 +1,6 @@
 #include "replay/debugger/session/stops/cut_planner.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/job/stored/saved_ranks.h"
@@ -125,6 +126,8 @@ QString CutPlanner::whyNot(const std::vector<Target>& to) const {
 }
 
 std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
+    STOPLINE_ASSERT(verb == Verb::Rollback || verb == Verb::Forward,
+                    "a move by one call goes back or forward");
     const Timeline& timeline = m_recording.timeline();
     if (rank.value() >= timeline.rankCount()) {
         return std::nullopt;

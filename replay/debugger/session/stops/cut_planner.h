@@ -21,7 +21,7 @@ class RankTargets;
 class RankViews;
 class RecordSystem;
 
-/// Turns the ranks' present state, or a wanted cut, into targets that a rewind can reach.
+/// Turns the ranks' present state, or a wanted cut, into targets that a rewind can reach. StopSystem owns it.
 class CutPlanner {
 
   public:
@@ -41,7 +41,7 @@ class CutPlanner {
     [[nodiscard]] Place placeOf(const Point& point) const;
 
   private:
-    /// A signal from outside ended ranks, rather than the launcher after a failure.
+    /// Returns true if a signal from outside has ended ranks, rather than the launcher after a failure.
     [[nodiscard]] bool killedFromOutside() const;
 
     const RankTable& m_ranks;

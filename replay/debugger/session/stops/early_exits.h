@@ -14,7 +14,7 @@ class Notices;
 class RankTable;
 class RankViews;
 
-/// Tracks and reports ranks that exit without MPI_Finalize.
+/// Tracks and reports ranks that exit without MPI_Finalize. StopSystem owns it.
 class EarlyExits : public QObject {
 
   public:
@@ -35,8 +35,8 @@ class EarlyExits : public QObject {
     const RankViews& m_views;
 
     struct JobState {
-        std::set<int> leaving; ///< stopped on their way out
-        std::set<int> leftNow; ///< exited and not reported yet
+        std::set<int> leaving; ///< These ranks are stopped on their way out.
+        std::set<int> leftNow; ///< These have exited, and are not reported yet.
     };
     PerJob<JobState> m_job;
 };

@@ -23,12 +23,12 @@ class KeptValueDoubts final : public QObject {
 
   private:
     struct Kept {
-        QString root; ///< the handle of the opened value
+        QString root; ///< This is the handle of the opened value.
         /// It has the names that lead to the value. All subscripts are 0, so that elements share a question.
         QString expression;
         mi::Scope scope;
         bool fortran = false;
-        bool hasParts = false; ///< then only they are marked
+        bool hasParts = false; ///< If the value has parts, only they are marked.
         QString value = {};
         QString doubt = {};
     };
@@ -39,7 +39,7 @@ class KeptValueDoubts final : public QObject {
     [[nodiscard]] QString doubtOf(const QString& handle, const QString& value) const;
 
     mi::GdbSession& m_gdb;
-    std::map<QString, Kept> m_kept; ///< by gdb's handles
+    std::map<QString, Kept> m_kept; ///< The keys are gdb's handles.
 };
 
 } // namespace stopline::replay

@@ -4,7 +4,8 @@
 
 namespace stopline::replay {
 
-/// Ties a line to its statement, so that a breakpoint can follow an edit.
+/// Ties a line to its statement, so that a breakpoint can follow an edit. BreakpointTable keeps it with the
+/// breakpoint.
 class LineAnchor {
   public:
     /// Reads the file's present text.

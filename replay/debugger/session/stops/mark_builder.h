@@ -8,7 +8,7 @@ class BreakpointTable;
 struct Core;
 class CurrentRecording;
 
-/// Describes the stops of ranks by marks.
+/// Describes the stops of ranks by marks. RankTargets owns it.
 class MarkBuilder {
   public:
     MarkBuilder(const Core& core, const CurrentRecording& recording, const BreakpointTable& breakpoints)
@@ -20,7 +20,7 @@ class MarkBuilder {
     void adopt(const RankProcess& rank, Mark& mark) const;
 
   private:
-    /// Sets the calls and hops. `continues`: those that the mark has lead towards its last stop.
+    /// Sets the calls and hops. With `continues`, those that the mark already has lead towards its last stop.
     void anchor(const RankProcess& rank, Mark& mark, bool continues) const;
     [[nodiscard]] Mark hopsInCall(const RankProcess& rank) const;
     void addCauseOfStop(RankProcess& rank, const Mark& mark) const;

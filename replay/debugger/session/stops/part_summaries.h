@@ -25,7 +25,7 @@ class PartSummaries : public QObject {
     void read(const QStringList& handles, const std::function<void(const QStringList&)>& done);
 
     mi::GdbSession& m_gdb;
-    QMap<QString, QString> m_texts; ///< by handle
+    QMap<QString, QString> m_texts; ///< The keys are handles.
 };
 
 } // namespace stopline::replay

@@ -23,7 +23,7 @@ class StopHandler;
 class TraceFollower;
 
 /// Routes the signals of rank processes to the parts that handle them. Only a rank's current process is
-/// heard, and only its live process supplies trace and output.
+/// heard, and only its live process supplies trace and output. StopSystem owns it.
 class RankRouter : public QObject {
     Q_OBJECT
   public:

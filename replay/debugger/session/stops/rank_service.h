@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+/// Implements RankApi by forwarding to the rank table, the focus and the views. StopSystem owns it.
 class RankService final : public RankApi {
   public:
     RankService(Core& core, RecordSystem& record, const RankViews& views)

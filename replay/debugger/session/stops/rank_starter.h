@@ -12,7 +12,7 @@ struct Core;
 class RankTable;
 class RewindControl;
 
-/// Decides what a new process does once its gdb has attached: run, stop at main, or wait.
+/// Decides what a new process does once its gdb has attached: run, stop at main, or wait. StopSystem owns it.
 class RankStarter {
 
   public:
@@ -45,7 +45,7 @@ class RankStarter {
 
         FirstRanks firstToGo;
         bool pauseComing = false;
-        bool forJourney; ///< the job was started for a rewind
+        bool forJourney; ///< The job was started for a rewind.
     };
     PerJob<JobState> m_job;
 };

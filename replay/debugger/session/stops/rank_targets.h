@@ -17,13 +17,13 @@ namespace stopline::replay {
 class RankTable;
 class RewindControl;
 
-/// Remembers, for each rank, how to return to the exact position of its last stop.
+/// Remembers, for each rank, how to return to the exact position of its last stop. StopSystem owns it.
 class RankTargets : public QObject {
     Q_OBJECT
   public:
     RankTargets(Core& core, const CurrentRecording& recording, const BreakpointTable& breakpoints);
 
-    /// By rank; empty before the first stop.
+    /// The targets are indexed by rank. There are none before the first stop.
     [[nodiscard]] const std::vector<Target>& all() const { return m_targets; }
     /// Notes how to come back to where this rank has just stopped.
     void remember(RankProcess* rank);
@@ -47,7 +47,7 @@ class RankTargets : public QObject {
   private:
     struct Remembering {
         QPointer<RankProcess> rank;
-        quint64 stop = 0; ///< answers about other stops are dropped
+        quint64 stop = 0; ///< Answers about other stops are dropped.
         bool asked = false;
     };
     [[nodiscard]] Target* awaitingDetails(RankId rank, quint64 stop);
@@ -62,7 +62,7 @@ class RankTargets : public QObject {
     std::vector<std::function<void()>> m_whenRemembered;
 
     struct JobState {
-        std::map<RankId, Remembering> remembering; ///< ranks whose details are still missing
+        std::map<RankId, Remembering> remembering; ///< The details of these ranks are still missing.
     };
     PerJob<JobState> m_job;
 };

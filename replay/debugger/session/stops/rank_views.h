@@ -15,7 +15,8 @@ class RewindControl;
 class SourceLocator;
 class StopLocator;
 
-/// What is shown of each rank: the state of its current process, completed from the timeline.
+/// Builds the view of each rank from the state of its current process, and completes it from the timeline.
+/// StopSystem owns it.
 class RankViews {
 
   public:

@@ -16,7 +16,8 @@ namespace stopline::replay {
 struct Core;
 class Notices;
 
-/// The temporary breakpoints of Run to cursor, until each rank has stopped or ended.
+/// Keeps the temporary breakpoints of Run to cursor, until each rank has stopped or ended. StopSystem owns
+/// it.
 class RunToLine : public QObject {
 
   public:
@@ -39,9 +40,9 @@ class RunToLine : public QObject {
 
     struct JobState {
         QString location;
-        std::map<int, int> numbers; ///< gdb's breakpoint number, by rank
-        QVector<RankId> ended;      ///< ended before reaching the line
-        bool moved = false;         ///< the user has been told that gdb chose another line
+        std::map<int, int> numbers; ///< It has gdb's breakpoint number for each rank.
+        QVector<RankId> ended;      ///< These ranks have ended before they reached the line.
+        bool moved = false;         ///< The user has been told that gdb chose another line.
     };
     PerJob<JobState> m_job;
 };

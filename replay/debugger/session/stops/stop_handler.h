@@ -21,7 +21,7 @@ class SessionEvents;
 class StopLocator;
 class TraceFollower;
 
-/// Processes the stops and exits of the ranks' current processes.
+/// Processes the stops and exits of the ranks' current processes. StopSystem owns it.
 class StopHandler : public QObject {
     Q_OBJECT
   public:
@@ -34,9 +34,9 @@ class StopHandler : public QObject {
     void onEnded(RankProcess* rank);
     /// Ends the command at a stop at which the process has been waiting.
     void showAgain(RankProcess* rank, const RankArrival& stop);
-    /// For the interceptor: `hides` decides once the facts of the stop have come from gdb.
+    /// The interceptor calls it to let `hides` decide once the facts of the stop have come from gdb.
     void showLaterUnless(RankProcess* rank, const std::function<bool()>& hides);
-    /// Asked before a stop ends a command. True hides the stop.
+    /// The interceptor is asked before a stop ends a command. It hides the stop by returning true.
     void setInterceptor(std::function<bool(RankProcess*)> interceptor) {
         m_interceptor = std::move(interceptor);
     }

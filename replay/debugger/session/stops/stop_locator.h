@@ -15,7 +15,8 @@ class RankTable;
 class RecordSystem;
 class SourceLocator;
 
-/// Finds the source line of each stop. A rank is shown as running until its line is known.
+/// Finds the source line of each stop. A rank is shown as running until its line is known. StopSystem owns
+/// it.
 class StopLocator {
 
   public:
@@ -26,7 +27,7 @@ class StopLocator {
     /// The stop is not settled until gdb has answered all requests so far.
     void awaitGdb(RankProcess* rank, const std::function<void()>& answered);
     [[nodiscard]] bool pending(RankId rank) const { return m_job->locating.contains(rank.value()); }
-    /// The process has stopped at a known line, ended or failed.
+    /// Returns true if the process has stopped at a known line, ended or failed.
     [[nodiscard]] bool settled(const RankProcess* rank) const;
     /// Calls `then` when no rank is pending.
     void onceLocated(std::function<void()> then);

@@ -20,7 +20,8 @@
 
 namespace stopline::replay {
 
-/// The ranks' current processes: their breakpoints, where and why they stop, and how to find each stop again.
+/// The subsystem for the ranks' current processes: their breakpoints, where and why they stop, and how to
+/// find each stop again. Debugger owns it.
 class StopSystem {
   public:
     StopSystem(Core& core, RecordSystem& record);

@@ -20,7 +20,7 @@ class ThreadInspector final : public ThreadApi {
 
   private:
     [[nodiscard]] bool isSpared(RankId rank) const;
-    /// `peeks`: a stack that can be read without gdb is read so.
+    /// With `peeks`, a stack is read without gdb where that is possible.
     Task<QVector<ThreadStack>> stacksOfRank(RankId rank, Threads threads, bool peeks);
 
     const RankTable& m_ranks;

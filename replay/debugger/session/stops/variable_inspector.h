@@ -75,10 +75,10 @@ class VariableInspector final : public QObject, public InspectorApi {
     /// reason.
     template <typename T, typename Work>
     void enterFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler, const Work& work);
-    /// The same as a task. `work` also gets the handler that ends it.
+    /// Like enterFrame(), as a task. `work` also gets the handler that ends the task.
     template <typename T, typename Work>
     Task<T> inFrame(RankId rank, FrameId frame, const Work& work);
-    /// Unwinds to the user's innermost frame, once a stop; 0 where there is none.
+    /// Unwinds to the user's innermost frame, once for each stop. The level is 0 if there is no such frame.
     static void findUserFrame(RankProcess* rank, const std::function<void(FrameId)>& handler);
 
     const RankTable& m_ranks;
