@@ -94,30 +94,34 @@ std::optional<Standstill> standstillOf(const Timeline& timeline, const std::vect
             return std::nullopt;
         }
         waiting.push_back(at);
-        found.text += found.text.empty() ? wanted->text : ", " + wanted->text;
+        found.waits += found.waits.empty() ? wanted->text : ", " + wanted->text;
         found.last = wanted->from;
         const std::string name = "rank " + rankName(wanted->from);
         const Doing& other = doing[static_cast<std::size_t>(wanted->from.value())];
         if (other.what == Doing::What::Ended) {
             found.certain = true;
-            found.text += "; " + name + " has ended";
+            found.lastState = name + " has ended";
+            found.text = found.waits + "; " + found.lastState;
             return found;
         }
         if (other.what == Doing::What::Departed) {
             found.certain = true;
-            found.text += "; " + name + " departed at its event " + std::to_string(other.place.event.value());
+            found.lastState = name + " departed at its event " + std::to_string(other.place.event.value());
+            found.text = found.waits + "; " + found.lastState;
             return found;
         }
         if (std::find(waiting.begin(), waiting.end(), wanted->from) != waiting.end()) {
             found.certain = true;
-            found.text += "; " + name + " waits itself";
+            found.lastState = name + " waits itself";
+            found.text = found.waits + "; " + found.lastState;
             return found;
         }
         if (other.what == Doing::What::Held) {
             return std::nullopt;
         }
         if (other.what == Doing::What::Runs) {
-            found.text += "; " + name + " has made no call since its event " + std::to_string(other.place.event.value());
+            found.lastState = name + " has made no call since its event " + std::to_string(other.place.event.value());
+            found.text = found.waits + "; " + found.lastState;
             return found;
         }
         at = wanted->from;

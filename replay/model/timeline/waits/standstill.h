@@ -33,6 +33,9 @@ struct Standstill {
     /// For whom each of them waits, from `rank` to `last`, without a full stop: "rank 1 waits in 12 MPI_Recv for the
     /// message with tag 5 on MPI_COMM_WORLD that rank 2 sent at 41 MPI_Send in the recording; rank 2 has ended".
     std::string text;
+    /// These are the two clauses of `text`: the waits, and the state of `last`.
+    std::string waits = {};
+    std::string lastState = {};
 };
 
 /// Why `rank` stays inside its call, which has ended in the recording; nothing where it need not, or where it waits for a
