@@ -37,7 +37,7 @@ struct RewindOutcome {
 /// Why a rewind is cancelled. A rewinder that leaves the ranks elsewhere words its own consequence.
 struct CancelReason {
     QString cause;
-    QString consequence = {}; ///< This clause follows the cause. It can be empty.
+    QString consequence = {}; ///< This clause, or a further detail, follows the cause. It can be empty.
 
     [[nodiscard]] QString text() const {
         return consequence.isEmpty() ? cause : cause + QStringLiteral("; ") + consequence;

@@ -19,7 +19,8 @@ DepartureHandler::DepartureHandler(Core& core, RecordSystem& record, ExecutionSw
       m_launchFiles(record.launchFiles), m_departures(record.departures), m_follower(record.follower),
       m_switcher(switcher) {}
 
-void DepartureHandler::handle(const Departure& found, const QString& text, const QString& remedy) {
+void DepartureHandler::handle(const Departure& found, const CancelReason& why, const QString& remedy) {
+    const QString text = why.text();
     m_follower.forget();
     if (m_launchFiles.rebuilt().isEmpty()) {
         m_notices.say(Severity::Error, text, remedy);
@@ -41,7 +42,7 @@ void DepartureHandler::handle(const Departure& found, const QString& text, const
     m_switcher.branchAt(found);
     emit m_events.departed(found);
     if (m_rewind.moving()) {
-        m_rewind.cancel({.cause = text});
+        m_rewind.cancel(why);
     } else {
         emit m_events.operationFinished(false, text);
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/debugger/rewind/rewinder.h"
 #include "replay/debugger/session/api/session_types.h"
 
 #include <QString>
@@ -24,7 +25,7 @@ class DepartureHandler {
   public:
     DepartureHandler(Core& core, RecordSystem& record, ExecutionSwitcher& switcher);
 
-    void handle(const Departure& found, const QString& text, const QString& remedy);
+    void handle(const Departure& found, const CancelReason& why, const QString& remedy);
 
   private:
     SessionEvents& m_events;

@@ -144,9 +144,9 @@ void JobControl::listenTo(Job* started, bool replay) {
             return;
         }
         if (m_ranks.firstCount() != count && m_rewind.moving()) {
-            m_rewind.cancel({.cause = QStringLiteral("the job now has %1 ranks; the recording has %2")
-                                          .arg(count)
-                                          .arg(m_ranks.firstCount())});
+            m_rewind.cancel(
+                {.cause = QStringLiteral("the job now has %1 ranks").arg(count),
+                 .consequence = QStringLiteral("the recording has %1").arg(m_ranks.firstCount())});
             return;
         }
         if (replay && m_ranks.firstCount() != count && m_ranks.firstCount() > 0) {

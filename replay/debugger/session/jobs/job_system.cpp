@@ -79,8 +79,8 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
 void JobSystem::connectRecording(Core& core, RecordSystem& record, StopSystem& stops) {
     QObject::connect(
         &record.departures, &DepartureMonitor::departed, &m_files,
-        [this, &record, &stops](const Departure& found, const QString& text, const QString& remedy) {
-            m_departureHandler.handle(found, text, remedy);
+        [this, &record, &stops](const Departure& found, const CancelReason& why, const QString& remedy) {
+            m_departureHandler.handle(found, why, remedy);
             stops.assignments.onBranched();
             m_files.noteBranch(record.executions.shown().number);
             record.onBranched();

@@ -208,12 +208,14 @@ void DepartureMonitor::onDifference(const Difference& difference) {
                                             "order of threads or one-sided accesses"))
             : QStringLiteral("Replay does not reproduce the message order from ") + unforced;
     depart(found,
-           QStringLiteral(
-               "The re-execution departs from the recording: rank %1, event %2%3: recorded %4, now %5%6")
-               .arg(rankText(found.rank))
-               .arg(found.event.value())
-               .arg(found.where.known() ? QStringLiteral(" (%1)").arg(lineText(found.where)) : QString(),
-                    found.recorded, found.executed, found.memoryPart()),
+           {.cause =
+                QStringLiteral(
+                    "The re-execution departs from the recording: rank %1, event %2%3: recorded %4, now %5")
+                    .arg(rankText(found.rank))
+                    .arg(found.event.value())
+                    .arg(found.where.known() ? QStringLiteral(" (%1)").arg(lineText(found.where)) : QString(),
+                         found.recorded, found.executed),
+            .consequence = found.memory},
            cause + QStringLiteral(" The diagram now shows this execution; you can go on from here."));
 }
 
@@ -291,8 +293,9 @@ void DepartureMonitor::watchStandstill() {
             left.where =
                 m_sources.siteOf(rank, timeline.details(rank, timeline.eventDetails(rank, event)).site);
             depart(left,
-                   QStringLiteral("The re-execution cannot go on as it was recorded: ") +
-                       QString::fromStdString(found->text),
+                   {.cause = QStringLiteral("The re-execution cannot go on as it was recorded: ") +
+                             QString::fromStdString(found->waits),
+                    .consequence = QString::fromStdString(found->lastState)},
                    QStringLiteral(
                        "The diagram now shows this execution. If you continue, the message order is no "
                        "longer replayed."));
@@ -315,7 +318,7 @@ void DepartureMonitor::watchStandstill() {
     }
 }
 
-void DepartureMonitor::depart(const Departure& found, const QString& text, const QString& remedy) {
+void DepartureMonitor::depart(const Departure& found, const CancelReason& why, const QString& remedy) {
     m_job->departure = found;
     if (!m_rewind.moving()) {
         for (RankProcess* rank : m_ranks.processes()) {
@@ -324,7 +327,7 @@ void DepartureMonitor::depart(const Departure& found, const QString& text, const
     }
     // Not from inside the reading of a trace: the timeline is replaced.
     QMetaObject::invokeMethod(
-        this, [this, found, text, remedy] { emit departed(found, text, remedy); }, Qt::QueuedConnection);
+        this, [this, found, why, remedy] { emit departed(found, why, remedy); }, Qt::QueuedConnection);
 }
 
 void DepartureMonitor::conclude(const Departure& found) {
@@ -399,17 +402,17 @@ void DepartureMonitor::compareSent(const RankProcess* rank, const trace::Mapping
     found.memory = movedText(heap);
     depart(
         found,
-        QStringLiteral(
-            "What rank %1 sends is not what it sent in the recording: it differs at event %2%3; %4%5")
-            .arg(rankText(found.rank))
-            .arg(at.value())
-            .arg(
-                found.where.known()
-                    ? QStringLiteral(" (%1:%2)").arg(found.where.file.section(u'/', -1)).arg(found.where.line)
-                    : QString(),
-                mark.value() > 0 ? QStringLiteral("up to event %1 it was the same").arg(mark.value())
-                                 : QStringLiteral("the first difference may be earlier"),
-                found.memoryPart()),
+        {.cause = QStringLiteral(
+                      "What rank %1 sends is not what it sent in the recording: it differs at event %2%3")
+                      .arg(rankText(found.rank))
+                      .arg(at.value())
+                      .arg(found.where.known() ? QStringLiteral(" (%1:%2)")
+                                                     .arg(found.where.file.section(u'/', -1))
+                                                     .arg(found.where.line)
+                                               : QString()),
+         .consequence = (mark.value() > 0 ? QStringLiteral("up to event %1 it was the same").arg(mark.value())
+                                          : QStringLiteral("the first difference may be earlier")) +
+                        found.memoryPart()},
         QStringLiteral("The calls are the same, but their data differs. ") +
             causesText(heap, QStringLiteral("a random number, a process id or uninitialised memory")) +
             QStringLiteral(" The diagram now shows this execution; you can go on from here."));

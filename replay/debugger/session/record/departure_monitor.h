@@ -7,6 +7,7 @@
 #include <QVector>
 
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/rewind/rewinder.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/job_scope.h"
 #include "replay/model/recording/recording.h"
@@ -54,7 +55,7 @@ class DepartureMonitor : public QObject {
     /// Call periodically during a replay.
     void watchStandstill();
     /// Stops the ranks; departed() follows.
-    void depart(const Departure& found, const QString& text, const QString& remedy);
+    void depart(const Departure& found, const CancelReason& why, const QString& remedy);
     /// Reports the effects of a departure on other ranks and freezes comparison(). Call it before the
     /// recording branches.
     void conclude(const Departure& found);
@@ -65,7 +66,8 @@ class DepartureMonitor : public QObject {
 
   signals:
     /// Emitted from the event loop, so receivers may replace the timeline.
-    void departed(const stopline::replay::Departure& found, const QString& text, const QString& remedy);
+    void departed(const stopline::replay::Departure& found, const stopline::replay::CancelReason& why,
+                  const QString& remedy);
 
   private:
     /// How long a rank has been at one place.

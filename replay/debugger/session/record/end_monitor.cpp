@@ -67,8 +67,9 @@ void EndMonitor::check(const RankProcess* rank) {
     found.executed = rankEndText(*end);
     m_departures.depart(
         found,
-        QStringLiteral("The re-execution departs from the recording: rank %1 %2 at event %3; recorded: %4.")
-            .arg(rankText(id), found.executed, QString::number(found.event.value()), found.recorded),
+        {.cause = QStringLiteral("The re-execution departs from the recording: rank %1 %2 at event %3")
+                      .arg(rankText(id), found.executed, QString::number(found.event.value())),
+         .consequence = QStringLiteral("recorded: %1.").arg(found.recorded)},
         QStringLiteral("The recorded run is kept as an execution of its own."));
 }
 
