@@ -114,7 +114,8 @@ Task<> explainMisuse(Inquest& inquest) {
     const auto isNamed = [&finding](const OriginChoice& one) {
         return (one.isNullHandle &&
                 (finding->kind == FindingKind::InvalidArgument || finding->kind == FindingKind::MpiError)) ||
-               finding->text.contains(QRegularExpression(uR"((?<![Rr]ank) %1\b)"_s.arg(one.scalar.text())));
+               finding->text.contains(QRegularExpression(
+                   uR"((?<![Rr]ank) %1\b)"_s.arg(QRegularExpression::escape(one.scalar.text()))));
     };
     QVector<OriginChoice> arguments = calls.front();
     std::ranges::stable_partition(arguments, isNamed);
