@@ -211,7 +211,7 @@ TEST_F(Guard, NothingIsReadFromBeyondTheMapping) {
     mapping.header().commLength.store(UINT64_MAX - 5);
     mapping.header().blockLength.store(UINT64_MAX);
     mapping.header().stopCount.store(UINT32_MAX);
-    const Pulled pulled(mapping.copyForWindow({{"blocks", "99999999999999"}}));
+    const Pulled pulled(mapping.copyForWindow({.blocks = 99999999999999}));
     EXPECT_TRUE(mapping.guard().overwritten());
     EXPECT_EQ(pulled.dictionary.size(), 0U);
     EXPECT_EQ(pulled.comms.size(), 0U);

@@ -77,7 +77,7 @@ TEST_F(Hold, StopAndContinue) {
     EXPECT_EQ(held(), 60);
     EXPECT_EQ(stops(), 2u);
 
-    std::string pulled = mapping.copyForWindow({{"id", "9"}});
+    std::string pulled = mapping.copyForWindow({.id = 9});
     TraceHeader header{};
     std::memcpy(&header, pulled.data(), sizeof header);
     EXPECT_EQ(header.id, 9u);
@@ -87,7 +87,7 @@ TEST_F(Hold, StopAndContinue) {
     EXPECT_EQ(first->event, 5u);
     EXPECT_EQ(first->beginNs, 100);
     EXPECT_EQ(first->endNs, 150);
-    pulled = mapping.copyForWindow({{"stops", std::to_string(sizeof(trace::MappedStop))}});
+    pulled = mapping.copyForWindow({.stops = sizeof(trace::MappedStop)});
     std::memcpy(&header, pulled.data(), sizeof header);
     EXPECT_EQ(header.stopsFrom, sizeof(trace::MappedStop));
     EXPECT_EQ(header.stopsBytes, sizeof(trace::MappedStop));
