@@ -153,7 +153,7 @@ struct OriginRequest {
 class Query {
   public:
     Query() = default;
-    template <typename Request, typename = typename Request::Result>
+    template <typename Request, typename = Request::Result>
     Query(const Request& request, Mark at = {})
         : mark(std::move(at)), m_name(Request::kName), m_request(wire::encode(request)) {}
     Query(const OriginRequest& request);
@@ -343,7 +343,7 @@ struct Answer {
 
     /// The result of a request of this type, or a default one if the answer has none.
     template <typename Request>
-    [[nodiscard]] typename Request::Result resultOf() const {
+    [[nodiscard]] Request::Result resultOf() const {
         return result.as<typename Request::Result>().value_or(typename Request::Result());
     }
     auto fields() { return std::tie(error, doubts, result, partial, dropped); }

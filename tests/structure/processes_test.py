@@ -37,7 +37,8 @@ def signs_in_sources():
 
 
 def exception_for(path, sign):
-    return next((place for place, allowed in EXCEPTIONS.items() if path.is_relative_to(place) and sign == allowed), None)
+    places = (place for place, allowed in EXCEPTIONS.items() if path.is_relative_to(place) and sign == allowed)
+    return next(places, None)
 
 
 class Processes(unittest.TestCase):

@@ -17,7 +17,7 @@
 namespace stopline::agent {
 
 /// It uses posix_spawn(), because some MPI libraries cannot bear a fork.
-RankAgent::RankAgent(const std::string& program, history::ReplayPlan plan)
+RankAgent::RankAgent(const std::string& program, const history::ReplayPlan& plan)
     : m_answer(::memfd_create("stopline-result", MFD_CLOEXEC)) {
     const FileDescriptor input(::memfd_create("stopline-plan", MFD_CLOEXEC));
     if (!input.valid() || !m_answer.valid()) {

@@ -10,7 +10,7 @@ namespace stopline::agent {
 class RankAgent {
   public:
     /// Throws HistoryError.
-    RankAgent(const std::string& program, history::ReplayPlan plan);
+    RankAgent(const std::string& program, const history::ReplayPlan& plan);
     ~RankAgent();
     RankAgent(const RankAgent&) = delete;
     RankAgent& operator=(const RankAgent&) = delete;

@@ -24,7 +24,7 @@ struct OpenFiles {
 
 OpenFiles openFilesIn(const std::string& processFolder) {
     OpenFiles open;
-    const files::Name directory = files::Name(processFolder.c_str()).descend("fd");
+    const files::Name directory = files::Name(processFolder).descend("fd");
     files::sys::forEachName(directory.c_str(), [&](std::string_view number) {
         const files::Name link = files::Name(directory).descend(number);
         if (files::Path target; files::sys::readLink(link.c_str(), target)) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <fcntl.h>
+#include <tuple>
 #include <unistd.h>
 
 namespace stopline::agent {

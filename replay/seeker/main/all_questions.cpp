@@ -221,9 +221,11 @@ void addNumbers(QuestionTable& table) {
 /// The handler takes an Asked and the request, and returns the whole Answer.
 template <typename Request, typename Handler>
 void addUnprepared(QuestionTable& table, Handler handler) {
-    table.addAnswering<Request>([handler](const Asked& asked, const Request& request,
-                                          Answer& answer) { answer = handler(asked, request); },
-                                Preparation::None);
+    table.addAnswering<Request>(
+        [handler = std::move(handler)](const Asked& asked, const Request& request, Answer& answer) {
+            answer = handler(asked, request);
+        },
+        Preparation::None);
 }
 
 void addChecks(QuestionTable& table, const std::shared_ptr<debug_build::BuildRun>& run) {

@@ -294,7 +294,7 @@ constexpr Tool kTools[] = {
 int descriptorNamed(std::string_view word) {
     int number = -1;
     const char* end = word.data() + word.size();
-    return std::from_chars(word.data(), end, number).ptr == end ? number : -1;
+    return std::from_chars(word.data(), word.data() + word.size(), number).ptr == end ? number : -1;
 }
 
 } // namespace

@@ -112,7 +112,8 @@ class Tests(unittest.TestCase):
         good = [1.2 + i / 97 for i in range(COUNT)]
         formats = DESCRIBED | RAW
         found = self.results("other", [(write(good), write([1.1 * one for one in good])) for write in formats.values()])
-        self.assertEqual(dict(zip(formats, found)), dict.fromkeys(DESCRIBED, "differs") | dict.fromkeys(RAW, "undecided"))
+        expected = dict.fromkeys(DESCRIBED, "differs") | dict.fromkeys(RAW, "undecided")
+        self.assertEqual(dict(zip(formats, found)), expected)
 
     def test_rounding(self):
         for name, write in (DESCRIBED | RAW).items():

@@ -30,8 +30,7 @@ class RunPair {
     [[nodiscard]] seek::Answer ask(Run run, RankId rank, const seek::Query& query) const;
     /// Asks the chosen rank of the run.
     template <typename Request>
-    [[nodiscard]] typename Request::Result get(Run run, const Request& request,
-                                               const seek::Mark& mark = {}) const {
+    [[nodiscard]] Request::Result get(Run run, const Request& request, const seek::Mark& mark = {}) const {
         const seek::Answer answer = ask(run, m_ranks[run], seek::Query(request, mark));
         auto result = answer.result.as<typename Request::Result>();
         return result ? *std::move(result) : throw compare::CompareError("a seeker's answer cannot be read");

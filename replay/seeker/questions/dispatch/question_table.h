@@ -39,7 +39,8 @@ class QuestionTable {
     /// The handler takes an Asked and the request, and returns the Request::Result.
     template <typename Request, typename Handler>
     void add(Handler handler, Preparation preparation = Preparation::Lines) {
-        const auto call = [handler](const Asked& asked, const Request& request, Answer& answer) {
+        const auto call = [handler = std::move(handler)](const Asked& asked, const Request& request,
+                                                         Answer& answer) {
             answer.result = boxResult<Request>(handler(asked, request));
         };
         addAnswering<Request>(call, preparation);
@@ -49,22 +50,23 @@ class QuestionTable {
     /// part that it has found, as well as the error.
     template <typename Request, typename Handler>
     void addFilling(Handler handler) {
-        addAnswering<Request>([handler](const Asked& asked, const Request& request, Answer& answer) {
-            typename Request::Result result;
-            try {
-                handler(asked, request, result);
-            } catch (...) {
+        addAnswering<Request>(
+            [handler = std::move(handler)](const Asked& asked, const Request& request, Answer& answer) {
+                typename Request::Result result;
+                try {
+                    handler(asked, request, result);
+                } catch (...) {
+                    answer.result = boxResult<Request>(result);
+                    throw;
+                }
                 answer.result = boxResult<Request>(result);
-                throw;
-            }
-            answer.result = boxResult<Request>(result);
-        });
+            });
     }
 
     /// The handler fills the Answer, which is its third argument.
     template <typename Request, typename Handler>
     void addAnswering(Handler handler, Preparation preparation = Preparation::Lines) {
-        const auto call = [handler](const Asked& asked, Answer& answer) {
+        const auto call = [handler = std::move(handler)](const Asked& asked, Answer& answer) {
             if (const std::optional<Request> request = asked.query.as<Request>()) {
                 handler(asked, *request, answer);
             } else {

@@ -97,7 +97,7 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
                       const Request& request) {
     constexpr int kMostStretches = 8;
     bool hasDamage = false;
-    const Publish publish = [&](Problem problem) {
+    const Publish publish = [&](const Problem& problem) {
         hasDamage = hasDamage || problem.damagesHeap();
         seek::Answer part;
         part.partial = true;

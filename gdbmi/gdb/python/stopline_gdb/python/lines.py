@@ -54,15 +54,19 @@ def _insert(number: int, rule: Dict[str, Any], remove: Callable[[], None], tempo
 
 
 def _insert_reached(remove: Callable[[], None]) -> int:
-    return _insert(_REACHED, {"decide": lambda: "" if control.get("reached") & control.REACHED_GOAL else None}, remove)
+    def decide() -> Optional[breakpoints.Message]:
+        return breakpoints.NO_MESSAGE if control.get("reached") & control.REACHED_GOAL else None
+
+    return _insert(_REACHED, {"decide": decide}, remove)
 
 
-def _decide_breakpoint_call() -> Optional[str]:
+def _decide_breakpoint_call() -> Optional[breakpoints.Message]:
     """gdb names only the oldest breakpoint of a stop, so this one gives way to those of a rewind."""
     if control.get("reached") != control.REACHED_BREAKPOINT_CALL:
         return None
     place = f"*{control.get('stopFunction'):#x}"
-    return None if any(point.location == place and not point.condition for point in gdb.breakpoints()) else ""
+    gives_way = any(point.location == place and not point.condition for point in gdb.breakpoints())
+    return None if gives_way else breakpoints.NO_MESSAGE
 
 
 def _read_all_symbols(point: Any) -> None:
@@ -157,11 +161,11 @@ def _find_function(files: List[str], name: str) -> List[Tuple[str, int]]:
             for place in _definitions(file, name)]
 
 
-def _decide(index: int) -> Optional[str]:
+def _decide(index: int) -> Optional[breakpoints.Message]:
     outcome, text = control.outcome_of_rule(index)
     if outcome == 2:
         raise gdb.GdbError(text)
-    return text if outcome else None
+    return breakpoints.Message(text, {}) if outcome else None
 
 
 def _add_rule(number: int, name: str, line: int, rule: Dict[str, Any], temporary: bool = False) -> int:
@@ -171,7 +175,7 @@ def _add_rule(number: int, name: str, line: int, rule: Dict[str, Any], temporary
         raise ValueError(f"The condition is no Python expression: {error.msg}.") from error
     index = control.add_rule(number, line, name, rule["condition"], rule["message"])
 
-    def decide() -> Optional[str]:
+    def decide() -> Optional[breakpoints.Message]:
         """The logpoint of a function that is not known yet can also be hit in a library."""
         in_library = line == control.FUNCTION_RULE and gdb.newest_frame().pc() != control.get("stopFunction")
         return breakpoints._decide(rule, 0, 0) if in_library else _decide(index)

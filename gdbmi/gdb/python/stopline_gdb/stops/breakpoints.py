@@ -126,27 +126,27 @@ def _field(match: Any) -> str:
         return f"<{error}>"
 
 
-class _Message(NamedTuple):
+class Message(NamedTuple):
     """The text of a logpoint, and the doubts about its values by their expressions."""
     text: str
     doubts: Dict[str, str]
 
 
-def _message(pattern: str) -> _Message:
+NO_MESSAGE = Message("", {})
+
+
+def _message(pattern: str) -> Message:
     field = re.compile(r"\{\{|\}\}|\{([^{}]+)\}")
     expressions = [text for text in field.findall(pattern) if text]
     if len(expressions) > 1:
         resolve_together(Viewpoint.of_frame(), ", ".join(expressions))
     notes = doubts(*expressions) if expressions else {}
     with remembering():
-        return _Message(field.sub(_field, pattern), notes)
+        return Message(field.sub(_field, pattern), notes)
 
 
-def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[_Message]:
+def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[Message]:
     """None if the rule does not hold, and otherwise its message."""
-    if "decide" in rule:
-        text = rule["decide"]()
-        return None if text is None else _Message(text, {})
     for wanted, indices in _filters(rule, peers, tags):
         if all(argument(index) & 0xFFFFFFFF != wanted for index in indices):
             return None
@@ -163,7 +163,7 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optiona
         finally:
             gdb.newest_frame().select()
     with in_shown_frame():
-        return _Message("", {}) if rule["ignore"] > 0 else _message(rule["message"])
+        return NO_MESSAGE if rule["ignore"] > 0 else _message(rule["message"])
 
 
 def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
@@ -171,7 +171,7 @@ def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
     rule = _rules[number]
     if _is_repetition(number):
         return False
-    message = _decide(rule, peers, tags, *lines)
+    message = rule["decide"]() if "decide" in rule else _decide(rule, peers, tags, *lines)
     if message is None:
         return False
     if rule["ignore"] > 0:
