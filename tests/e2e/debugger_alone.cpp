@@ -8,6 +8,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
+
 using namespace stopline;
 using namespace stopline::replay;
 using namespace Qt::StringLiterals;
@@ -27,7 +30,7 @@ constexpr std::uint64_t firstEventOf(CallIndex call) {
 }
 
 using Events = std::vector<std::uint64_t>;
-const Events kAtHang{29, 11, 11, 11};
+constexpr std::array<std::uint64_t, 4> kAtHang{29, 11, 11, 11};
 
 QString program;
 
@@ -48,7 +51,7 @@ class DebuggerAlone : public testing::Test {
         api.control.run();
         const auto hangs = [this] {
             m_tasks.start(api.recording.refreshTimeline(), [](const Status&) {});
-            return events() == kAtHang;
+            return std::ranges::equal(events(), kAtHang);
         };
         ASSERT_TRUE(waitFor(hangs, kSeconds));
         api.control.pause();

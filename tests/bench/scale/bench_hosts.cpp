@@ -195,7 +195,7 @@ class SimulatedHost : public QObject {
         m_merger.add(rank, Channel::State, wire::encode(state));
     }
 
-    void report(int rank, TracerReport what) {
+    void report(int rank, const TracerReport& what) {
         m_merger.add(rank, Channel::Data,
                      agent::encodeData({DataHeader::Kind::Tracer, 0}, wire::encode(what)));
     }

@@ -90,6 +90,7 @@ class RawComparison {
             return;
         }
         std::vector<std::string> variants;
+        variants.reserve(m_variants.size());
         for (RawFile& one : m_variants) {
             variants.push_back(one.read(offset - m_shift, bytes));
         }

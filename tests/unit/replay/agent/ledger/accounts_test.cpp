@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
 #include <filesystem>
 #include <random>
@@ -91,7 +92,8 @@ class AccountedJob {
 
   private:
     static void add(Balance& balance, const Balance::key_type& key, std::int64_t count) {
-        if ((balance[key] += count) == 0) {
+        balance[key] += count;
+        if (balance[key] == 0) {
             balance.erase(key);
         }
     }
