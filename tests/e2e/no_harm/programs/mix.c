@@ -208,9 +208,9 @@ static int goesOn(void) {
 
 int main(int argc, char** argv) {
     int level, unit;
-    pthread_t thread;
+    pthread_t thread = 0;
     MPI_Win window;
-    MPI_Aint tableBytes;
+    MPI_Aint tableBytes = 0;
     char* table;
     arguments = argc;
     words = argv;
