@@ -148,7 +148,7 @@ class Tests(PauseCase):
 
     def test_checkpoints_yield_commit_room(self):
         with self.running("--last", "2s", *job(MEMORY, "mb=50", ranks=1), prefix=self.strict_overcommit(100_000)):
-            self.wait_until(lambda: self.checkpoints() >= 2)
+            self.wait_until(lambda: self.checkpoints() == 1)  # a second one exists only until it replaces the first
             self.set_commit_room(10)
             self.wait_until(lambda: self.checkpoints() == 0)
 

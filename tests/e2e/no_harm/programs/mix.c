@@ -249,7 +249,7 @@ int main(int argc, char** argv) {
     for (step = 0; goesOn(); step++) {
         alarm((unsigned)option("timer"));
         if (step < option("steps")) {
-            state = mix(state, (word)(option("window") != 0 ? table[(long)step * PAGE % tableBytes] : 1));
+            state = mix(state, (word)(tableBytes != 0 ? table[(long)step * PAGE % tableBytes] : 1));
             exchangeWithNewTags(option("tags"));
         }
         /* In a few steps, it changes each page of its memory. */
