@@ -23,7 +23,9 @@ class Tests(HistoryCase):
     def test_chain_goes_on(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
-        output = self.script("origin slot rank 1; extract; operand auto; extract; chain", *OPEN)
+        output = self.script("origin slot rank 1; extract; operand auto; extract; -extract; chain", *OPEN)
+        # A set can fall between the receive and the assignment. Only then does the chain need the third part.
+        is_split = "3. [1] -  " in output
         self.assertRegex(output, r"note: the images of rank 1 have this value at that address since \S+, but not at ")
         chain = output.split("> chain")[1]
         self.assertRegex(chain, rf"1\. \[1\] {line('CRASH')}  {SPOILT}  value of slot\n"
@@ -31,7 +33,8 @@ class Tests(HistoryCase):
                                 rf"3\. \[1\] .*received by MPI_Sendrecv\n4\. \[0\] .*sent by MPI_Sendrecv\n"
                                 rf"5\. \[0\] {line('SPOIL')}  {SPOILT}  assigned to out.index", output)
         self.assertIn("note: the time between links 1 and 2 was not searched", output)
-        self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline"])
+        third = ["run-part3.stopline"] if is_split else []
+        self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline", *third])
 
     def test_chain_from_the_first_saved_call(self):
         self.record_late_crash()
