@@ -70,7 +70,6 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
             if (name != QLatin1StringView("getpid")) {
                 return QStringLiteral("--values accepts only getpid, not `%1`. Times, random bytes and standard input are always recorded.").arg(name);
             }
-            launch.alsoNoted |= trace::kNotePid;
         }
     }
     launch.listen = parser.value(listen);

@@ -47,11 +47,11 @@ struct LaunchOptions {
                             QStringLiteral("size")};
 
     QCommandLineOption values{QStringLiteral("values"),
-                              QStringLiteral("Further inputs to record and replay, besides clocks and random bytes: "
-                                             "getpid."),
+                              QStringLiteral("Has no effect. The process id, which `getpid` asked for, is always "
+                                             "recorded."),
                               QStringLiteral("names")};
     QCommandLineOption checkData{QStringLiteral("check-data"),
-                                 QStringLiteral("Hash sent data, and stop a replay that sends different data.")};
+                                 QStringLiteral("Hash all sent data, and stop a replay that sends different data.")};
     QCommandLineOption checks{QStringLiteral("checks"),
                               QStringLiteral("Check arguments, datatypes and buffers in each rank, as `stopline check` does.")};
     QCommandLineOption serialThreads{QStringLiteral("serial-threads"),

@@ -13,6 +13,7 @@
 #include "replay/model/order/order_log.h"
 #include "replay/model/recording/loaded_recording.h"
 #include "replay/model/recording/readings_end.h"
+#include "replay/model/recording/recorded_pids.h"
 
 #include <QCoreApplication>
 
@@ -145,9 +146,15 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
             break;
         }
     }
+    std::vector<trace::PidUse> pids;
+    for (const replay::RecordedRank& rank : loaded.file.ranks) {
+        pids.push_back(replay::pidUseIn(rank.values));
+    }
+    const bool givesPids = replay::choosePids(pids) == replay::PidChoice::Recorded;
     const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank,
                                                                                  agent::RankConfig& config) {
         config.files = layer;
+        config.alsoNoted |= givesPids ? trace::kGivesPids : 0;
         if (rank.value() < loaded.file.rankCount()) {
             config.order = QByteArrayView(order(rank)).toByteArray();
             config.values = QByteArray::fromStdString(

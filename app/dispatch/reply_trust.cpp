@@ -74,7 +74,11 @@ void ReplyTrust::add(const replay::Trust& replays) {
 void ReplyTrust::finish() {
     const replay::RankApi& ranks = m_context.session.ranks();
     for (int number = 0; m_ledger != nullptr && number < ranks.rankCount(); ++number) {
-        if (const RankId rank(number); ranks.rank(rank).past) {
+        const RankId rank(number);
+        if (const replay::Trust execution = m_ledger->ofExecution(rank); execution.isDoubtful()) {
+            add(execution);
+        }
+        if (ranks.rank(rank).past) {
             // A rank that is merely unchecked says nothing about the answer of a search.
             if (const replay::Trust shown = m_ledger->ofPast(rank); !m_hasSearched || shown.isDoubtful()) {
                 add(shown);

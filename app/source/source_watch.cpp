@@ -117,7 +117,7 @@ void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
     const process::Mapping mapping = fileAt(process->pid, address);
     const QString module = QString::fromLocal8Bit(mapping.path.c_str());
     const QString executed = QFile::symLinkTarget(QString::fromStdString(process::programLink(pid_t(process->pid))));
-    if (module.isEmpty() || module == executed || !process::pathOfDeleted(process->pid, mapping).empty()) {
+    if (module.isEmpty() || module == QString::fromStdString(process::withoutDeleted(executed.toStdString()))) {
         return;
     }
     // One that has been replaced or written over since is not the one that is loaded, which is older than the

@@ -1,5 +1,6 @@
 // Text to and from gdb and the program.
 #include "app/verbs/json_values.h"
+#include "app/verbs/state/race_check.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
 #include "replay/model/describe/words.h"
@@ -77,6 +78,7 @@ void addConsoleVerbs(Registry& registry) {
                   .arguments = {arg::words(arg::Expression)},
                   .spelling = Spelling::FreeText,
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = consoleVerb});
     registry.add({.usage = u"whatis EXPRESSION [rank RANKS]",
                   .help = u"print the type of an expression; `ptype` also prints its members",
@@ -89,6 +91,7 @@ void addConsoleVerbs(Registry& registry) {
                   .example = u"printf \"step %d: %.3e\\n\", step, residual",
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = forwardVerb});
     registry.add({.usage = u"disassemble [/MODIFIERS] [FUNCTION|START,END] [rank RANKS]",
                   .help = u"print machine code, by default of the selected frame's function",
@@ -102,6 +105,7 @@ void addConsoleVerbs(Registry& registry) {
                   .arguments = {arg::required(arg::Ranks), arg::words(arg::Expression)},
                   .spelling = Spelling::KeywordAndText,
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = gdbVerb});
     registry.add({.usage = u"output [RANKS]",
                   .help = u"print the ranks' output; `launcher` prints mpirun's own",

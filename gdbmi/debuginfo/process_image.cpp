@@ -12,6 +12,7 @@
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <fcntl.h>
+#include <filesystem>
 #include <memory>
 
 namespace stopline::debuginfo {
@@ -26,17 +27,23 @@ int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_A
                : dwfl_standard_find_debuginfo(module, user, name, base, file, link, checksum, found);
 }
 
-bool isReplacedProgram(const std::string& programLink, const char* module) {
-    return process::withoutDeleted(module) != module && process::linkTarget(programLink) == module;
+/// A path to the build that the process has loaded, if the module's file has been replaced since.
+std::string pathOfReplaced(const std::string& programLink, const char* module) {
+    const process::Mapping file{.deleted = true, .path = process::withoutDeleted(module)};
+    if (file.path == module) {
+        return {};
+    }
+    const std::string pid = std::filesystem::path(programLink).parent_path().filename();
+    return process::pathOfDeleted(std::stol(pid), file);
 }
 
-/// libdw would read a replaced program from memory, which has no debug information.
+/// libdw would read a replaced file from memory, which has no debug information.
 int findMappedFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, char** file,
                    Elf** elf) {
     const auto* programLink = static_cast<const std::string*>(*user);
-    return programLink != nullptr && isReplacedProgram(*programLink, name)
-               ? ::open(programLink->c_str(), O_RDONLY | O_CLOEXEC)
-               : dwfl_linux_proc_find_elf(module, user, name, base, file, elf);
+    const std::string replaced = programLink != nullptr ? pathOfReplaced(*programLink, name) : "";
+    return !replaced.empty() ? ::open(replaced.c_str(), O_RDONLY | O_CLOEXEC)
+                             : dwfl_linux_proc_find_elf(module, user, name, base, file, elf);
 }
 
 constexpr Dwfl_Callbacks kFileCallbacks{findMappedFile, findOwnDebugFile, nullptr, nullptr};
@@ -119,8 +126,9 @@ void ProcessImage::map(int pid) {
     m_programLink = process::programLink(pid);
     for (Dwfl_Module* module : modules()) {
         void** user = nullptr;
-        if (isReplacedProgram(m_programLink, dwfl_module_info(module, &user, nullptr, nullptr, nullptr,
-                                                              nullptr, nullptr, nullptr))) {
+        const char* name =
+            dwfl_module_info(module, &user, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr);
+        if (!pathOfReplaced(m_programLink, name).empty()) {
             *user = &m_programLink;
             GElf_Addr bias = 0;
             dwfl_module_getelf(module, &bias); // while that process lives
@@ -183,7 +191,8 @@ std::unique_ptr<UnitTables> ProcessImage::unitTablesOf(const std::string& file) 
     const char* separate = nullptr;
     const char* name =
         dwfl_module_info(module, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr, &separate);
-    code.path = isReplacedProgram(m_programLink, name) ? m_programLink : file;
+    const std::string replaced = pathOfReplaced(m_programLink, name);
+    code.path = replaced.empty() ? file : replaced;
     debug.path = separate != nullptr ? separate : code.path;
     return std::make_unique<UnitTables>(code, debug);
 }

@@ -200,6 +200,7 @@ class Session {
     std::int64_t m_lastStateTime = 0;
     std::int64_t m_lastLook = 0; ///< at all of the mapping
     bool m_overwrittenTold = false;
+    bool m_loneWorldTold = false;
 };
 
 } // namespace stopline::agent

@@ -209,7 +209,7 @@ void Session::gdbEnded(int status) {
     if (!m_gdbRestarted && m_replayPossible) {
         m_gdbRestarted = true;
         m_gdbLines = {};
-        if (const auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
+        if (const auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb, rankPid())) {
             fault(*problem);
             return;
         }
@@ -237,7 +237,7 @@ void Session::restartGdb(bool resumeRank) {
     m_gdbLines = {};
     m_attachAsked = m_gdbOutdated = m_gdbRestarted = false;
     m_replayPossible = true;
-    if (const auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
+    if (const auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb, rankPid())) {
         fault(*problem);
         killRank();
     }
@@ -486,6 +486,14 @@ void Session::lookAtMapping(std::int64_t now) {
     } else {
         m_lastLook = now;
         guard.lookAtAll();
+    }
+    // The launcher's second process speaks for all.
+    if (m_setup.rank == 1 && guard.header().worldSize.load() == 1 && !std::exchange(m_loneWorldTold, true)) {
+        fault({"mpi-lone-world",
+               "The launcher started " + std::to_string(std::max(launcherPlace().size, 2)) +
+                   " processes, but MPI_COMM_WORLD has 1: each process is a job of one rank.",
+               "Use the launcher of the MPI library that the program is linked with. If this is that launcher, the "
+               "installation is faulty, as MPICH is in Ubuntu 24.04."});
     }
     if (guard.overwritten() && !m_overwrittenTold) {
         m_overwrittenTold = true;

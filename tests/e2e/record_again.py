@@ -91,7 +91,7 @@ def again_input(case):
 
 
 def again_data(case):
-    """Data that are not the recorded ones stop the replay of a recording; without --check-data nobody looks."""
+    """Data that are not the recorded ones stop the replay of a recording; without --check-data they get a warning."""
     program = os.path.join(case.programs, "payload")
     case.record("--check-data", "mpirun", "-n", "2", program, "10000", "5000")
     _out, err = case.batch("replay\nwait stopped\nexpect state 0 stopped: departs from the recording\nexpect place 0 after 16406\n")

@@ -1,7 +1,7 @@
 /* Rank 0 sends `count` messages to rank 1, by every kind of send in turn and of every kind of data: one piece of memory, a
  * type with gaps, a persistent request. The gaps, and the buffer of a receive, hold what is another thing in each run.
  *
- * Usage: payload COUNT [AT]   AT: the message with this number holds the number of the process */
+ * Usage: payload COUNT [AT]   AT: the message with this number holds the id of the parent process, which is not recorded */
 #include <mpi.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -13,7 +13,7 @@ int main(int argc, char **argv)
     MPI_Init(&argc, &argv);
     int rank, count = atoi(argv[1]), at = argc > 2 ? atoi(argv[2]) : -1;
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
-    int data[WORDS], pid = (int)getpid();
+    int data[WORDS], pid = (int)getppid();
     for (int i = 0; i < WORDS; i++) {
         data[i] = i % 2 != 0 ? pid : i; /* every second one is a gap */
     }

@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
+#include "replay/debugger/session/api/trust.h"
 #include "replay/model/coverage/coverage.h"
 
 namespace stopline::app {
@@ -85,8 +86,9 @@ Coverage coverageOfReplay(const ReplayComparison& now) {
         const RankId rank(number);
         coverage.addRank(rank);
         if (now.comparedData.isEmpty()) {
-            coverage.addGap(Coverage::Limit::MissingData,
-                            u"only the calls were compared; --check-data compares the sent data too"_s);
+            coverage.addGap(
+                Coverage::Limit::MissingData,
+                u"only the calls and samples of their data were compared; --check-data compares all sent data"_s);
         } else if (now.comparedData[number].value() + 1 < now.compared[number].value()) {
             coverage.addGap(Coverage::Limit::Unfinished,
                             u"the data that was sent after event %1 may not have been compared yet"_s.arg(
@@ -118,8 +120,12 @@ Task<> comparedVerb(Context& c) {
         } else if (number < now.compared.size()) {
             const bool live = now.live.contains(rank);
             QString outcome = u"identical through event %1"_s;
+            const TrustLedger* ledger = c.session.trust();
+            const Trust values = ledger != nullptr ? ledger->ofExecution(rank) : Trust();
             if (!now.equal) {
                 outcome = u"equal through event %1, as far as compared before the departure"_s;
+            } else if (values.isDoubtful()) {
+                outcome = u"makes the same calls through event %1, but "_s + values.reason;
             } else if (live) {
                 outcome = u"identical through event %1, live behind it"_s;
             }

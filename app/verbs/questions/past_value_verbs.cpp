@@ -238,7 +238,37 @@ Task<> gotoVisitVerb(Context& c) {
 }
 
 Task<> saveValuesVerb(Context& c) {
-    co_return visitCsvWriter(c.session.pastValues().values())(c.line.words.first(), [](int) { return true; });
+    const PastValues& values = c.session.pastValues().values();
+    QVector<RankId> unfinished;
+    QVector<RankId> shortened;
+    bool hasRows = false;
+    for (const RankVisits& rank : values.ranks) {
+        hasRows = hasRows || !rank.visits.empty();
+        // The rows of `why`, `writes` and `walk` have no line, and no summary.
+        if (!rank.summary && values.query.line != 0) {
+            unfinished << rank.rank;
+        } else if (rank.summary && rank.summary->truncated) {
+            shortened << rank.rank;
+        }
+    }
+    const QString gap = u"the search has not reached the end on %1"_s.arg(rankListText(unfinished));
+    if (!hasRows && !unfinished.isEmpty()) {
+        co_return failure(u"there are no values to save, because %1; repeat `values`"_s.arg(gap));
+    }
+    const Status written = visitCsvWriter(values)(c.line.words.first(), [](int) { return true; });
+    co_await written;
+    QStringList notes;
+    if (!unfinished.isEmpty()) {
+        notes << u"the file can lack visits, because "_s + gap;
+    }
+    if (!shortened.isEmpty()) {
+        notes << u"the file has only a part of the visits of "_s + rankListText(shortened);
+    }
+    for (const QString& note : std::as_const(notes)) {
+        c.print(u"note: "_s + note);
+    }
+    c.reply.set(u"notes", QJsonArray::fromStringList(notes));
+    co_return Unit{};
 }
 
 } // namespace

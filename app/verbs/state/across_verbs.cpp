@@ -6,6 +6,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/array_writing.h"
+#include "app/verbs/state/race_check.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
@@ -226,6 +227,7 @@ void addAcrossVerbs(Registry& registry) {
                   .example = u"across residual",
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = acrossVerb});
     registry.add(
         {.usage = u"array SLICE [rank RANKS] [csv|npy|png FILE]",
@@ -235,6 +237,7 @@ void addAcrossVerbs(Registry& registry) {
                        arg::clause(u"csv", arg::File), arg::clause(u"npy", arg::File),
                        arg::clause(u"png", arg::File)},
          .waits = true,
+         .prepare = checkForRaces,
          .handler = arrayVerb});
     registry.add({.usage = u"modules [NAME]",
                   .help = u"list the Fortran modules, or the variables of one, on the shown rank",

@@ -5,6 +5,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/last_value_report.h"
 #include "app/verbs/state/lost_operands.h"
+#include "app/verbs/state/race_check.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
@@ -322,6 +323,7 @@ void addVariableVerbs(Registry& registry) {
                   .aliases = {{u"p"}},
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = printVerb});
     registry.add({.usage = u"parts [--values] EXPRESSION [rank RANKS]",
                   .help = u"members of a structure, elements of an array: at most 200; --values: with the "
@@ -329,6 +331,7 @@ void addVariableVerbs(Registry& registry) {
                   .example = u"parts grid rank 0",
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = partsVerb});
     registry.add({.usage = u"locals [--last] [RANKS]",
                   .help = u"arguments and local variables; --last: also the last values of those that are "
@@ -336,6 +339,7 @@ void addVariableVerbs(Registry& registry) {
                   .example = u"locals 0",
                   .arguments = {arg::optional(arg::Ranks, u"--last"), arg::optional(arg::Ranks)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = localsVerb});
     registry.add(
         {.usage = u"stack [full] [RANKS]",
@@ -346,6 +350,7 @@ void addVariableVerbs(Registry& registry) {
          .aliases = {{u"bt"}, {u"backtrace"}},
          .arguments = {arg::optional(arg::Ranks, u"full"), arg::optional(arg::Ranks)},
          .waits = true,
+         .prepare = checkForRaces,
          .handler = stackVerb});
 }
 

@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/array_writing.h"
+#include "app/verbs/state/race_check.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/inspect/array_placement.h"
@@ -82,6 +83,7 @@ void addWholeArrayVerb(Registry& registry) {
                                 arg::clause(u"rank", arg::Ranks), arg::clause(u"npy", arg::File),
                                 arg::clause(u"png", arg::File)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .handler = wholeArrayVerb});
 }
 

@@ -1,10 +1,13 @@
 #include "gdbmi/base/process/process_maps.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/base/process/process_tree.h"
 
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <sys/stat.h>
 
 namespace stopline::process {
 
@@ -41,6 +44,37 @@ std::optional<Mapping> parseMapping(std::string_view line) {
     return mapping;
 }
 
+/// It is 0 unless the process has code of a deleted file of that name.
+std::uint64_t inodeOfDeletedCode(long pid, const std::string& name) {
+    const std::string maps = readWholeFile(folderOf(pid_t(pid)) + "/maps");
+    for (std::string_view text = maps; !text.empty();) {
+        std::string_view line = takeField(text, '\n');
+        const std::optional<Mapping> mapping = line.ends_with(name) ? parseMapping(line) : std::nullopt;
+        if (mapping && mapping->executable && mapping->path.size() + kDeleted.size() == name.size()) {
+            constexpr int kFieldsBeforeInode = 4;
+            for (int field = 0; field < kFieldsBeforeInode; ++field) {
+                takeField(line, ' ');
+            }
+            std::uint64_t inode = 0;
+            std::from_chars(line.data(), line.data() + line.size(), inode);
+            return inode;
+        }
+    }
+    return 0;
+}
+
+/// A holder can have several earlier builds of one name.
+std::string heldBuild(pid_t holder, const std::string& name, std::uint64_t inode) {
+    for (const int descriptor : descriptorsOf(holder)) {
+        std::string link = descriptorLink(holder, descriptor);
+        struct stat status {};
+        if (linkTarget(link) == name && ::stat(link.c_str(), &status) == 0 && status.st_ino == inode) {
+            return link;
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 std::string withoutDeleted(std::string_view path) {
@@ -62,8 +96,19 @@ std::vector<Mapping> mapsOf(long pid) {
 }
 
 std::string pathOfDeleted(long pid, const Mapping& mapping) {
-    const std::string program = programLink(pid_t(pid));
-    return linkTarget(program) == mapping.path + std::string(kDeleted) ? program : "";
+    const std::string name = mapping.path + std::string(kDeleted);
+    if (std::string program = programLink(pid_t(pid)); linkTarget(program) == name) {
+        return program;
+    }
+    const bool isMemory = mapping.path.starts_with("/memfd:") || mapping.path.starts_with("/dev/zero");
+    const std::uint64_t inode = isMemory || mapping.shared ? 0 : inodeOfDeletedCode(pid, name);
+    // The agent of a rank holds the rank's libraries open, and is an ancestor of all its processes.
+    for (pid_t holder = inode != 0 ? parentOf(pid_t(pid)) : 0; holder > 1; holder = parentOf(holder)) {
+        if (std::string held = heldBuild(holder, name, inode); !held.empty()) {
+            return held;
+        }
+    }
+    return {};
 }
 
 } // namespace stopline::process

@@ -4,6 +4,7 @@
 #include "gdbmi/base/process/process_end.h"
 #include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/gdb/environment/gdb_environment.h"
+#include "gdbmi/gdb/environment/replaced_libraries.h"
 #include "tracelib/format/mapping.h"
 #include "gdbmi/base/process/host_limits.h"
 #include "replay/protocol/agent_protocol.h"
@@ -281,7 +282,7 @@ std::optional<FaultText> startRank(const RankStart& start, StartedRank& rank) {
     return std::nullopt;
 }
 
-std::optional<FaultText> startGdb(const std::string& program, const sigset_t& signalMask, GdbProcess& gdb) {
+std::optional<FaultText> startGdb(const std::string& program, const sigset_t& signalMask, GdbProcess& gdb, pid_t debuggee) {
     const std::string path = findExecutable(program);
     if (path.empty()) {
         return FaultText{"gdb-missing", "The debugger \"" + program + "\" was not found on this host.",
@@ -313,7 +314,10 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
     if (std::filesystem::exists(printers, ignored)) {
         texts.insert(texts.end(), {"-ix", printers});
     }
-    const GdbEnvironment environment = gdbEnvironment(path);
+    GdbEnvironment environment = gdbEnvironment(path);
+    if (debuggee > 0) {
+        environment.variables.push_back(replacedLibrariesEntry(debuggee));
+    }
     texts.insert(texts.end(), environment.options.begin(), environment.options.end());
     std::vector<char*> arguments = pointers(texts);
     std::vector<char*> variables = pointers(environment.variables);

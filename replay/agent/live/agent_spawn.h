@@ -50,9 +50,9 @@ struct GdbProcess {
 };
 
 /// Starts gdb with MI on a socket, in a session of its own, without preloaded libraries; killed when the
-/// agent dies.
+/// agent dies. It reads the builds of the libraries that `debuggee` has loaded, if that process exists already.
 [[nodiscard]] std::optional<FaultText> startGdb(const std::string& program, const sigset_t& signalMask,
-                                                GdbProcess& gdb);
+                                                GdbProcess& gdb, pid_t debuggee = 0);
 
 /// Kills `victim` as soon as this process ends, however it ends. For a rank that is no child of the agent,
 /// which the kernel's parent-death signal does not reach. The guard leaves when the victim has ended.

@@ -4,6 +4,7 @@
 #include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/gdb/environment/replaced_libraries.h"
 #include "replay/agent/live/gdb_watch.h"
 
 #include <array>
@@ -14,7 +15,9 @@
 namespace stopline::agent {
 
 void PastGdb::stopIfOutdated(pid_t process) {
-    if (const std::string now = process::programOf(process); !now.empty() && now != m_debuggee) {
+    const std::string program = process::programOf(process);
+    if (!program.empty() &&
+        (program != m_debuggee || replacedLibrariesEntry(process) != m_replacedLibraries)) {
         stop();
     }
 }
@@ -23,7 +26,8 @@ bool PastGdb::warmUp(pid_t process) {
     if (m_process.pid > 0) {
         return true;
     }
-    if (startGdb(m_program, m_signalMask, m_process)) {
+    m_replacedLibraries = replacedLibrariesEntry(process);
+    if (startGdb(m_program, m_signalMask, m_process, process)) {
         return false;
     }
     send("handle SIGSYS nostop noprint pass\n"); // raised by the filter of a past process

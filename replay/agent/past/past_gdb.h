@@ -21,8 +21,8 @@ class PastGdb {
     /// Starts gdb unless it runs, and has it read the symbols of a process's program. False if it cannot
     /// start.
     bool warmUp(pid_t process);
-    /// Stops gdb if the program has been rebuilt or moved since gdb read it. gdb would load the new file at
-    /// its next attach.
+    /// Stops gdb if the program or a library has been rebuilt or moved since gdb started. gdb would load the
+    /// new file at its next attach.
     void stopIfOutdated(pid_t process);
     /// Forgets the old process and its breakpoints. The output that follows starts with a prompt.
     void reset();
@@ -39,8 +39,9 @@ class PastGdb {
     std::string m_program;
     sigset_t m_signalMask;
     GdbProcess m_process;
-    std::string m_debuggee;    ///< the path of the rank's program when gdb was started
-    FileDescriptor m_oldBuild; ///< through which gdb reads a program that has been replaced
+    std::string m_debuggee;          ///< the path of the rank's program when gdb was started
+    FileDescriptor m_oldBuild;       ///< through which gdb reads a program that has been replaced
+    std::string m_replacedLibraries; ///< as gdb has been told at its start
     std::string m_queue;
     std::string m_marker; ///< output is discarded up to this answer
     std::string m_discarded;

@@ -94,6 +94,16 @@ void PastSession::onGdbEnded(int status) {
     }
 }
 
+/// Threads that have ended by now show in the data log.
+void PastSession::reportThreads() {
+    if (!m_hasThreads && m_process->pid() > 0 &&
+        (m_logHasThreads || process::threadsOf(m_process->pid()).size() > 1)) {
+        m_hasThreads = true;
+        const trust::Report report{.source = trust::Report::Source::PastProcess, .hasThreads = true};
+        m_window.send(Channel::Data, encodeData({DataHeader::Kind::Trust, 0}, wire::encode(report)));
+    }
+}
+
 void PastSession::update(const OutputCopy& liveOutput) {
     constexpr std::int64_t kCheckIntervalNs = 100'000'000;
     const std::string output = m_gdb.receive();
@@ -161,6 +171,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
     }
     if (state != m_lastState || output.find("*stopped") != std::string::npos) {
         sendOperators(m_window, m_process->trustControl());
+        reportThreads();
     }
     message.progress = {.event = header.eventCount.load(),
                         .pollOpen = header.pollOpen.load() != 0,

@@ -35,10 +35,13 @@ class PastSession {
     void awaitWorkers() { m_workers.emplace(); }
     /// For a debug build: its state names the check that has stopped it.
     void followChecks() { m_errors.emplace(); }
+    /// Call it if the rank's data log has the stream of another thread than the main one.
+    void expectThreads() { m_logHasThreads = true; }
     /// Keeps the process for a new gdb, or else fails it.
     void onGdbEnded(int status);
 
   private:
+    void reportThreads();
     void obey(const Command& command);
     void send(Channel channel, std::string_view body);
 
@@ -56,6 +59,8 @@ class PastSession {
     LineSplitter m_commands;
     LineSplitter m_output;
     bool m_isResumed = false;
+    bool m_logHasThreads = false;
+    bool m_hasThreads = false; ///< The debugger has been told so.
     bool m_hasArrived = false;
     bool m_attachAsked = false; ///< It refers to the present gdb.
     std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches

@@ -41,6 +41,9 @@ void ShownPast::open(std::uint32_t number, std::unique_ptr<ReplayProcess> proces
     if (m_build != 0) {
         m_session->followChecks();
     }
+    if (m_rank.control.threads[0].length.load() != 0) {
+        m_session->expectThreads();
+    }
 }
 
 void ShownPast::handle(const Frame& frame, const Command& command, pid_t live) {

@@ -179,7 +179,9 @@ OwnBreakpoints::Reason OwnBreakpoints::reasonInStopFunction() const {
         }
         // A rank holds by itself after it has sent other data than in the recording.
         const std::uint64_t differs = header->sentDiffers.load();
-        const bool hasDeparted = differs != 0 && m_process.view().place.event.value() - differs <= 1;
+        const bool checksData = (header->alsoNoted.load() & trace::kNoteSent) != 0;
+        const bool hasDeparted =
+            checksData && differs != 0 && m_process.view().place.event.value() - differs <= 1;
         return {hasDeparted ? StopWhy::Departure : StopWhy::Stopline};
     }
     return {}; // the program has overwritten the reason

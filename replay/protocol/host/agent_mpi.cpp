@@ -71,7 +71,7 @@ std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& prog
                          "\"" + program + "\" is linked with " + displayName(mpi.dialect) + " (" +
                              mpi.library + "), but " + (mpich ? "Open MPI" : "MPICH") +
                              "'s launcher starts it: each process will be a job of one rank.",
-                         mpich ? "Start it with MPICH's launcher (Debian: --launcher mpirun.mpich)."
+                         mpich ? "Start it with MPICH's launcher (Debian: --launcher mpirun.mpich). In Ubuntu 24.04, that has the same fault; use Open MPI there."
                                : "Start it with Open MPI's launcher (Debian: --launcher mpirun.openmpi)."};
     }
     return std::nullopt;

@@ -113,7 +113,7 @@ class Tests(ClaimsCase):
         self.build("openmp_sum.c", "-fopenmp")
         warning = "The re-execution compares only the calls"
         self.environment.update(OMP_NUM_THREADS="4", OMP_WAIT_POLICY="passive")
-        self.assertRegex(roll_back()[0], "^only the calls were compared")
+        self.assertRegex(roll_back()[0], "^only the calls and samples of their data were compared")
         self.assertEqual(self.output.count(warning), 1)
         self.assertRegex(roll_back("--serial-threads", "--check-data")[0], "^the data that was sent after event 0")
         self.assertNotIn(warning, self.output)

@@ -12,6 +12,7 @@
 #include "replay/analyses/checks/findings/one_sided/one_sided_check.h"
 #include "replay/analyses/checks/findings/ranks/failures.h"
 #include "replay/analyses/checks/findings/ranks/file_findings.h"
+#include "replay/analyses/checks/findings/ranks/lone_worlds.h"
 #include "replay/analyses/checks/findings/ranks/rank_problems.h"
 #include "replay/analyses/checks/findings/ranks/variable_check.h"
 #include "replay/model/recording/loaded_recording.h"
@@ -88,7 +89,7 @@ class FindingAnalysis::Passes {
     }
 
     bool prepare() {
-        m_variables = std::make_unique<VariableCheck>(m_results);
+        m_variables = std::make_unique<VariableCheck>(m_evidence, m_results);
         m_unbuffered = std::make_unique<UnbufferedRun>(m_evidence, m_scans);
         m_oneSided = std::make_unique<OneSidedCheck>(m_evidence, m_results);
         m_races = m_evidence.races != nullptr ? m_evidence.races->races() : std::vector<Race>();
@@ -147,6 +148,7 @@ class FindingAnalysis::Passes {
         }
         allowForUnrecordedCalls(m_results, m_findings);
         findFailures(m_evidence, m_results, m_findings);
+        findLoneWorlds(m_evidence, m_findings);
         for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
             if (const RankId rank(i); m_timeline.firstEvent(rank).value() > 1 || m_timeline.brokenOff(rank)) {
                 m_findings

@@ -4,6 +4,7 @@
 #include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/base/process/process_tree.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "replay/debugger/job/launch/core_files.h"
 #include "replay/protocol/host/foreign_ranks.h"
 #include "replay/protocol/launcher_variables.h"
 #include "tracelib/format/process_stat.h"
@@ -18,9 +19,6 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 namespace {
-
-/// The initial environment is on the stack, which is near the end of a core file.
-constexpr qint64 kCoreTailBytes = 16 << 20;
 
 /// False if the environment names no rank, or one that is known already.
 bool addByEnvironment(ExternalRanks& job, const QByteArray& environment, const ExternalRanks::Rank& process) {
@@ -75,8 +73,8 @@ Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& c
             ErrorCode::Unavailable,
             u"%1 is not a readable program. Name the program first, then its core files."_s.arg(program)};
     }
-    ExternalRanks named;
-    ExternalRanks ordered{{}, 0, true};
+    ExternalRanks job;
+    std::vector<ExternalRanks::Rank> unnamed;
     for (const QString& path : cores) {
         QFile file(path);
         if (!file.open(QIODevice::ReadOnly)) {
@@ -89,11 +87,23 @@ Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& c
         }
         const ExternalRanks::Rank rank{QFileInfo(program).absoluteFilePath(), 0,
                                        QFileInfo(path).absoluteFilePath()};
-        file.seek(std::max<qint64>(0, file.size() - kCoreTailBytes));
-        addByEnvironment(named, file.readAll(), rank);
-        ordered.ranks[ordered.size++] = rank;
+        const CorePlace place = readCorePlace(path);
+        if (place.rank >= 0 && job.ranks.emplace(place.rank, rank).second) {
+            job.size = std::max({job.size, place.rank + 1, place.worldSize});
+        } else {
+            unnamed.push_back(rank);
+        }
     }
-    return named.ranks.size() == ordered.ranks.size() ? named : ordered;
+    job.numberedByOrder = !unnamed.empty();
+    int free = 0;
+    for (const ExternalRanks::Rank& rank : unnamed) {
+        while (job.ranks.contains(free)) {
+            ++free;
+        }
+        job.ranks.emplace(free, rank);
+        job.size = std::max(job.size, free + 1);
+    }
+    return job;
 }
 
 } // namespace stopline::replay

@@ -8,6 +8,7 @@
 #include "replay/debugger/job/launch/launch_plan.h"
 #include "replay/debugger/job/recorder/program_keeper.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/recording/place_facts.h"
 #include "replay/model/recording/recording_sites.h"
 #include "replay/protocol/flight_protocol.h"
 #include "replay/protocol/search_requests.h"
@@ -240,6 +241,7 @@ void LiveSave::writeRank() {
     add(ChunkType::Modules, rank.value(), link()->modules());
     writer().addImage(rank.value(), m_image, true);
     add(ChunkType::Values, rank.value(), values.toStdString());
+    m_run.values[rank] = values;
     add(ChunkType::Exit, rank.value(),
         encodeFileFields({{"status", std::to_string(status.ended ? status.waitStatus : -1)},
                           {"by", status.ended ? "" : "had not ended when the run was saved"}}));
@@ -271,7 +273,7 @@ void LiveSave::writeJob() {
         add(ChunkType::Input, -1, "e" + input.readAll().toStdString());
     }
     const auto rest = [this, now, runsAlone = !m_saved.isEmpty() || m_run.ask, programs = m_programs,
-                       hasFailed = m_run.hasFailed, keys = std::move(m_keys),
+                       hasFailed = m_run.hasFailed, keys = std::move(m_keys), values = m_run.values,
                        outputs = std::move(m_run.outputs), places = m_run.places,
                        store = files::Settings::decode(m_run.files.toStdString())]() -> Result<FileFields> {
         constexpr qsizetype kMostOutput = 16 << 20;
@@ -279,6 +281,13 @@ void LiveSave::writeJob() {
             add(ChunkType::Output, rank, text.right(kMostOutput).toStdString());
         }
         add(ChunkType::Places, -1, places);
+        PlaceReader variables;
+        for (const auto& [rank, log] : values) {
+            const std::string complete = variables.withFacts(log);
+            if (std::ssize(complete) > log.size() && complete.size() <= kMaxChunkBytes) {
+                add(ChunkType::Values, rank.value(), complete);
+            }
+        }
         if (store) { // after the traces, so that it covers them
             const QByteArray journal = copyJournal(files::Store(*store), file());
             keepOriginalsOf(journal);

@@ -51,7 +51,7 @@ std::optional<std::string> strippedChunk(ChunkType type, std::string_view bytes,
     case ChunkType::End:
         return with({{"seal", ""}});
     case ChunkType::Values:
-        return withoutValuesOf(trace::ValueKind::Random, bytes);
+        return withoutSentSamples(withoutValuesOf(trace::ValueKind::Random, bytes));
     case ChunkType::Input:
         return "e";
     default:

@@ -14,6 +14,7 @@
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/debugger/job/recorder/recording_room.h"
 #include "replay/model/recording/loaded_recording.h"
+#include "replay/model/recording/place_facts.h"
 #include "replay/model/recording/recording_sites.h"
 
 #include <QFile>
@@ -183,6 +184,16 @@ void RecordingJob::writeFile() {
         QFile file(m_spec.inputFile);
         if (file.size() <= InputTee::kMostBytes && file.open(QIODevice::ReadOnly)) {
             whole = m_writer.add(ChunkType::Input, -1, "e" + file.readAll().toStdString()) && whole;
+        }
+    }
+    PlaceReader places;
+    for (const auto& rank : m_ranks) {
+        if (rank == nullptr || rank->link.isNull() || (m_spec.alsoNoted & trace::kNoteChecks) == 0) {
+            continue;
+        }
+        const std::string values = places.withFacts(rank->link->values());
+        if (std::ssize(values) > rank->link->values().size() && values.size() <= kMaxChunkBytes) {
+            whole = m_writer.add(ChunkType::Values, rank->number, values) && whole;
         }
     }
     const int fault = m_writer.fault();

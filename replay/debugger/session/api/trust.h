@@ -31,6 +31,12 @@ class TrustLedger : public QObject {
   public:
     /// The rank must be in the past.
     [[nodiscard]] virtual Trust ofPast(RankId rank) const = 0;
+    /// It is doubtful if the job is a re-execution in which the rank may have other values than it had in the
+    /// recorded run.
+    [[nodiscard]] virtual Trust ofExecution(RankId rank) const = 0;
+    /// Returns true if a data race can have given the rank's past process other values than the live rank
+    /// had.
+    [[nodiscard]] virtual bool mayHaveRaced(RankId rank) const = 0;
     [[nodiscard]] virtual Trust ofVerdict(RankId rank, const verify::Verdict& verdict) const = 0;
 
   signals:

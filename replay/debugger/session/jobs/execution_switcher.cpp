@@ -98,9 +98,7 @@ void ExecutionSwitcher::branch(const Choice& choice, const QString& text) {
     // The branch need not repeat the output, nor the data that was sent after the choice.
     ExecutionState& execution = m_recording.execution();
     execution.io.recorded.clear();
-    if ((execution.spec.alsoNoted & (trace::kNoteSent | trace::kNoteChecks)) != 0) {
-        execution.values.forgetSentAfter(choice.upTo);
-    }
+    execution.values.forgetSentAfter(choice.upTo);
     m_recording.replace(std::move(next));
     m_setup.onSwitched();
     emit m_events.timelineChanged();

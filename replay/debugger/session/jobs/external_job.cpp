@@ -1,5 +1,6 @@
 #include "replay/debugger/session/jobs/external_job.h"
 
+#include "replay/debugger/job/launch/core_files.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/link/direct_link.h"
 #include "replay/debugger/link/step_relay.h"
@@ -11,6 +12,7 @@
 #include "replay/debugger/session/jobs/recording_setup.h"
 #include "replay/debugger/session/stops/rank_router.h"
 #include "replay/debugger/session/stops/stop_system.h"
+#include "replay/model/describe/words.h"
 
 #include <QFileInfo>
 #include <QTimer>
@@ -18,6 +20,35 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
+
+namespace {
+
+void warnOfCoreFiles(const ExternalRanks& job, Notices& notices) {
+    QStringList numbered;
+    for (const auto& [rank, source] : job.ranks) {
+        if (const qint64 missing = missingBytesOfCore(source.core); missing > 0) {
+            notices.say(
+                Severity::Warning,
+                u"%1 is truncated: its last %2 are missing."_s.arg(source.core,
+                                                                   bytesText(std::uint64_t(missing))),
+                u"Its stack and variables may be unreadable. Check `ulimit -c` and the disk quota."_s);
+        }
+        if (job.numberedByOrder && readCorePlace(source.core).rank != rank) {
+            numbered << u"%1 as rank %2"_s.arg(QFileInfo(source.core).fileName(), QString::number(rank));
+        }
+    }
+    if (numbered.size() == std::ssize(job.ranks)) {
+        notices.say(Severity::Warning,
+                    u"The core files do not name distinct ranks, so they are numbered in the order given."_s);
+    } else if (!numbered.isEmpty()) {
+        notices.say(Severity::Warning,
+                    u"A core file that names no rank of its own is shown under a free number: %1."_s.arg(
+                        numbered.join(u", ")),
+                    u"The other core files keep the ranks that they name."_s);
+    }
+}
+
+} // namespace
 
 ExternalJob::ExternalJob(Core& core, StopSystem& stops, RecordingSetup& setup)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_launch(core.launch),
@@ -58,10 +89,8 @@ void ExternalJob::open(const ExternalRanks& job) {
     }
     emit m_events.ranksChanged();
     emit m_events.verbsChanged();
-    if (job.numberedByOrder) {
-        m_notices.say(
-            Severity::Warning,
-            u"The core files do not name distinct ranks, so they are numbered in the order given."_s);
+    if (cores) {
+        warnOfCoreFiles(job, m_notices);
     }
     m_notices.say(Severity::Warning,
                   (cores ? u"Core files of %1: there is no message history."_s

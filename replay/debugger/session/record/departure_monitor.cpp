@@ -90,7 +90,7 @@ DepartureMonitor::DepartureMonitor(Core& core, CurrentRecording& recording, cons
                                    const ReplayOrder& order)
     : m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices), m_recording(recording),
       m_sources(sources), m_order(order), m_values(recording.execution().values),
-      m_job(core.job, [this](const JobStart& how) {
+      m_doubts(core, recording, sources), m_job(core.job, [this](const JobStart& how) {
           auto state = std::make_shared<JobState>();
           state->again =
               how.replay && !m_ranks.alone(); // a rank that runs alone compares itself with its log
@@ -99,6 +99,9 @@ DepartureMonitor::DepartureMonitor(Core& core, CurrentRecording& recording, cons
 
 void DepartureMonitor::giveValues(RankId rank, agent::RankConfig& config) {
     config.values = m_job->givenValues[rank.value()] = m_values.of(rank);
+    if (m_job->again) {
+        config.alsoNoted |= m_doubts.bitsForStart();
+    }
     if (comparesData()) {
         m_job->givenMarks[rank.value()] = marksOfSentData(config.values);
     }
@@ -146,19 +149,20 @@ bool DepartureMonitor::comparesData() const {
 }
 
 /// Threads are the common reason for other numbers in the same calls.
-void DepartureMonitor::warnOfUncomparedData(const RankProcess* rank) {
+void DepartureMonitor::warnOfSampledData(const RankProcess* rank) {
     const bool isSerial = (m_recording.execution().spec.alsoNoted & trace::kSerialThreads) != 0;
     if (!m_job->again || comparesData() || isSerial || rank->link()->hello().threads == "1" ||
         std::ranges::none_of(rank->libraries(), isOpenMpRuntime) ||
         !m_notices.firstTime(QStringLiteral("uncompared data"))) {
         return;
     }
-    m_notices.say(Severity::Warning,
-                  QStringLiteral("The re-execution compares only the calls. Its data can differ from that of "
-                                 "the recorded run, because rank %1 uses OpenMP.")
-                      .arg(rankText(rank->rank())),
-                  QStringLiteral("--serial-threads makes the threads repeat, and --check-data compares the "
-                                 "sent data."));
+    m_notices.say(
+        Severity::Warning,
+        QStringLiteral("The re-execution compares only the calls and samples of their data. Its values can "
+                       "differ from those of the recorded run, because rank %1 uses OpenMP.")
+            .arg(rankText(rank->rank())),
+        QStringLiteral("--serial-threads makes the threads repeat, and --check-data compares all "
+                       "sent data."));
 }
 
 bool DepartureMonitor::replaying() const {
@@ -226,7 +230,7 @@ void DepartureMonitor::checkValues(const RankProcess* rank) {
     if (!m_job->departure) {
         m_values.extend(rank->rank(), rank->link()->values());
     }
-    warnOfUncomparedData(rank);
+    warnOfSampledData(rank);
     const std::vector<std::byte>& bytes = rank->link()->image().header;
     if (bytes.size() < sizeof(trace::MappingHeader)) {
         return;
@@ -234,6 +238,9 @@ void DepartureMonitor::checkValues(const RankProcess* rank) {
     const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
     if ((header->alsoNoted.load(std::memory_order_relaxed) & trace::kNoteSent) != 0) {
         compareSent(rank, *header);
+    }
+    if (m_job->again && !m_job->departure) {
+        m_doubts.examine(rank->rank(), *header);
     }
     if (header->valuesWanted.load(std::memory_order_relaxed) == 2 &&
         m_notices.firstTime(QStringLiteral("values"))) {
@@ -361,10 +368,16 @@ void DepartureMonitor::sayCompared() {
     if (!now.again || !now.equal || now.compared.isEmpty() || m_ranks.inPast()) {
         return;
     }
+    for (std::int32_t rank = 0; rank < now.compared.size(); ++rank) {
+        if (m_doubts.of(RankId(rank))) {
+            return; // the user has had a warning
+        }
+    }
     m_notices.say(
         Severity::Info,
         QStringLiteral("Identical to the recording through event %1.").arg(eventsText(now.compared)),
-        comparesData() ? QString() : QStringLiteral("Only the calls were compared, and not their data."));
+        comparesData() ? QString()
+                       : QStringLiteral("Only the calls and samples of their data were compared."));
 }
 
 void DepartureMonitor::compareSent(const RankProcess* rank, const trace::MappingHeader& header) {

@@ -10,6 +10,7 @@
 #include "replay/debugger/rewind/rewinder.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/job_scope.h"
+#include "replay/debugger/session/record/execution_doubts.h"
 #include "replay/model/recording/recording.h"
 #include "replay/model/timeline/waits/standstill.h"
 #include "tracelib/format/mapping.h"
@@ -46,6 +47,7 @@ class DepartureMonitor : public QObject {
     /// Returns true if the job is a replay that is compared with the recording.
     [[nodiscard]] bool compares() const { return m_job->again; }
     [[nodiscard]] ReplayComparison comparison() const;
+    [[nodiscard]] const ExecutionDoubts& doubts() const { return m_doubts; }
     /// Returns true if some rank has not reached the end of the recording.
     [[nodiscard]] bool replaying() const;
 
@@ -77,7 +79,7 @@ class DepartureMonitor : public QObject {
         QElapsedTimer since;
     };
     [[nodiscard]] bool comparesData() const;
-    void warnOfUncomparedData(const RankProcess* rank);
+    void warnOfSampledData(const RankProcess* rank);
     void compareSent(const RankProcess* rank, const trace::MappingHeader& header);
     [[nodiscard]] std::vector<Doing> whatRanksDo() const;
     /// Reports the ranks that wait for messages which the departed rank sent in the recording.
@@ -93,6 +95,7 @@ class DepartureMonitor : public QObject {
     const SourceLocator& m_sources;
     const ReplayOrder& m_order;
     RecordedValues& m_values;
+    ExecutionDoubts m_doubts;
 
     struct JobState {
         bool again = false; ///< The job is a replay.

@@ -1,6 +1,6 @@
 #include "replay/debugger/session/record/recorded_values.h"
 
-#include "tracelib/format/logs/values.h"
+#include "tracelib/format/logs/tagged_values.h"
 
 namespace stopline::replay {
 
@@ -17,7 +17,7 @@ QByteArray withoutFoundBehind(const QByteArray& values, EventIndex last) {
     std::vector<std::byte> item;
     for (; reader.kind() != trace::ValueKind::None; reader.next()) {
         if ((reader.kind() == trace::ValueKind::Sent || reader.kind() == trace::ValueKind::Check ||
-             trace::isWrittenWhole(reader.kind())) &&
+             trace::isWrittenWhole(reader.kind()) || trace::hasTag(reader, trace::ValueTag::SentSample)) &&
             reader.event() > last.value()) {
             continue;
         }

@@ -59,9 +59,8 @@ QString SourceLocator::moduleWithoutLines(RankId rank, CodeAddress address) cons
 }
 
 const SourceLines* SourceLocator::linesOf(RankId rank) const {
-    const auto lines = m_programOf.contains(rank.value()) ? m_symbols.find(layoutOf(rank)) : m_symbols.end();
-    return lines != m_symbols.end() && lines->second && lines->second->loaded() ? lines->second.get()
-                                                                                : nullptr;
+    const auto lines = m_symbols.find(rank);
+    return lines != m_symbols.end() && lines->second.loaded() ? &lines->second : nullptr;
 }
 
 SourceLocation SourceLocator::sourceOf(CallRef call) const {
@@ -74,26 +73,17 @@ SourceLocation SourceLocator::sourceOf(CallRef call) const {
 }
 
 void SourceLocator::loadLines(RankProcess* rank) {
-    m_hostOf[rank->rank().value()] = rank->view().host;
-    auto& lines = m_symbols[layoutOf(rank->rank())];
-    if (!lines) {
-        lines = std::make_shared<SourceLines>();
-    }
-    if (lines->loaded()) {
+    SourceLines& lines = m_symbols[rank->rank()];
+    if (lines.loaded()) {
         return;
     }
     if (rank->view().host.isEmpty()) {
-        lines->loadProcess(rank->view().pid);
+        lines.loadProcess(rank->view().pid);
         return;
     }
     for (const CodeModule& module : parseModules(rank->link()->modules())) {
-        lines->addModule(module.begin, module.end, module.offset, module.path, module.build);
+        lines.addModule(module.begin, module.end, module.offset, module.path, module.build);
     }
-}
-
-QString SourceLocator::layoutOf(RankId rank) const {
-    const auto host = m_hostOf.find(rank.value());
-    return (host == m_hostOf.end() ? QString() : host->second) + u':' + program(rank);
 }
 
 QString SourceLocator::program(RankId rank) const {
@@ -104,6 +94,7 @@ QString SourceLocator::program(RankId rank) const {
 void SourceLocator::onProgramReplaced(RankId rank, const QString& path, bool recorded) {
     if (!recorded) { // else the recording's call sites are the old program's
         m_programOf[rank.value()] = path;
+        m_symbols.erase(rank);
         m_sites.erase(m_sites.lower_bound({int(rank.value()), 0}),
                       m_sites.lower_bound({int(rank.value()) + 1, 0}));
     }

@@ -32,7 +32,7 @@ class SourceLocator {
     [[nodiscard]] const SourceLines* linesOf(RankId rank) const;
     /// The file name of the program or library with this call, which has no source line. Empty if unknown.
     [[nodiscard]] QString moduleWithoutLines(RankId rank, CodeAddress address) const;
-    /// Reads the line tables of the process, once per program.
+    /// Notes the modules of the rank's process, unless they are known. Ranks share the tables of a file.
     void loadLines(RankProcess* rank);
     [[nodiscard]] QString program(RankId rank) const;
     void setProgram(RankId rank, const QString& path) { m_programOf[rank.value()] = path; }
@@ -42,16 +42,12 @@ class SourceLocator {
     void forgetSymbols();
 
   private:
-    /// The key of m_symbols. Ranks of one program on one host have their code at the same addresses.
-    [[nodiscard]] QString layoutOf(RankId rank) const;
-
     Notices& m_notices;
     const CurrentRecording& m_recording;
     const RecordingOpener& m_opener;
     std::map<int, QString>& m_programOf; ///< It has each rank's program in the execution on show.
 
-    std::map<QString, std::shared_ptr<SourceLines>> m_symbols; ///< The keys come from layoutOf().
-    std::map<int, QString> m_hostOf;                           ///< The keys are ranks.
+    std::map<RankId, SourceLines> m_symbols;
     /// The key is a rank and an address.
     mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites;
 };

@@ -58,7 +58,8 @@ QString remedyForLines(const SourceLocation& site, bool library, bool python) {
                      .arg(site.function, purpose);
 }
 
-/// The gdb of a past process reads libraries from their paths. Only the program's own file stays reachable.
+/// The agent holds the libraries that a rank had at the end of MPI_Init. gdb reads later ones from their
+/// paths.
 void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
     if (!view.past || !view.host.isEmpty()) {
         return;

@@ -3,6 +3,7 @@
 #include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_facts.h"
 #include "gdbmi/gdb/environment/gdb_environment.h"
+#include "gdbmi/gdb/environment/replaced_libraries.h"
 
 #include <algorithm>
 #include <csignal>
@@ -23,8 +24,9 @@ std::vector<char*> pointersTo(std::vector<std::string>& words) {
 /// A gdb whose output is read. It is killed at destruction.
 class ChildProgram {
   public:
-    explicit ChildProgram(std::vector<std::string> words) {
+    ChildProgram(pid_t debuggee, std::vector<std::string> words) {
         agent::GdbEnvironment environment = agent::gdbEnvironment(words.front());
+        environment.variables.push_back(agent::replacedLibrariesEntry(debuggee));
         words.insert(words.begin() + 1, environment.options.begin(), environment.options.end());
         const std::vector<char*> arguments = pointersTo(words);
         const std::vector<char*> variables = pointersTo(environment.variables);
@@ -87,7 +89,8 @@ std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name
     const std::string script = process::besideOwnProgram("stopline_init.py");
     const std::string pid = std::to_string(probe.tracee().pid());
     const std::string program = process::programLink(probe.tracee().pid());
-    const ChildProgram child({inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
+    const ChildProgram child(probe.tracee().pid(),
+                             {inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
                               "set auto-solib-add off", "-iex", "set debug-file-directory /nonexistent",
                               "-iex", "set exec-file-mismatch off", "-ix", script, "-iex",
                               "stopline-indexed " + program + " file " + program, "-p", pid, "-ex", command});

@@ -54,6 +54,14 @@ class WriteSearch {
     [[nodiscard]] std::size_t reallocations() const { return m_reallocations; }
 
   private:
+    [[nodiscard]] Spot spotOfBirth(const Found& birth) const {
+        Spot spot = authorsSpot(m_image, birth);
+        if (m_python.covers(birth.stack)) {
+            PythonSearch::addPlace(*m_search.replays().reach(birth.moment()), spot);
+        }
+        return spot;
+    }
+
     bool listWritesIn(const Window& life) {
         return carryThrough(life, [this](const Window& window) { return listWrites(window); });
     }
@@ -75,7 +83,7 @@ class WriteSearch {
             m_list.begin = isInRange ? WriteList::Begin::Allocation : WriteList::Begin::Range;
             if (isInRange) {
                 life.from = old->found.hit.position;
-                m_list.birth = authorsSpot(m_image, old->found);
+                m_list.birth = spotOfBirth(old->found);
             }
             if (!listWritesIn(life) || !isInRange) {
                 return;
@@ -140,7 +148,7 @@ class WriteSearch {
         }
         life.from = birth->hit.position;
         m_list.begin = entry ? WriteList::Begin::Call : WriteList::Begin::Allocation;
-        m_list.birth = authorsSpot(m_image, *birth);
+        m_list.birth = spotOfBirth(*birth);
         return block;
     }
 

@@ -5,6 +5,7 @@
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/features/inputs/long_receive.h"
 #include "tracelib/preload/features/inputs/shared_semaphores.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 #include "tracelib/preload/rank/process/segments.h"
 
@@ -231,6 +232,9 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
                                           [&] { return STOPLINE_NEXT(shm_open)(name, flags, mode); });
     // libomp marks its presence in each process, and removes the mark only at a normal exit.
     const bool isMark = fd >= 0 && std::string_view(name).starts_with("/__KMP_REGISTERED_LIB_");
+    if (fd >= 0 && !isMark) {
+        notePidInName(name);
+    }
     if (isMark && !input.replayed()) {
         listSegment(name + 1);
     } else if (!isMark && fd >= 0 && input.replayed() && !InputCall::isCurrentLog()) {
@@ -247,6 +251,7 @@ STOPLINE_EXPORT sem_t* sem_open(const char* name, int flags, ...) noexcept {
     const mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
     const unsigned value = (flags & O_CREAT) != 0 ? va_arg(arguments, unsigned) : 0;
     va_end(arguments);
+    notePidInName(name);
     const files::ViewSuspension suspension;
     return sharedSemaphores.open(name, [&] {
         const sem_t* semaphore = STOPLINE_NEXT(sem_open)(name, flags, mode, value);

@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/logs/values/process_id.h"
 
 #include <algorithm>
 #include <climits>
@@ -295,7 +296,8 @@ STOPLINE_EXPORT int sched_getaffinity(pid_t process, size_t size, cpu_set_t* set
     return static_cast<int>(
         InputCall("sched_getaffinity")
             .of(static_cast<long>(size))
-            .run([&] { return STOPLINE_NEXT(sched_getaffinity)(process, size, set); }, {set, size}));
+            .run([&] { return STOPLINE_NEXT(sched_getaffinity)(toRealPid(process), size, set); },
+                 {set, size}));
 }
 
 STOPLINE_EXPORT int sched_getcpu() noexcept {

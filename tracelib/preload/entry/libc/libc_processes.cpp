@@ -5,8 +5,11 @@
 #include "tracelib/preload/entry/libc/programs.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/logs/values/process_id.h"
 
+#include <csignal>
 #include <cstdlib>
+#include <sched.h>
 #include <spawn.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -16,10 +19,12 @@ using namespace stopline::preload;
 
 namespace {
 
-int startProgram(const char* function, const char* command, pid_t* child, Call<> call) {
+/// The call gives the result `refusal` instead, unless that is 0.
+int startProgram(const char* function, const char* command, pid_t* child, int refusal, Call<> call) {
     InputCall input(function);
     const LibraryScope scope;
-    return static_cast<int>(input.named(command).changes().run(call, Filled::object(child)));
+    const auto start = [&] { return refusal != 0 ? refusal : call(); };
+    return static_cast<int>(input.named(command).changes().run(start, Filled::object(child)));
 }
 
 #define STOPLINE_SPAWN_PARAMETERS                                                                            \
@@ -29,7 +34,8 @@ int startProgram(const char* function, const char* command, pid_t* child, Call<>
 using SpawnFunction = int(STOPLINE_SPAWN_PARAMETERS);
 
 int spawnInView(SpawnFunction* next, files::Search search, STOPLINE_SPAWN_PARAMETERS) {
-    return startProgram(search == files::Search::Yes ? "posix_spawnp" : "posix_spawn", path, child, [&] {
+    const char* const function = search == files::Search::Yes ? "posix_spawnp" : "posix_spawn";
+    return startProgram(function, path, child, mayStartCommand(mayBeNull(arguments)) ? 0 : ESRCH, [&] {
         const long result = files::withProgram(path, search, [&](const char* used) {
             return next(child, used, actions, attributes, arguments, environment);
         });
@@ -73,7 +79,8 @@ bool reportsEnd(long result, const int* status) {
 } // namespace
 
 STOPLINE_EXPORT int system(const char* command) {
-    return startProgram("system", command, nullptr, [&] { return STOPLINE_NEXT(system)(command); });
+    return startProgram("system", command, nullptr, mayStartCommand(command) ? 0 : -1,
+                        [&] { return STOPLINE_NEXT(system)(command); });
 }
 
 STOPLINE_EXPORT int posix_spawn(STOPLINE_SPAWN_PARAMETERS) {
@@ -94,6 +101,7 @@ STOPLINE_SECOND_WRAPPER(oldSpawnp, int, (STOPLINE_SPAWN_PARAMETERS), "posix_spaw
 }
 
 STOPLINE_EXPORT pid_t fork() noexcept {
+    notePidInFork();
     return static_cast<pid_t>(InputCall("fork").run([] { return STOPLINE_NEXT(fork)(); }));
 }
 
@@ -134,14 +142,30 @@ STOPLINE_EXPORT int waitid(idtype_t type, id_t id, siginfo_t* info, int options)
 
 STOPLINE_EXPORT int kill(pid_t process, int number) noexcept {
     InputCall input("kill");
+    process = toRealPid(process);
     if (process == rank.pid || process == rank.shownPid()) {
         process = rank.pid;
         input.deactivate(); // a replay has to run its handler
     }
     // A logged id may belong to another process by now.
     const bool discarded = input.active() && rank.replays();
+    const auto send = [number](pid_t real) { return STOPLINE_NEXT(kill)(real, number); };
+    return static_cast<int>(input.of(number).run([&] { return discarded ? 0 : withRealPid(process, send); }));
+}
+
+STOPLINE_EXPORT int killpg(pid_t group, int number) noexcept {
     return static_cast<int>(
-        input.of(number).run([&] { return discarded ? 0 : STOPLINE_NEXT(kill)(process, number); }));
+        withRealPid(group, [number](pid_t real) { return STOPLINE_NEXT(killpg)(real, number); }));
+}
+
+STOPLINE_EXPORT int sigqueue(pid_t process, int number, sigval value) noexcept {
+    return static_cast<int>(
+        withRealPid(process, [=](pid_t real) { return STOPLINE_NEXT(sigqueue)(real, number, value); }));
+}
+
+STOPLINE_EXPORT int sched_setaffinity(pid_t process, size_t size, const cpu_set_t* set) noexcept {
+    return static_cast<int>(
+        withRealPid(process, [=](pid_t real) { return STOPLINE_NEXT(sched_setaffinity)(real, size, set); }));
 }
 
 // The child of vfork shares the thread's variables, where inInput keeps its calls out of the log.

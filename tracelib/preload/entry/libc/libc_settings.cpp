@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 
 #include <cstdio>
@@ -27,10 +28,14 @@ int changeSetting(const char* function, Call<> call, Filled filled = {}) {
     return static_cast<int>(input.run([result] { return result; }, filled));
 }
 
+id_t toRealOwner(__priority_which_t kind, id_t who) {
+    return kind == PRIO_USER ? who : static_cast<id_t>(toRealPid(static_cast<pid_t>(who)));
+}
+
 } // namespace
 
 STOPLINE_EXPORT pid_t getpgid(pid_t process) noexcept {
-    return askSetting("getpgid", 0, [=] { return STOPLINE_NEXT(getpgid)(process); });
+    return askSetting("getpgid", 0, [=] { return STOPLINE_NEXT(getpgid)(toRealPid(process)); });
 }
 
 STOPLINE_EXPORT pid_t getpgrp() noexcept {
@@ -38,11 +43,13 @@ STOPLINE_EXPORT pid_t getpgrp() noexcept {
 }
 
 STOPLINE_EXPORT int getpriority(__priority_which_t kind, id_t who) noexcept {
-    return askSetting("getpriority", kind, [=] { return STOPLINE_NEXT(getpriority)(kind, who); });
+    return askSetting("getpriority", kind,
+                      [=] { return STOPLINE_NEXT(getpriority)(kind, toRealOwner(kind, who)); });
 }
 
 STOPLINE_EXPORT int setpriority(__priority_which_t kind, id_t who, int priority) noexcept {
-    return changeSetting("setpriority", [=] { return STOPLINE_NEXT(setpriority)(kind, who, priority); });
+    return changeSetting("setpriority",
+                         [=] { return STOPLINE_NEXT(setpriority)(kind, toRealOwner(kind, who), priority); });
 }
 
 STOPLINE_EXPORT int nice(int increment) noexcept {

@@ -4,6 +4,7 @@
 #include "tracelib/preload/entry/libc/next_stat.h"
 #include "tracelib/preload/features/files/descriptors.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/values/process_id.h"
 
 #include <cstdarg>
 #include <sys/ioctl.h>
@@ -101,6 +102,9 @@ STOPLINE_EXPORT int fcntl(int fd, int command, ...) {
             beforeUnseenAccess(fd);
         } else if (locks) {
             beforeLock(fd);
+        } else if (command == F_SETOWN) { // it names the receiver of SIGIO
+            const auto setOwner = [fd](pid_t real) { return STOPLINE_NEXT(fcntl)(fd, F_SETOWN, real); };
+            return static_cast<int>(withRealPid(static_cast<pid_t>(toWord(argument)), setOwner));
         }
         return STOPLINE_NEXT(fcntl)(fd, command, argument);
     };

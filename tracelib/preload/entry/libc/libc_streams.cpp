@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/stdio_hook.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 
 using namespace stopline::preload;
@@ -116,10 +117,11 @@ STOPLINE_EXPORT FILE* tmpfile() {
 STOPLINE_ALIAS(tmpfile64, tmpfile);
 
 STOPLINE_EXPORT FILE* popen(const char* command, const char* mode) {
+    const bool mayStart = mayStartCommand(command);
     InputCall input("popen");
     const LibraryScope scope; // the stream of a replay has another size
     return openUnnamed(input.named(command).changes(), mode, [&] {
-        FILE* stream = STOPLINE_NEXT(popen)(command, mode);
+        FILE* stream = mayStart ? STOPLINE_NEXT(popen)(command, mode) : nullptr;
         if (stream != nullptr && input.active()) {
             hookStreams(stream);
         }

@@ -1,9 +1,11 @@
-// getrusage and times, which Fortran's cpu_time and many timers read. Only the data log records them.
+// getrusage and times, which Fortran's cpu_time and many timers read. The value log and the data log record
+// them.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/logs/data/varied_replay.h"
+#include "tracelib/preload/logs/values/usage_values.h"
 
 #include <sys/resource.h>
 #include <sys/times.h>
@@ -40,16 +42,26 @@ auto loggedTimes(const void* caller, Times* times, Ask ask) {
     constexpr auto kKind = static_cast<std::uint32_t>(trace::ValueKind::Processor);
     using Result = decltype(ask());
     InputCall::countCall();
-    if (!readingsConcern(caller) || (isMainThread() && !replayLayer.concerns(Events::None))) {
+    if (!readingsConcern(caller)) {
         return ask();
     }
     const auto bytes = std::as_writable_bytes(std::span(times, times != nullptr ? 1 : 0));
+    const auto askOrFollow = [&] {
+        std::int64_t result = ask();
+        if (result != -1 && isMainThread()) {
+            exchangeUsage(result, bytes);
+        }
+        return result;
+    };
+    if (isMainThread() && !replayLayer.concerns(Events::None)) {
+        return static_cast<Result>(askOrFollow());
+    }
     const ValueRoute route = isMainThread() ? replayLayer.beginValue(kKind, bytes) : ValueRoute::Thread;
     if (route == ValueRoute::Replayed) {
         const auto logged = static_cast<Result>(replayLayer.result());
         return variedReplay.varies() ? varyTimes(times, logged) : logged;
     }
-    std::int64_t result = ask();
+    std::int64_t result = askOrFollow();
     const std::size_t used = result == -1 ? 0 : bytes.size();
     if (route == ValueRoute::Thread) {
         exchangeThreadValue(kKind, result, bytes, used);

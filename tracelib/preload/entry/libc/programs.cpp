@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/logs/values/process_id.h"
 
 #include <alloca.h>
 #include <cstdarg>
@@ -29,6 +30,10 @@ bool isRedirected(const char* path, Search search) {
            (search == Search::No || std::strchr(path, '/') != nullptr) && differsFromRealFile(*view, path);
 }
 
+int replaceProgram(const char* path, Search search, char* const* arguments, Call<const char*> call) {
+    return mayStartCommand(mayBeNull(arguments)) ? static_cast<int>(withProgram(path, search, call)) : -1;
+}
+
 /// Turns the list of execl and its relatives into an array. `call` may go on reading `rest`.
 int withArguments(const char* first, std::va_list& rest, Call<char**> call) {
     std::va_list copy;
@@ -53,25 +58,25 @@ long withProgram(const char* path, Search search, Call<const char*> call) {
 }
 
 STOPLINE_EXPORT int execve(const char* path, char* const* arguments, char* const* environment) noexcept {
-    return static_cast<int>(withProgram(path, Search::No, [&](const char* used) {
+    return replaceProgram(path, Search::No, arguments, [&](const char* used) {
         return STOPLINE_NEXT(execve)(used, arguments, environment);
-    }));
+    });
 }
 
 STOPLINE_EXPORT int execv(const char* path, char* const* arguments) noexcept {
-    return static_cast<int>(withProgram(
-        path, Search::No, [&](const char* used) { return STOPLINE_NEXT(execv)(used, arguments); }));
+    return replaceProgram(path, Search::No, arguments,
+                          [&](const char* used) { return STOPLINE_NEXT(execv)(used, arguments); });
 }
 
 STOPLINE_EXPORT int execvpe(const char* file, char* const* arguments, char* const* environment) noexcept {
-    return static_cast<int>(withProgram(file, Search::Yes, [&](const char* used) {
+    return replaceProgram(file, Search::Yes, arguments, [&](const char* used) {
         return STOPLINE_NEXT(execvpe)(used, arguments, environment);
-    }));
+    });
 }
 
 STOPLINE_EXPORT int execvp(const char* file, char* const* arguments) noexcept {
-    return static_cast<int>(withProgram(
-        file, Search::Yes, [&](const char* used) { return STOPLINE_NEXT(execvp)(used, arguments); }));
+    return replaceProgram(file, Search::Yes, arguments,
+                          [&](const char* used) { return STOPLINE_NEXT(execvp)(used, arguments); });
 }
 
 STOPLINE_EXPORT int execl(const char* path, const char* first, ...) noexcept {

@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/logs/values/values.h"
 
 #include "tracelib/preload/features/files/descriptors.h"
@@ -381,8 +382,12 @@ STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
 
 STOPLINE_EXPORT pid_t getpid() noexcept {
     // A past process goes on with the number of the rank that it was forked from.
-    const auto now = []() -> std::int64_t { return rank.replays() && rank.owner ? rank.shownPid() : syscall(SYS_getpid); };
+    const auto own = static_cast<pid_t>(rank.replays() && rank.owner ? rank.shownPid() : syscall(SYS_getpid));
     const void* const caller = __builtin_return_address(0);
-    const std::int64_t pid = pidsConcern(caller) ? valueOf(ValueKind::Pid, now) : now();
+    std::int64_t pid = pidForCaller(caller, own);
+    if (pidsConcern(caller)) {
+        const std::int64_t logged = valueOf(ValueKind::Pid, [pid] { return pid; });
+        pid = rank.replays() ? logged : pid;
+    }
     return static_cast<pid_t>(variedReplay.isOn() && valuesConcern(caller) ? variedReplay.reading(ValueKind::Pid, pid) : pid);
 }

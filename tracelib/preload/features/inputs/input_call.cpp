@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/logs/values/values.h"
 
 #include <algorithm>
@@ -72,7 +73,8 @@ void InputCall::enable() {
     own.result = trace::kDataLogVersion;
     own.error = static_cast<std::int32_t>(LogRevision::Latest);
     if (!rank.replays()) {
-        dataLog.logger.input(own, std::as_bytes(std::span(&rank.pid, 1)));
+        const std::int32_t shown = pidOfProgram();
+        dataLog.logger.input(own, std::as_bytes(std::span(&shown, 1)));
     }
     const InputRecord* first =
         rank.replays() ? dataLog.replayer.findInput({.onlyFailure = true}, inputCursor) : &own;

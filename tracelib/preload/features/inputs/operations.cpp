@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/file_copies.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <utility>
@@ -326,7 +327,8 @@ int openDescriptor(At at, int flags, Access access, Call<const char*, int> open)
     if (view != nullptr && (view->redirects() || !onlyReads || !isSystemFile(at.path))) {
         return openInView(*view, at, flags, access, call);
     }
-    const auto fd = static_cast<int>(call(at.path, flags));
+    const auto fd = static_cast<int>(
+        withRealProcPath(mayBeNull(at.path), [&](const char* path) { return call(path, flags); }));
     setWatch(fd, Watch::None);
     return fd;
 }
@@ -379,7 +381,8 @@ long inspect(At at, Follow follow, Call<const char*> call) {
         return withLivePath(at, call);
     }
     View* view = viewFor(at);
-    return view == nullptr || !view->redirects() ? call(at.path) : inspectInView(*view, at, follow, call);
+    return view == nullptr || !view->redirects() ? withRealProcPath(mayBeNull(at.path), call)
+                                                 : inspectInView(*view, at, follow, call);
 }
 
 int modify(At at, Follow follow, Change change, Call<const char*> call) {

@@ -94,7 +94,6 @@ void Heap::look(std::uint64_t event) {
     }
     errno = savedErrno;
     m_tries.store(kMostTries, std::memory_order_relaxed);
-    sent.setOn(true);
 }
 
 /// How large the heap and the free rest at its end are, and how much is in use and free in how many pieces:
@@ -124,9 +123,6 @@ void Heap::seeNow(const void* buffer) {
         m_tries.store(0, std::memory_order_relaxed);
     } else {
         m_tries.store(m_tries.load(std::memory_order_relaxed) - 1, std::memory_order_relaxed);
-    }
-    if (m_tries.load(std::memory_order_relaxed) == 0) {
-        sent.setOn(valueLog.hashesSent);
     }
     errno = savedErrno;
 }

@@ -19,8 +19,9 @@ using trace::FunctionId;
 constinit Sent sent{};
 
 void Sent::begin() {
-    setOn(valueLog.hashesSent);
+    setOn(true);
     heap.start();
+    m_samples.start();
     trace::ValueReader given = valueLog.following.fromStart;
     while (given.kind() != trace::ValueKind::None && given.kind() != trace::ValueKind::Sent &&
            given.kind() != trace::ValueKind::SentVersion) {
@@ -44,8 +45,12 @@ void Sent::publish() {
 
 void Sent::add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm) {
     heap.see(buffer);
-    if (thread.ordinal != 0 || !valueLog.hashesSent) {
+    if (thread.ordinal != 0) {
         return; // in which order threads send is not the same each time
+    }
+    if (!valueLog.hashesSent) {
+        m_samples.see(buffer, count, datatype);
+        return;
     }
     compareSent(m_hash, false);
     const Asking asking;

@@ -2,6 +2,7 @@
 // a re-execution follows. Only the main thread's, in the order of its calls.
 #pragma once
 
+#include "tracelib/preload/features/sent/sent_samples.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 #include "tracelib/preload/features/sent/heap.h"
 #include "tracelib/preload/base/pool.h"
@@ -22,7 +23,7 @@ class Sent {
   public:
     static constexpr std::uint64_t kEvery = 4096; ///< messages between two marks in the log
 
-    Heap heap; ///< without hashes, only it looks at buffers, for a while
+    Heap heap; ///< it looks at buffers too, for a while
 
     /// Asked for by every call that has a buffer, of any thread; all else only where it is on.
     [[nodiscard]] bool on() const { return m_on.load(std::memory_order_relaxed); }
@@ -57,6 +58,7 @@ class Sent {
     void publish();
 
     std::atomic<bool> m_on{false};
+    SentSamples m_samples; ///< in place of the running hash, without --check-data
     bool m_version1 = false;
     bool m_skipped = false; ///< a buffer that seemed to be invalid
     std::uint64_t m_hash = 0;

@@ -1,9 +1,11 @@
 #include "tracelib/preload/logs/values/values.h"
 
 #include "tracelib/files/system.h"
+#include "tracelib/format/logs/tagged_values.h"
 #include "tracelib/preload/base/aside.h"
 #include "tracelib/preload/base/growing_mapping.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/base/spin_lock.h"
 
@@ -23,7 +25,7 @@ using trace::ValueKind;
 namespace {
 
 struct Values {
-    bool pids; ///< getpid is noted, as the user wants
+    bool pids; ///< each getpid is noted, as in recordings of earlier releases with --values getpid
     std::byte* out;
     std::uint64_t used;
     std::atomic<std::uint64_t> count; ///< of values, whether they fitted or not
@@ -72,8 +74,8 @@ constexpr std::uint64_t kFindingBytes = std::uint64_t{4} << 20;
 constexpr std::uint64_t kFatalEndBytes = 1024;
 
 /// True for the items that only a re-execution needs.
-bool isReading(ValueKind kind) {
-    return kind < ValueKind::Raced || kind == ValueKind::Sent || kind == ValueKind::Pid || trace::isWrittenWhole(kind);
+bool isReading(ValueKind kind, std::int64_t value) {
+    return trace::isUsage(kind, value) || kind < ValueKind::Raced || kind == ValueKind::Sent || kind == ValueKind::Pid || trace::isWrittenWhole(kind);
 }
 
 std::uint64_t mostReadingBytes() {
@@ -131,7 +133,7 @@ constinit ValueLog valueLog{};
 void Following::passFindings() {
     while (log.kind() == ValueKind::Raced || log.kind() == ValueKind::Guarded || log.kind() == ValueKind::RacesEnd ||
            trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind()) || log.kind() == ValueKind::Check ||
-           log.kind() == ValueKind::SentVersion) {
+           log.kind() == ValueKind::SentVersion || (log.kind() == trace::kTaggedValue && !trace::isUsage(log.kind(), log.value()))) {
         log.next();
     }
 }
@@ -170,7 +172,7 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
     }
     if (trace::describesFatalEnd(kind)) {
         putValue(kind, value, random, extra);
-    } else if (isReading(kind)) {
+    } else if (isReading(kind, value)) {
         if (values.readingsEnded || values.used + extra > mostReadingBytes() || !putValue(kind, value, random, extra)) {
             endReadings();
         }
@@ -178,6 +180,10 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
         values.findingsEnded = true;
         endReadings();
     }
+}
+
+std::uint64_t mostSampleBytes() {
+    return mostReadingBytes() / 8;
 }
 
 std::uint64_t valuesNoted() {
@@ -238,7 +244,8 @@ void openEarlyValues(const trace::MappingHeader& header, int (*openFile)(std::in
     noteValue(ValueKind::EarlyBegin, identity);
     valueLog.following.log = valueLog.following.fromStart = mapGiven(header, openFile);
     valueLog.following.on = valueLog.following.log.kind() == ValueKind::EarlyBegin && valueLog.following.log.value() == identity;
-    valueLog.following.log.next();
+    valueLog.following.next();
+    choosePid(header);
 }
 
 void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t number, int flags)) {
@@ -277,6 +284,7 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
             valueLog.following.log.next();
         }
         valueLog.following.passFindings();
+        choosePid(header);
     }
     errno = savedErrno;
 }

@@ -48,7 +48,7 @@ void hideValueLog();
 bool valuesConcernHere();
 /// The same of a call that returns to `caller`: not for MPI's own code.
 bool valuesConcern(const void* caller);
-/// The same of getpid, which is noted on request.
+/// The same of getpid, where the recording of an earlier release has each answer. See process_id.h otherwise.
 bool pidsConcern(const void* caller);
 /// True if the code at `caller` reads clocks that a replay has shifted, in any thread.
 bool usesShiftedClocks(const void* caller);
@@ -56,6 +56,8 @@ bool usesShiftedClocks(const void* caller);
 /// Notes a value. The readings end where one does not fit, because later ones could not be given back in their order.
 /// Findings go on after that.
 void noteValue(trace::ValueKind kind, std::int64_t value, const std::byte* random = nullptr);
+/// The room that samples of the sent data may take.
+std::uint64_t mostSampleBytes();
 /// Grows with each value, also after the log is full.
 std::uint64_t valuesNoted();
 /// True if the log that is followed has the value that is asked for here: takeGiven() is it. Where the program asks for

@@ -1,6 +1,7 @@
 """Debug information that gdb hides from Python. The seeker reads it; see replay/seeker/questions/description."""
 import functools
 import json
+import os
 import re
 from typing import Any, Dict, List, Optional, Tuple
 
@@ -23,6 +24,12 @@ def _text_of(library: Optional[str]) -> Optional[int]:
     return int(found[1], 16) if found else None
 
 
+def _loaded_build(path: str) -> str:
+    """See gdbmi/gdb/environment/replaced_libraries.h."""
+    lines = os.environ.get("STOPLINE_REPLACED_LIBRARIES", "").split("\n")
+    return dict(zip(lines[::2], lines[1::2])).get(os.path.realpath(path), path)
+
+
 @functools.lru_cache(maxsize=256)
 def _ask(address: int, *question: str) -> Any:
     objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
@@ -32,7 +39,7 @@ def _ask(address: int, *question: str) -> Any:
     if build_id.startswith(b"content id ".hex()):  # only gdb sees it; see preload/content_id.cpp
         build_id = ""
     # The second path leads to the running build after a rebuild.
-    for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if build_id else 1]:
+    for path in (_loaded_build(objfile.filename), f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if build_id else 1]:
         reply = run_seeker("--describe", path, build_id, text, address, *question)
         if reply is None:
             return None

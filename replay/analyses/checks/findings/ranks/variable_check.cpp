@@ -1,64 +1,21 @@
 #include "replay/analyses/checks/findings/ranks/variable_check.h"
 
-#include "gdbmi/debuginfo/debug_file.h"
-#include "gdbmi/source/source_file.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/analyses/checks/findings/ranks/member_types.h"
 #include "replay/model/timeline/background.h"
 
 #include <QThreadPool>
 
-#include <sys/stat.h>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using debuginfo::DebugFile;
 using debuginfo::ProgramVariable;
 using trace::PlaceUse;
 
 namespace {
 
-using Answers = std::vector<VariableCheck::Answer>;
-using BufferQueries = std::vector<std::pair<std::string, trace::BufferPlace>>;
-
-std::shared_ptr<DebugFile> unchangedFile(const std::string& path, std::uint64_t modified) {
-    struct stat status {};
-    const bool same =
-        ::stat(path.c_str(), &status) == 0 &&
-        std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec) == modified;
-    return same ? DebugFile::atPath(path) : nullptr;
-}
-
-class StatementWords {
-  public:
-    /// With those of the calls into which the line was inlined.
-    std::set<std::string> at(const debuginfo::CodeLine& line) {
-        std::set<std::string> words;
-        add(line, words);
-        for (const debuginfo::CodeLine& caller : line.callers) {
-            add(caller, words);
-        }
-        return words;
-    }
-
-  private:
-    void add(const debuginfo::CodeLine& line, std::set<std::string>& words) {
-        if (source::isFortranFile(line.file)) {
-            return;
-        }
-        if (!m_files.contains(line.file)) {
-            m_files.try_emplace(line.file, source::readText(line.file), source::Form::C);
-        }
-        for (const source::Statement& statement : m_files.at(line.file).statements()) {
-            if (statement.firstLine() <= line.line && line.line <= statement.lastLine()) {
-                std::ranges::transform(statement.tokens, std::inserter(words, words.end()),
-                                       &source::Token::text);
-            }
-        }
-    }
-
-    std::map<std::string, source::SourceFile> m_files;
-};
+using Answers = std::vector<std::optional<PlaceFacts>>;
 
 /// A freed block's address is soon reused, so a pointer that no statement on the stack names may dangle.
 bool mayDangle(const ProgramVariable& pointer, const std::set<std::string>& words) {
@@ -67,50 +24,32 @@ bool mayDangle(const ProgramVariable& pointer, const std::set<std::string>& word
     return !words.empty() && variable != "this" && !words.contains(variable) && !words.contains(member);
 }
 
-Answers lookUpVariables(const BufferQueries& queries) {
-    StatementWords statements;
-    std::map<std::pair<std::string, std::uint64_t>, std::shared_ptr<DebugFile>> files;
-    Answers found;
-    for (const auto& [path, place] : queries) {
-        const auto [file, isNew] = files.try_emplace({path, place.modified});
-        if (isNew) {
-            file->second = unchangedFile(path, place.modified);
-        }
-        VariableCheck::Answer& answer = found.emplace_back();
-        if (file->second && place.use == PlaceUse::ArgumentList) {
-            answer.call = file->second->writtenCallAt(place.code);
-        } else if (file->second) {
-            answer.variables = file->second->variablesAt(place);
-            if (place.use == PlaceUse::Pointer && place.code != 0) {
-                answer.words = statements.at(file->second->lineAt(place.code));
-            }
-        }
-    }
-    return found;
-}
-
 /// Compares the arguments of one rank.
 class ArgumentComparison {
   public:
     ArgumentComparison(const CheckResults& rank, FindingList& findings)
         : m_rank(rank), m_findings(findings) {}
 
-    void run(std::span<const VariableCheck::Answer> answers) {
+    void run(std::span<const std::optional<PlaceFacts>> answers) {
         std::vector<ProgramVariable> targets;
         std::set<std::string> words;
         const std::vector<trace::CheckRecord>& records = m_rank.buffers();
         for (std::size_t i = 0; i < records.size(); ++i) {
             const trace::CheckRecord& record = records[i];
-            const std::vector<ProgramVariable>& variables = answers[i].variables;
+            if (!answers[i]) {
+                reportOtherBuild(record);
+            }
+            const PlaceFacts facts = answers[i].value_or(PlaceFacts());
+            const std::vector<ProgramVariable>& variables = facts.variables;
             if (record.buffer.use == PlaceUse::Pointer) {
                 // The pointers to one buffer are consecutive, and the innermost comes first.
                 targets.insert(targets.end(), variables.begin(), variables.end());
-                words.insert(answers[i].words.begin(), answers[i].words.end());
+                words.insert(facts.words.begin(), facts.words.end());
                 if (i + 1 == records.size() || !isSameBuffer(record, records[i + 1])) {
                     comparePointers(record, std::exchange(targets, {}), std::exchange(words, {}));
                 }
-            } else if (answers[i].call) {
-                compareArgumentList(record, *answers[i].call);
+            } else if (facts.call) {
+                compareArgumentList(record, *facts.call);
             } else if (!variables.empty()) {
                 compareVariables(record, variables);
             }
@@ -118,6 +57,18 @@ class ArgumentComparison {
     }
 
   private:
+    void reportOtherBuild(const trace::CheckRecord& record) {
+        if (std::exchange(m_hasOtherBuild, true)) {
+            return;
+        }
+        const QString text =
+            u"%1 has changed since the job loaded it, so buffers were not compared with its variables."_s;
+        m_findings
+            .add(FindingKind::Incomplete, text.arg(fromNative(std::string(record.text))),
+                 {m_rank.side(record.call)})
+            .count = 1;
+    }
+
     static bool isSameBuffer(const trace::CheckRecord& one, const trace::CheckRecord& other) {
         return other.buffer.use == PlaceUse::Pointer && one.call.event == other.call.event &&
                one.call.thread == other.call.thread && one.buffer.output == other.buffer.output &&
@@ -252,23 +203,33 @@ class ArgumentComparison {
 
     const CheckResults& m_rank;
     FindingList& m_findings;
+    bool m_hasOtherBuild = false;
 };
 
 } // namespace
 
-VariableCheck::VariableCheck(const std::vector<CheckResults>& results) : m_results(results) {
-    BufferQueries queries;
+VariableCheck::VariableCheck(const Evidence& evidence, const std::vector<CheckResults>& results)
+    : m_results(results) {
+    std::vector<QByteArray> logs;
     for (const CheckResults& rank : results) {
-        for (const trace::CheckRecord& record : rank.buffers()) {
-            queries.emplace_back(record.text, record.buffer);
+        if (!rank.buffers().empty()) {
+            logs.push_back(evidence.valuesOf(rank.rank()));
         }
     }
-    if (!queries.empty()) {
-        const auto answer = std::make_shared<std::promise<Answers>>();
-        m_answers = answer->get_future();
-        const auto lookUp = [answer, queries] { answer->set_value(lookUpVariables(queries)); };
-        canStartThread() ? QThreadPool::globalInstance()->start(lookUp) : lookUp();
+    if (logs.empty()) {
+        return;
     }
+    const auto answer = std::make_shared<std::promise<Answers>>();
+    m_answers = answer->get_future();
+    const auto lookUp = [answer, logs] {
+        PlaceReader reader;
+        Answers all;
+        for (const QByteArray& log : logs) {
+            std::ranges::move(reader.factsOf(log), std::back_inserter(all));
+        }
+        answer->set_value(std::move(all));
+    };
+    canStartThread() ? QThreadPool::globalInstance()->start(lookUp) : lookUp();
 }
 
 bool VariableCheck::finish(std::chrono::milliseconds patience, FindingList& findings) {
@@ -278,6 +239,7 @@ bool VariableCheck::finish(std::chrono::milliseconds patience, FindingList& find
     const Answers answers = m_answers.get();
     std::span rest(answers);
     for (const CheckResults& rank : m_results) {
+        STOPLINE_ASSERT(rank.buffers().size() <= rest.size(), "each record of a place has an answer");
         ArgumentComparison(rank, findings).run(rest.first(rank.buffers().size()));
         rest = rest.subspan(rank.buffers().size());
     }

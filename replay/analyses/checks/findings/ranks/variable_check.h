@@ -1,10 +1,9 @@
 #pragma once
 
-#include "gdbmi/debuginfo/variables.h"
 #include "replay/analyses/checks/findings/evidence/check_results.h"
+#include "replay/model/recording/place_facts.h"
 
 #include <future>
-#include <set>
 
 namespace stopline::replay {
 
@@ -12,20 +11,14 @@ namespace stopline::replay {
 /// FindingAnalysis owns it.
 class VariableCheck {
   public:
-    explicit VariableCheck(const std::vector<CheckResults>& results);
+    VariableCheck(const Evidence& evidence, const std::vector<CheckResults>& results);
     /// Returns false if the debug information is still being read after `patience`.
     bool finish(std::chrono::milliseconds patience, FindingList& findings);
 
-    /// The facts that the debug information has about one record.
-    struct Answer {
-        std::vector<debuginfo::ProgramVariable> variables;
-        std::optional<debuginfo::WrittenCall> call;
-        std::set<std::string> words; ///< The words of the C or C++ statement in a pointer's frame.
-    };
-
   private:
     const std::vector<CheckResults>& m_results;
-    std::future<std::vector<Answer>> m_answers; ///< There is one answer for each record of each rank.
+    /// There is one answer for each record of each rank.
+    std::future<std::vector<std::optional<PlaceFacts>>> m_answers;
 };
 
 } // namespace stopline::replay

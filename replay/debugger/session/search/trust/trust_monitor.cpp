@@ -8,8 +8,23 @@
 #include "replay/debugger/session/search/trust/replay_verifier.h"
 #include "replay/model/symbols/source_lines.h"
 #include "replay/protocol/wire.h"
+#include "tracelib/format/logs/thread_log.h"
 
 namespace stopline::replay {
+
+namespace {
+
+/// The lock of the interpreter orders Python's threads, and the data log has that order.
+bool runsOnlyPythonThreads(const RankProcess& live) {
+    const auto hasLibrary = [&live](QStringView part) {
+        return std::ranges::any_of(live.libraries(),
+                                   [part](const mi::Library& one) { return one.path.contains(part); });
+    };
+    return hasLibrary(u"/mpi4py/") && !hasLibrary(u"/libgomp") && !hasLibrary(u"/libomp") &&
+           !hasLibrary(u"/libiomp");
+}
+
+} // namespace
 
 TrustMonitor::TrustMonitor(Core& core, const RecordSystem& record, const BreakpointApi& breakpoints,
                            RewindOperation& moves, ReplayVerifier& verifier)
@@ -115,6 +130,9 @@ void TrustMonitor::take(RankId rank, const trust::Report& report) {
     if (report.source == trust::Report::Source::PastProcess && report.doubt.sign == trust::Sign::Operator) {
         state.operators.try_emplace(report.doubt.site - 1);
         warnOfOperators(rank);
+    } else if (report.source == trust::Report::Source::PastProcess && report.hasThreads &&
+               report.doubt.sign == trust::Sign::None) {
+        state.hasThreads = true;
     } else if (report.source == trust::Report::Source::PastProcess) {
         state.past = report;
     } else if (report.source == trust::Report::Source::Search) {
@@ -167,6 +185,28 @@ Trust TrustMonitor::ofVerdict(RankId rank, const Verdict& verdict) const {
         found.state = trust::State::Different;
     }
     return found;
+}
+
+Trust TrustMonitor::ofExecution(RankId rank) const {
+    const std::optional<ExecutionDoubt> doubt = m_record.departures.doubts().of(rank);
+    if (!doubt) {
+        return {.state = trust::State::Unchecked, .rank = rank};
+    }
+    const bool differs = doubt->kind == ExecutionDoubt::Kind::OtherData;
+    return {.state = differs ? trust::State::Different : trust::State::Incomplete,
+            .rank = rank,
+            .reason = doubt->reason,
+            .isShown = true};
+}
+
+bool TrustMonitor::mayHaveRaced(RankId rank) const {
+    const RankProcess* past = m_core.pasts.process(rank);
+    const auto state = m_ranks->find(rank);
+    const bool isSerial = (m_record.recording.execution().spec.alsoNoted & trace::kSerialThreads) != 0;
+    return past != nullptr && past->stopped() && state != m_ranks->end() && state->second.hasThreads &&
+           !isSerial && !past->link()->status().replay.untouched && past->view().build == 0 &&
+           !m_core.pasts.mustRerun() && !runsOnlyPythonThreads(*past) &&
+           ofPast(rank).state == trust::State::Unchecked;
 }
 
 Trust TrustMonitor::ofPast(RankId rank) const {

@@ -23,6 +23,8 @@ class TrustMonitor final : public TrustLedger {
                  RewindOperation& moves, ReplayVerifier& verifier);
 
     [[nodiscard]] Trust ofPast(RankId rank) const override;
+    [[nodiscard]] Trust ofExecution(RankId rank) const override;
+    [[nodiscard]] bool mayHaveRaced(RankId rank) const override;
     [[nodiscard]] Trust ofVerdict(RankId rank, const verify::Verdict& verdict) const override;
     /// The answers of this other session count as those of the good run.
     void followGoodRun(const TrustLedger& other);
@@ -30,7 +32,8 @@ class TrustMonitor final : public TrustLedger {
   private:
     struct RankState {
         QPointer<QObject> link;
-        trust::Report past; ///< It comes from the latest past process with a difference.
+        trust::Report past;      ///< It comes from the latest past process with a difference.
+        bool hasThreads = false; ///< A past process of the rank has had several.
         /// Only reports with a doubt are kept, by their first segment.
         std::map<std::uint64_t, trust::Report> verified;
         /// They are read when they are needed. The keys are entry addresses.

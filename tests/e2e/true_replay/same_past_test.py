@@ -1,0 +1,50 @@
+"""The past has the values and places of the live run, or a mark."""
+import re
+import unittest
+
+from replay_case import SOURCES, ReplayCase, job, printed
+
+TO_PAST = "break MPI_Finalize; run; wait; print seen[2]; rollback; rollback; print seen[2]"
+
+
+class Tests(ReplayCase):
+    def test_race_is_marked(self):
+        self.build("racing_sum.c", "-fopenmp")
+        output = self.script(TO_PAST + "; echo DONE", *job("./app", ranks=1))
+        self.assertRegex(output.split("DONE")[0], "The past may not be exact: rank 0 .*(`?hits|seen)")
+
+    def test_threads_without_a_race_have_no_mark(self):
+        self.build("racing_sum.c", "-fopenmp", "-DORDERED")
+        output = self.script(TO_PAST, *job("./app", ranks=1))
+        self.assertEqual(printed(output, "seen[2]"), ["12000000"] * 2, output)
+        self.assertNotIn("warning", output.lower())
+
+    def test_threads_that_cannot_be_verified_are_marked(self):
+        self.build("racing_sum.c", "-fopenmp", "-DORDERED")
+        output = self.script(TO_PAST, "--data=domino", *job("./app", ranks=1))
+        self.assertEqual(output.count("was recomputed with threads and is not verified"), 1, output)
+
+    def test_redo_returns_to_a_pause_in_the_past(self):
+        self.build("long_steps.c")
+        output = self.script(f"break {self.at('work();')} if step == 900; run; wait; delete; point 0 call 5 before; "
+                             "go alone; continue; sleep 0.3; pause; where; print step; undo; redo; where; print step",
+                             *job("./app", ranks=1))
+        places = re.findall(r"long_steps\.c:\d+", output)
+        steps = printed(output, "step")
+        self.assertEqual((places[-1], steps[1]), (re.findall(r"long_steps\.c:\d+", output.split("step =")[0])[-1], steps[0]), output)
+
+    def test_cancelled_values_are_not_saved(self):
+        self.build("one_long_loop.c")
+        output = self.script(f"catch MPI_Finalize; run; wait; -values sum at {self.at('MPI_Barrier')} within 0.05; "
+                             "cancel; save-values rows.csv", *job("./app", ranks=1), code=1)
+        self.assertIn("there are no values to save, because the search has not reached the end on rank 0", output)
+        self.assertFalse((self.folder / "rows.csv").exists())
+
+    def test_python_array_is_allocated_at_its_line(self):
+        self.source = SOURCES / "bins.py"
+        output = self.script(f"{self.to_last()}; writes bins[1]", *job(self.python(), self.source, ranks=1))
+        self.assertIn(f"since its allocation at {self.at('ALLOCATE')}", output)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,58 @@
+"""Symbols belong to a process and to the build that it has loaded."""
+import unittest
+
+from replay_case import ReplayCase, job, printed, visits
+
+
+class Tests(ReplayCase):
+    def build_as(self, name, source, *options):
+        self.build(source, *options)
+        (self.folder / "app").rename(self.folder / name)
+
+    def test_programs_behind_a_wrapper(self):
+        self.build_as("left", "two_programs.c", "-DLEFT")
+        self.build_as("right", "two_programs.c")
+        got = self.ask("run; findings wait", *job("env", "A=1", "./left", ranks=1),
+                       ":", "-n", 1, "env", "A=1", "./right")
+        sides = got["findings"]["data"]["findings"][0]["sides"]
+        self.assertEqual([side["location"]["line"] for side in sides], [self.line("LEFT_WAITS"), self.line("RIGHT_WAITS")])
+
+    def test_rebuilt_library(self):
+        self.build_as("libflow.so.1.0", "flow.c", "-shared", "-fPIC", "-Wl,-soname,libflow.so.1")
+        (self.folder / "libflow.so.1").symlink_to("libflow.so.1.0")
+        self.build_as("edited", "flow.c", "-shared", "-fPIC", "-Wl,-soname,libflow.so.1", "-DSWAPPED")
+        in_library = self.at("IN_LIBRARY")
+        self.build("uses_flow.c", "./libflow.so.1", f"-Wl,-rpath,{self.folder}")
+        got = self.ask(f"{self.to_last()}; shell mv edited libflow.so.1.0; rollback; where; locals; "
+                       f"values inflow * 10 at {in_library}", *job("./app", ranks=1))
+        shown = "\n".join(got["locals"]["text"])
+        self.assertEqual(printed(shown, "inflow") + printed(shown, "outflow"), ["2.5", "0.5"], self.output)
+        self.assertIn(in_library, got["where"]["text"][0])
+        self.assertEqual(visits(got["values"]), [25] * 4)
+        self.assertNotIn("has been rebuilt", self.output)
+
+    def expect_type_finding(self, recording):
+        self.build("wrong_type.c", "-O1")
+        output = self.script("findings", "open", recording)
+        self.assertIn("MPI_Allreduce uses MPI_INT for `mine`, which holds float", output)
+
+    def test_finding_after_a_rebuild(self):
+        self.build("wrong_type.c")
+        self.stopline("check", *job("./app", ranks=1), code=1)
+        self.expect_type_finding("check.stopline")
+
+    def test_finding_of_a_saved_run_after_a_rebuild(self):
+        self.build("wrong_type.c")
+        self.script("catch MPI_Finalize; run; wait; save saved.stopline none", "--checks", *job("./app", ranks=1))
+        self.expect_type_finding("saved.stopline")
+
+    def test_findings_name_a_rebuild_that_hides_variables(self):
+        self.build_as("edited", "wrong_type.c", "-O1")
+        self.build("wrong_type.c")
+        output = self.script("catch MPI_Finalize; break MPI_Allreduce; run; wait; shell mv edited app; continue; wait; "
+                             "findings", "--checks", *job("./app", ranks=1))
+        self.assertRegex(output, "has changed since the job loaded it, so buffers were not compared with its variables")
+
+
+if __name__ == "__main__":
+    unittest.main()
