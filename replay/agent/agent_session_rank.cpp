@@ -132,6 +132,9 @@ void Session::readGdb() {
     bool stopped = false;
     m_gdbLines.append(bytes, [this, now, &stopped](std::string_view line) {
         const auto output = classifyOutput(line);
+        if (output.kind == MiOutputKind::Stopped && m_rewind && m_mapping.header().worldRank.load() >= 0) {
+            m_rewind->holdLibraries(rankPid());
+        }
         if (output.kind == MiOutputKind::Stopped) {
             m_hold.stopped(now);
             stopped = true;

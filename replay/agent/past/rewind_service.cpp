@@ -84,6 +84,12 @@ pid_t RewindService::anyCheckpoint() const {
     return checkpoints.empty() ? 0 : checkpoints.back();
 }
 
+void RewindService::holdLibraries(pid_t live) {
+    if (m_recorder) {
+        m_recorder->flight().libraries().holdUsersCode(live);
+    }
+}
+
 messages::Progress RewindService::progress() const {
     return {.loggedCalls = m_rank.files.end().calls, .inLoggedCall = m_rank.inCall() != 0};
 }

@@ -25,6 +25,9 @@ class RewindService {
     [[nodiscard]] std::optional<FaultText> restore(const messages::Config& config, pid_t& rank);
     /// Names the libraries that the rank may get from Stopline, before it starts.
     void notePreloaded(const std::vector<std::string>& paths);
+    /// Call it when gdb has stopped the rank. The user may now rebuild a library that the rank has loaded
+    /// late.
+    void holdLibraries(pid_t live);
     /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
     void handle(const Frame& frame, pid_t live);
     void update();

@@ -190,8 +190,7 @@ struct PlaceReader::Files {
         PlaceFacts facts;
         const std::shared_ptr<DebugFile>& file = known->second;
         if (!file) {
-            // Without a time, the rank has not found the file either.
-            return place.modified == 0 ? std::optional(facts) : std::nullopt;
+            return std::nullopt;
         }
         if (place.use == trace::PlaceUse::ArgumentList) {
             facts.call = file->writtenCallAt(place.code);

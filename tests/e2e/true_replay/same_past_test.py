@@ -25,13 +25,13 @@ class Tests(ReplayCase):
         self.assertEqual(output.count("was recomputed with threads and is not verified"), 1, output)
 
     def test_redo_returns_to_a_pause_in_the_past(self):
+        """The replay spends nearly all its time in the wrapper of usleep."""
         self.build("long_steps.c")
-        output = self.script(f"break {self.at('work();')} if step == 900; run; wait; delete; point 0 call 5 before; "
-                             "go alone; continue; sleep 0.3; pause; where; print step; undo; redo; where; print step",
-                             *job("./app", ranks=1))
-        places = re.findall(r"long_steps\.c:\d+", output)
-        steps = printed(output, "step")
-        self.assertEqual((places[-1], steps[1]), (re.findall(r"long_steps\.c:\d+", output.split("step =")[0])[-1], steps[0]), output)
+        look = "where; print step"
+        output = self.script(f"break {self.at('MPI_Finalize')}; run; wait; delete; point 0 call 5 before; go alone; "
+                             f"continue; sleep 0.3; pause; {look}; undo; redo; {look}", *job("./app", ranks=1))
+        before, after = re.findall(r"^\[0\] (\S+ \w+)\n> print step\n\[0\] step = (\d+)", output, re.M)
+        self.assertEqual(after, before, output)
 
     def test_cancelled_values_are_not_saved(self):
         self.build("one_long_loop.c")

@@ -14,8 +14,9 @@ class Tests(ReplayCase):
         self.build_as("right", "two_programs.c")
         got = self.ask("run; findings wait", *job("env", "A=1", "./left", ranks=1),
                        ":", "-n", 1, "env", "A=1", "./right")
-        sides = got["findings"]["data"]["findings"][0]["sides"]
-        self.assertEqual([side["location"]["line"] for side in sides], [self.line("LEFT_WAITS"), self.line("RIGHT_WAITS")])
+        places = got["findings"]["data"]["findings"][0]["places"]
+        self.assertEqual([place["location"]["line"] for place in places],
+                         [self.line("LEFT_WAITS"), self.line("RIGHT_WAITS")])
 
     def test_rebuilt_library(self):
         self.build_as("libflow.so.1.0", "flow.c", "-shared", "-fPIC", "-Wl,-soname,libflow.so.1")
@@ -30,6 +31,13 @@ class Tests(ReplayCase):
         self.assertIn(in_library, got["where"]["text"][0])
         self.assertEqual(visits(got["values"]), [25] * 4)
         self.assertNotIn("has been rebuilt", self.output)
+
+    def test_rebuilt_plugin(self):
+        self.build_as("plugin.so", "flow.c", "-shared", "-fPIC")
+        self.build_as("edited", "flow.c", "-shared", "-fPIC", "-DSWAPPED")
+        self.build("loads_flow.c", "-ldl")
+        output = self.script(f"{self.to_last()}; shell mv edited plugin.so; rollback; locals", *job("./app", ranks=1))
+        self.assertEqual(printed(output, "inflow") + printed(output, "outflow"), ["2.5", "0.5"], output)
 
     def expect_type_finding(self, recording):
         self.build("wrong_type.c", "-O1")

@@ -58,8 +58,8 @@ QString remedyForLines(const SourceLocation& site, bool library, bool python) {
                      .arg(site.function, purpose);
 }
 
-/// The agent holds the libraries that a rank had at the end of MPI_Init. gdb reads later ones from their
-/// paths.
+/// The agent holds the libraries of a rank from the end of MPI_Init, or from the next stop. gdb reads others
+/// from their paths.
 void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
     if (!view.past || !view.host.isEmpty()) {
         return;

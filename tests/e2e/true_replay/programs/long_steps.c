@@ -1,18 +1,16 @@
-/* Computes and sleeps between barriers. */
+/* Sleeps between barriers. */
 #include <mpi.h>
 #include <unistd.h>
 
 int step;
 
 static void work(void) {
-    for (volatile int i = 0; i < 500000; i++) {
-    }
-    usleep(2000);
+    usleep(100000);
 }
 
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
-    for (step = 0; step < 1000; step++) {
+    for (step = 0; step < 30; step++) {
         MPI_Barrier(MPI_COMM_WORLD);
         work();
     }

@@ -5,6 +5,7 @@
 #include "tracelib/preload/features/checks/pointer_search.h"
 #include "tracelib/preload/features/checks/type_members.h"
 
+#include <algorithm>
 #include <cstring>
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -25,6 +26,35 @@ CheckRecord placeRecord(const CallMark& call, PlaceUse use, Word address, Word b
     return record;
 }
 
+/// Returns the time of the module's file, or 0 if the file is another build than the loaded one. The start of
+/// a file has its layout and its build id.
+std::uint64_t timeOfLoadedFile(const LoadedModule& module, const char* path) {
+    char start[1024];
+    struct stat status {};
+    const long file = kernel(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) {
+        return 0;
+    }
+    const long bytes = kernel(SYS_pread64, file, &start, sizeof start, 0);
+    const bool isRead = bytes > 0 && kernel(SYS_fstat, file, &status) == 0;
+    kernel(SYS_close, file);
+    const auto first = std::ranges::find(module.segments, ElfW(Word){PT_LOAD}, &ElfW(Phdr)::p_type);
+    if (!isRead || first == module.segments.end()) {
+        return 0;
+    }
+    // Only the headers and the notes are sure to stay unchanged in memory.
+    std::uint64_t length = sizeof(ElfW(Ehdr)) + module.segments.size_bytes();
+    for (const ElfW(Phdr) & segment : module.segments) {
+        if (segment.p_type == PT_NOTE && segment.p_offset + segment.p_filesz <= sizeof start) {
+            length = std::max(length, segment.p_offset + segment.p_filesz);
+        }
+    }
+    length = std::min({length, std::uint64_t(bytes), first->p_offset == 0 ? first->p_filesz : 0});
+    const bool isSame =
+        std::memcmp(start, fromWord<const char*>(module.base + Word(first->p_vaddr)), length) == 0;
+    return isSame ? std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec) : 0;
+}
+
 } // namespace
 
 void writePlace(CheckRecord record) {
@@ -40,9 +70,12 @@ void writePlace(CheckRecord record) {
         kernel(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", &program, sizeof program - 1);
     }
     const char* const path = module.path[0] == '\0' ? program : module.path;
+    constexpr std::string_view kDeleted = " (deleted)";
     record.text = path;
-    if (struct stat status{}; kernel(SYS_newfstatat, AT_FDCWD, path, &status, 0) == 0) {
-        place.modified = std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec);
+    const bool isReplaced = record.text.ends_with(kDeleted);
+    record.text.remove_suffix(isReplaced ? kDeleted.size() : 0);
+    place.modified = timeOfLoadedFile(module, path);
+    if (struct stat status{}; isReplaced || kernel(SYS_newfstatat, AT_FDCWD, path, &status, 0) == 0) {
         Reporter::write(record);
     }
 }
