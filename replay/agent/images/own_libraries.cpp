@@ -3,6 +3,7 @@
 #include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/proc_files.h"
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/gdb/environment/replaced_libraries.h"
 #include "replay/agent/images/image_error.h"
 
 #include <algorithm>
@@ -39,6 +40,7 @@ void OwnLibraries::holdUsersCode(pid_t process) {
         const std::string path = process::pathSeenBy(process, code.path);
         if (debuginfo::ElfFile(path).valid()) {
             m_usersFiles[code.path] = FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+            noteHeldLibrary(code.path, m_usersFiles[code.path].get());
         }
     }
 }

@@ -65,9 +65,10 @@ class Tests(Case):
         return job("./packaged")
 
     def test_rebuilt_library(self) -> None:
-        output = self.script(f"break elf_errno; run; wait; {MEANWHILE}; rollback", *NO_RERUN, *self.packaged(),
-                             meanwhile=lambda: self.build_packaged("-O2"))
-        self.assertEqual(output.count("libsolver.so has been rebuilt since the job loaded it."), 1, output)
+        output = self.script(f"break elf_errno; run; wait; {MEANWHILE}; rollback; stack 0", *NO_RERUN,
+                             *self.packaged(), meanwhile=lambda: self.build_packaged("-O2"))
+        self.assertEqual(answer(output, "stack 0")[0], "[0] solve", output)
+        self.assertNotIn("has been rebuilt", output)
 
     def test_no_debug_information(self) -> None:
         output = self.script("start; ranks; break elf_version; continue; wait; stack 0; stacks; kill", *self.packaged())

@@ -95,7 +95,8 @@ class Tests(ClaimsCase):
         self.assertEqual(again("1"), "")
         self.assertIn("Rank 0 has sent other data than in the recorded run", again("2"))
         self.stopline("record", "-o", "run.stopline", *job("./app", ranks=1))
-        self.assertIn("The data of rank 0 was not compared", again("1"))
+        self.assertIn("The data of rank 0 was not compared in full", again("2"))
+        self.assertIn("Rank 0 has sent other data than in the recorded run", again("1"))
 
     def test_re_execution_with_threads(self):
         """The threads can happen to keep their order, so the sums decide what has to be said."""

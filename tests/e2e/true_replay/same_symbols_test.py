@@ -32,12 +32,19 @@ class Tests(ReplayCase):
         self.assertEqual(visits(got["values"]), [25] * 4)
         self.assertNotIn("has been rebuilt", self.output)
 
-    def test_rebuilt_plugin(self):
+    def expect_old_plugin(self, rebuild):
         self.build_as("plugin.so", "flow.c", "-shared", "-fPIC")
         self.build_as("edited", "flow.c", "-shared", "-fPIC", "-DSWAPPED")
         self.build("loads_flow.c", "-ldl")
-        output = self.script(f"{self.to_last()}; shell mv edited plugin.so; rollback; locals", *job("./app", ranks=1))
+        output = self.script(f"{self.to_last()}; shell {rebuild}; rollback; locals", *job("./app", ranks=1))
         self.assertEqual(printed(output, "inflow") + printed(output, "outflow"), ["2.5", "0.5"], output)
+
+    def test_rebuilt_plugin(self):
+        self.expect_old_plugin("mv edited plugin.so")
+
+    def test_plugin_that_was_moved_aside(self):
+        """NFS also renames a file that is deleted while it is open."""
+        self.expect_old_plugin("mv plugin.so plugin.old && mv edited plugin.so")
 
     def expect_type_finding(self, recording):
         self.build("wrong_type.c", "-O1")

@@ -1,3 +1,4 @@
+/* Loads a plugin. */
 #include <dlfcn.h>
 #include <mpi.h>
 

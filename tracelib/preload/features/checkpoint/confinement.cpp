@@ -335,7 +335,14 @@ class TrappedCall {
     }
     /// Clock readings come from the log, so sleeping would only delay the arrival.
     [[nodiscard]] long sleep() const {
-        return &thread == dataLog.owner && !dataLog.replayer.isInteractive() ? 0 : perform();
+        const bool skips = &thread == dataLog.owner && !dataLog.replayer.isInteractive();
+        const long result = performSleep(skips ? SYS_getpid : m_number);
+        return skips ? 0 : result;
+    }
+    /// A pause usually stops here. A replay that skips the sleep must pass the same address to return to it.
+    [[nodiscard, gnu::noinline]] long performSleep(long number) const {
+        asm("" : "+r"(number));
+        return kernel(number, m_words[0], m_words[1], m_words[2], m_words[3]);
     }
     /// A helper thread that waits for the outside just goes on waiting.
     [[nodiscard]] long awaitOutside() const {

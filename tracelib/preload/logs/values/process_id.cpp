@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <charconv>
 #include <climits>
+#include <cstdio>
 #include <cstring>
 #include <string_view>
 #include <sys/wait.h>
@@ -166,9 +167,11 @@ pid_t takePidFromText(std::string_view& text) {
             return -1;
         }
         *end++ = '/';
-        end = pidInText(name) == processIds.recorded
-                  ? std::to_chars(end, end + kMostDigits, processIds.real).ptr
-                  : std::ranges::copy(name, end).out;
+        if (pidInText(name) == processIds.recorded) {
+            end += std::snprintf(end, kMostDigits + 1, "%d", processIds.real);
+        } else {
+            end = std::ranges::copy(name, end).out;
+        }
     }
     *end = '\0';
     return call(translated);
