@@ -343,23 +343,19 @@ static long callWait(void) {
     }
 }
 
+/* Signal 0 only asks whether the process exists, and the empty set of processors is refused. */
+static long aimAtOwnProcess(void) {
+    static const cpu_set_t none;
+    return kill(getpid(), 0) + 2 * killpg(getpgrp(), 0) + 4 * sigqueue(getpid(), 0, (union sigval){0}) +
+           8 * sched_setaffinity(getpid(), sizeof none, &none);
+}
+
 static long callFacts(void) {
     struct utsname names;
     switch (draw(3)) {
     case 0: return gethostname(data, length());
-    case 1: return uname(&names);
+    case 1: return 16 * uname(&names) + aimAtOwnProcess();
     default: return getpwuid(getuid()) != NULL;
-    }
-}
-
-/* Signal 0 only asks whether the process exists, and the empty set of processors is refused. */
-static long callProcess(void) {
-    const cpu_set_t none = {0};
-    switch (draw(4)) {
-    case 0: return kill(getpid(), 0);
-    case 1: return killpg(getpgrp(), 0);
-    case 2: return sigqueue(getpid(), 0, (union sigval){0});
-    default: return sched_setaffinity(getpid(), sizeof none, &none);
     }
 }
 
@@ -381,8 +377,7 @@ static const struct Call {
              CALL(Mkdir, 1, 1),    CALL(Truncate, 1, 1),  CALL(Access, 1, 1),     CALL(Readlink, 1, 1),  CALL(Attributes, 1, 1),
              CALL(Extended, 1, 1), CALL(Stat, 2, 1),      CALL(Realpath, 2, 1),   CALL(Directory, 1, 1), CALL(List, 1, 1),
              CALL(Scan, 1, 1),     CALL(Glob, 1, 1),      CALL(Temporary, 1, 1),  CALL(Child, 1, 0),     CALL(Signal, 1, 1),
-             CALL(Mask, 1, 1),     CALL(Select, 1, 1),    CALL(Wait, 2, 1),       CALL(Facts, 1, 0),
-             CALL(Process, 1, 0)};
+             CALL(Mask, 1, 1),     CALL(Select, 1, 1),    CALL(Wait, 2, 1),       CALL(Facts, 1, 0)};
 
 static const struct Call* current;
 static long stackBytes;

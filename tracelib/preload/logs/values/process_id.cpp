@@ -231,8 +231,14 @@ pid_t toRealPid(pid_t pid) {
 }
 
 long withRealPid(pid_t pid, Call<pid_t> call) {
-    const pid_t real = toRealPid(pid);
-    if (!mayAimAt(real < 0 && real != INT_MIN ? -real : real)) {
+    const pid_t real = rank.replays() && pid == rank.shownPid() ? rank.pid : toRealPid(pid);
+    const pid_t target = real < 0 && real != INT_MIN ? -real : real;
+    // A rank that runs alone has its ids from the data log, and nothing else confines it.
+    const bool runsAlone = rank.replays() && !rank.dataControl->descendsFromLive();
+    if (runsAlone && target != rank.pid && !isSelfOrRelative(target)) {
+        return 0;
+    }
+    if (!mayAimAt(target)) {
         errno = ESRCH;
         return -1;
     }
