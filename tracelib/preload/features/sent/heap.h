@@ -21,6 +21,7 @@ class Heap {
     /// at the buffers of calls until one lies neither on the stack nor in a program or library. Changes
     /// nothing that malloc will do.
     void look(std::uint64_t event);
+    [[nodiscard]] bool wantsBuffers() const { return m_tries.load(std::memory_order_relaxed) != 0; }
     /// A buffer of the call whose begin has just been recorded.
     void see(const void* buffer) {
         if (m_tries.load(std::memory_order_relaxed) != 0) {

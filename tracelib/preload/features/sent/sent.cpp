@@ -43,13 +43,12 @@ void Sent::publish() {
     rank.header->sentCount.store((m_count & trace::kSentCount) | m_hash << trace::kSentCountBits, std::memory_order_release);
 }
 
-void Sent::add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm) {
+void Sent::addMessage(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm) {
     heap.see(buffer);
-    if (thread.ordinal != 0) {
-        return; // in which order threads send is not the same each time
-    }
     if (!valueLog.hashesSent) {
-        m_samples.see(buffer, count, datatype);
+        if (m_samples.isDue()) {
+            m_samples.take(buffer, count, datatype);
+        }
         return;
     }
     compareSent(m_hash, false);
@@ -115,7 +114,7 @@ void Sent::hashPacked(const void* buffer, std::int64_t count, MPI_Datatype datat
     }
 }
 
-void Sent::contribute(FunctionId named, const Args& a) {
+void Sent::addContribution(FunctionId named, const Args& a) {
     const CommEntry* entry = mpi.comms.find(rank.recorder, a.comm);
     if (entry == nullptr) {
         return;
@@ -127,7 +126,7 @@ void Sent::contribute(FunctionId named, const Args& a) {
     case FunctionId::Bcast:
     case FunctionId::Ibcast:
         if (isRoot) {
-            add(a.buf, a.count, a.datatype, a.comm);
+            addMessage(a.buf, a.count, a.datatype, a.comm);
         } else {
             heap.see(a.buf);
         }
@@ -135,7 +134,7 @@ void Sent::contribute(FunctionId named, const Args& a) {
     case FunctionId::Scatter:
     case FunctionId::Iscatter:
         if (isRoot) {
-            add(a.sendbuf, a.sendcount * peers, a.sendtype, a.comm);
+            addMessage(a.sendbuf, a.sendcount * peers, a.sendtype, a.comm);
         }
         break;
     case FunctionId::Gather:
@@ -151,15 +150,15 @@ void Sent::contribute(FunctionId named, const Args& a) {
     case FunctionId::Allgatherv:
     case FunctionId::Iallgatherv:
         if (!isInPlace(a.sendbuf)) {
-            add(a.sendbuf, a.sendcount, a.sendtype, a.comm);
+            addMessage(a.sendbuf, a.sendcount, a.sendtype, a.comm);
         }
         break;
     case FunctionId::Alltoall:
     case FunctionId::Ialltoall:
         if (isInPlace(a.sendbuf)) {
-            add(a.recvbuf, a.recvcount * peers, a.recvtype, a.comm);
+            addMessage(a.recvbuf, a.recvcount * peers, a.recvtype, a.comm);
         } else {
-            add(a.sendbuf, a.sendcount * peers, a.sendtype, a.comm);
+            addMessage(a.sendbuf, a.sendcount * peers, a.sendtype, a.comm);
         }
         break;
     case FunctionId::Reduce:
@@ -174,7 +173,7 @@ void Sent::contribute(FunctionId named, const Args& a) {
     case FunctionId::Iscan:
     case FunctionId::Exscan:
     case FunctionId::Iexscan:
-        add(isInPlace(a.sendbuf) ? a.recvbuf : a.sendbuf, a.count, a.datatype, a.comm);
+        addMessage(isInPlace(a.sendbuf) ? a.recvbuf : a.sendbuf, a.count, a.datatype, a.comm);
         break;
     default: // in pieces, or nothing
         break;

@@ -2,7 +2,9 @@
 // a re-execution follows. Only the main thread's, in the order of its calls.
 #pragma once
 
+#include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/features/sent/sent_samples.h"
+#include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 #include "tracelib/preload/features/sent/heap.h"
 #include "tracelib/preload/base/pool.h"
@@ -32,9 +34,17 @@ class Sent {
     /// When the value log is open: chooses the version of the hashes in the log that is followed, and notes it in the new one.
     void begin();
     /// A message that is about to be sent, its begin recorded.
-    void add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm);
+    void add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm) {
+        if (looksAtCall()) [[unlikely]] {
+            addMessage(buffer, count, datatype, comm);
+        }
+    }
     /// What the rank contributes to a collective, if that is one piece of memory.
-    void contribute(trace::FunctionId function, const Args& a);
+    void contribute(trace::FunctionId function, const Args& a) {
+        if (looksAtCall()) [[unlikely]] {
+            addContribution(function, a);
+        }
+    }
     /// A persistent send, by the serial of its request; its messages are sent by start().
     void remember(std::uint32_t serial, const Args& a);
     void start(std::uint32_t serial);
@@ -52,6 +62,10 @@ class Sent {
         MPI_Datatype datatype; ///< ours: the user may free his
         MPI_Comm comm;
     };
+    /// Counts the call. This is all that most calls cost.
+    bool looksAtCall() { return thread.ordinal == 0 && (valueLog.hashesSent || m_samples.countCall() || heap.wantsBuffers()); }
+    void addMessage(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm);
+    void addContribution(trace::FunctionId function, const Args& a);
     Persistent* find(std::uint32_t serial);
     void hashPacked(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm);
     void extend(const std::byte* bytes, std::size_t size);

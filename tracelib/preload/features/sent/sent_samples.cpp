@@ -59,13 +59,13 @@ std::optional<std::uint64_t> hashOfSample(const void* buffer, std::int64_t count
 } // namespace
 
 void SentSamples::start() {
-    m_nextSample = m_messages + 1;
     m_given = valueLog.following.fromStart;
 }
 
 void SentSamples::take(const void* buffer, std::int64_t count, MPI_Datatype datatype) {
     constexpr std::uint64_t kBytesOfSample = 7;
-    m_nextSample = m_messages + distanceToNextSample(m_messages);
+    m_isDue = false;
+    m_nextSample = m_calls + distanceToNextSample(m_calls);
     if (rank.replays() || m_noted * kBytesOfSample >= mostSampleBytes()) {
         return;
     }

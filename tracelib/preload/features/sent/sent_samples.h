@@ -7,26 +7,28 @@
 
 namespace stopline::preload {
 
-/// The count of messages alone chooses the samples, so each execution takes the same ones. Only the thread
+/// The count of calls alone chooses the samples, so each execution takes the same ones. Only the thread
 /// that has called MPI first uses it. `Sent` owns it.
 class SentSamples {
   public:
     /// Call it when the value log is open.
     void start();
-    /// Call it for each message whose begin has been recorded.
-    void see(const void* buffer, std::int64_t count, MPI_Datatype datatype) {
-        if (++m_messages == m_nextSample) [[unlikely]] {
-            take(buffer, count, datatype);
-        }
+    /// Counts a call that may send. Returns true if its message is to be a sample.
+    bool countCall() {
+        m_isDue = ++m_calls >= m_nextSample;
+        return m_isDue;
     }
+    [[nodiscard]] bool isDue() const { return m_isDue; }
+    /// The message's begin must have been recorded.
+    void take(const void* buffer, std::int64_t count, MPI_Datatype datatype);
 
   private:
-    void take(const void* buffer, std::int64_t count, MPI_Datatype datatype);
     void noteAndCompare(std::int64_t item);
 
-    std::uint64_t m_messages = 0;
+    std::uint64_t m_calls = 0;
     std::uint64_t m_nextSample = 0;
     std::uint64_t m_noted = 0;
+    bool m_isDue = false;
     trace::ValueReader m_given; ///< It stands at the next recorded sample, or at the end of the log.
 };
 
