@@ -243,6 +243,7 @@ void GdbSession::resume(Resume how, int threadId, int frame, Handler<Unit> handl
 
 void GdbSession::Impl::sendResume(QByteArray text, Resume how, GdbSession::Handler<Unit> handler) {
     ++resumes;
+    attachStopIsDue = attachStopIsDue && how == Resume::Continue; // nothing can take up a step again
     queue.dropRefreshes();
     if (RankConditions* conditions = q->conditions()) {
         conditions->beforeResume(how);

@@ -156,6 +156,7 @@ struct GdbSession::Impl {
     bool catchpointAsked = false; ///< and not answered yet
     int loadCatchpoint = 0; ///< stops where a library of the user's appears; 0: none
     bool catchpointOn = false;
+    bool attachStopIsDue = false; ///< gdb has yet to report the SIGSTOP of its attach
     bool hiddenStop = false;      ///< at that catchpoint or for RankConditions, about to go on
     bool interruptWanted = false; ///< asked for during a hidden stop
 };

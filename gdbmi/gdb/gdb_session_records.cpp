@@ -190,6 +190,16 @@ void GdbSession::Impl::announceStop(StopEvent event) {
     event.afterConditionCall = std::exchange(conditionCalled, false);
     libraries.nameRuntime(event.frame);
     const QPointer<GdbSession> alive(q); // whoever hears of a change may delete the session
+    // If another thread gets a signal just then, gdb may report that one as the stop of its attach.
+    const bool bySignal = event.cause == StopCause::SignalReceived;
+    const bool byStopSignal = bySignal && event.signalName == u"SIGSTOP";
+    const bool isOvertaken = attachPhase != AttachPhase::None && bySignal && !byStopSignal && event.threadId > 1;
+    if (std::exchange(attachStopIsDue, isOvertaken) && byStopSignal && event.threadId == 1 && state == GdbState::Running) {
+        hiddenStop = true;
+        interruptWanted = false;
+        continueUnseen(event);
+        return;
+    }
     if (attachPhase == AttachPhase::Accepted) {
         setState(GdbState::Stopped);
         if (alive) {

@@ -33,6 +33,11 @@ class Tests(ReplayCase):
         before, after = re.findall(r"^\[0\] (\S+ \w+)\n> print step\n\[0\] step = (\d+)", output, re.M)
         self.assertEqual(after, before, output)
 
+    def test_gdb_attaches_while_a_helper_gets_a_signal(self):
+        self.build("restless_helpers.c", "-pthread")
+        moves = "".join(f"; rollback; expect print step = {step}" for step in range(19, 7, -1))
+        self.script(self.to_last() + moves, "--rewind", "checkpoint", *job("./app", ranks=1))
+
     def test_cancelled_values_are_not_saved(self):
         self.build("one_long_loop.c")
         output = self.script(f"catch MPI_Finalize; run; wait; -values sum at {self.at('MPI_Barrier')} within 0.05; "
