@@ -94,9 +94,11 @@ QString locationText(const SourceLocation& location, bool fullPath) {
     if (!location.known()) {
         return location.module.isEmpty() ? QString() : QStringLiteral("%1, no line").arg(location.module);
     }
-    return QStringLiteral("%1:%2")
-        .arg(fullPath ? location.file : QFileInfo(location.file).fileName())
-        .arg(location.line);
+    QString text = QStringLiteral("%1:%2").arg(fullPath ? location.file : QFileInfo(location.file).fileName()).arg(location.line);
+    for (const int other : location.otherLines) {
+        text += QStringLiteral(" or %1").arg(other);
+    }
+    return text;
 }
 
 bool isBetweenTries(const Timeline& timeline, const RankView& view) {

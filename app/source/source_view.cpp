@@ -161,6 +161,13 @@ void SourceView::closeTab(int index) {
     m_stack->setCurrentWidget(m_tabs->count() > 0 ? static_cast<QWidget*>(m_tabs) : m_notice);
 }
 
+void SourceView::closeAll() {
+    for (int index = m_tabs->count() - 1; index >= 0; --index) {
+        closeTab(index);
+    }
+    m_stack->setCurrentWidget(m_notice);
+}
+
 void SourceView::setCorner(QWidget* widget) {
     m_tabs->setCornerWidget(widget);
 }

@@ -45,6 +45,7 @@ class SourceView : public QWidget {
     void setNotice(const QString& html); ///< shown while no file is open
     void setCorner(QWidget* widget); ///< beside the tabs
     void editCurrentFile();
+    void closeAll();
 
     [[nodiscard]] SourceEditor* currentEditor() const;
     /// Empty unless the file is open.

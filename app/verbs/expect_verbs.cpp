@@ -33,7 +33,8 @@ Mismatch compareWhere(const Context& c, const QVector<RankId>& ranks, const QStr
         return failure(u"usage: expect where RANKS FILE:LINE"_s);
     }
     for (const RankId rank : ranks) {
-        const SourceLocation location = c.session.ranks().rank(rank).location;
+        SourceLocation location = c.session.ranks().rank(rank).location;
+        location.otherLines.clear();
         if (locationText(location) != words.at(2) && locationText(location, true) != words.at(2)) {
             return differsOn(rankText(rank), whereText(c, rank));
         }

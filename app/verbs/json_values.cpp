@@ -97,6 +97,14 @@ QJsonObject toJson(const SourceLocation& location) {
     if (!location.function.isEmpty()) {
         object.insert(u"function", location.function);
     }
+    if (location.approximate) {
+        object.insert(u"approximate", true);
+    }
+    if (!location.otherLines.empty()) {
+        QJsonArray lines;
+        std::ranges::copy(location.otherLines, std::back_inserter(lines));
+        object.insert(u"otherLines", lines);
+    }
     if (!location.module.isEmpty()) {
         object.insert(u"module", location.module);
     }

@@ -292,6 +292,11 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
         if (!m_reader->arrays().isEmpty()) {
             m_shownIn = look().frames().value(look().frame()).function;
+        } else if (const QString selected = selectedFunction(m_session);
+                   showsWhole() && function != selected && m_reader->barePointers().empty()) {
+            // The function that had the array has returned, but the present one can have it too.
+            m_tasks.start(readNextTurn(ranks, selected), [](const Status&) {});
+            return;
         } else if (!m_shownIn.isEmpty() && !showsWhole() && m_reader->barePointers().empty()) {
             m_tasks.start(readInCallers(ranks, m_reader->problems()), [this](const Status& status) {
                 if (!status) {
@@ -316,6 +321,13 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
             assemble(ranks, function);
         }
     });
+}
+
+// A reader cannot be replaced while it emits its signal.
+Task<> ArrayDock::readNextTurn(QVector<RankId> ranks, QString function) {
+    co_await nextTurn();
+    read(ranks, function);
+    co_return Unit{};
 }
 
 Task<> ArrayDock::readInCallers(QVector<RankId> ranks, QStringList problems) {

@@ -49,6 +49,7 @@ class ArrayDock : public FollowingDock {
     [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
     void read(const QVector<RankId>& ranks, const QString& function);
     void startReader(const QVector<RankId>& ranks, const QString& function);
+    Task<> readNextTurn(QVector<RankId> ranks, QString function);
     /// Call it when a move has left the array's scope. `problems` are those of the selected frame.
     Task<> readInCallers(QVector<RankId> ranks, QStringList problems);
     void noteScopes();

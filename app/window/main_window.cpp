@@ -291,6 +291,9 @@ void MainWindow::setLaunch(const LaunchSpec& spec) {
         options.reference.clear(); // it is of another program
         m_session.comparison().setOptions(options);
     }
+    if (const QString earlier = programPath(m_session.job().launch()); !earlier.isEmpty() && earlier != programPath(spec)) {
+        m_source->closeAll(); // the files are those of another program
+    }
     m_session.job().setLaunch(spec);
     const QString program =
         spec.command.isEmpty() ? spec.program : programOfCommand(spec.command, spec.workingDirectory);

@@ -5,6 +5,7 @@
 #include "gdbmi/debuginfo/dwarf_variables.h"
 #include "gdbmi/debuginfo/fortran_calls.h"
 #include "gdbmi/debuginfo/function_names.h"
+#include "gdbmi/debuginfo/merged_calls.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -51,6 +52,7 @@ struct DebugFile::Contents {
     std::optional<DwarfLines> lines;
     std::optional<DwarfVariables> variables;
     std::optional<FortranCalls> fortran;
+    std::optional<MergedCalls> merged;
     std::vector<FunctionSymbol> symbols;
 
     Contents(const std::string& path, FileDescriptor fd) : debug(path, std::move(fd)), symbols(debug.functions()) {
@@ -58,6 +60,7 @@ struct DebugFile::Contents {
             lines.emplace(dwarf);
             variables.emplace(dwarf);
             fortran.emplace(file, *lines);
+            merged.emplace(file, *lines);
         }
     }
 
@@ -65,8 +68,18 @@ struct DebugFile::Contents {
         CodeLine found = lines ? lines->at(address).value_or(CodeLine()) : CodeLine();
         if (found.line > 0) {
             fortran->correctLine(address, found);
+            found.approximate = found.approximate || !otherLines(address, found.line).empty();
         }
         return found;
+    }
+
+    [[nodiscard]] std::vector<int> otherLines(std::uint64_t address, int own) {
+        std::set<int> others;
+        for (const auto& [entry, line] : merged ? merged->entriesOf(address) : MergedCalls::Entries()) {
+            others.insert(line);
+        }
+        others.erase(own);
+        return {others.begin(), others.end()};
     }
 
     [[nodiscard]] std::string symbolAt(std::uint64_t address) const {
@@ -164,6 +177,14 @@ Statements DebugFile::statementsAt(std::uint64_t fileOffset) {
         m_contents->fortran->correctStop(*address, found.own);
     }
     return found;
+}
+
+std::vector<int> DebugFile::otherLinesAt(std::uint64_t fileOffset) {
+    const int own = at(fileOffset).line;
+    const std::lock_guard opening(m_openLock);
+    open();
+    const auto address = m_contents->file.addressOf(fileOffset);
+    return address ? m_contents->otherLines(*address, own) : std::vector<int>();
 }
 
 CodeLine DebugFile::at(std::uint64_t fileOffset) {

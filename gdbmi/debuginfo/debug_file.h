@@ -32,6 +32,8 @@ class DebugFile {
     [[nodiscard]] std::string name() const;
     /// What is known about the code at an offset in the file. The first call for an offset may take long.
     [[nodiscard]] CodeLine at(std::uint64_t fileOffset);
+    /// The lines of the further statements that the call which ends at the offset serves; see MergedCalls.
+    [[nodiscard]] std::vector<int> otherLinesAt(std::uint64_t fileOffset);
     [[nodiscard]] Statements statementsAt(std::uint64_t fileOffset);
     /// The variables of fixed size that hold the first byte of a buffer. For a pointer, what it points to.
     [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);

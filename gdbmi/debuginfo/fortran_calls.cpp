@@ -42,7 +42,10 @@ void FortranCalls::correctLine(std::uint64_t address, CodeLine& place) {
     if (name.empty() || sourceOf(place.file).mentions(place.line, name)) {
         return;
     }
-    const std::vector<int> lines = sourceOf(place.file).callsFrom(place.line, name);
+    std::vector<int> lines = sourceOf(place.file).callsFrom(place.line, name);
+    if (lines.empty()) { // A procedure with allocatable variables lends its last line.
+        lines = sourceOf(place.file).callsBefore(place.line, name);
+    }
     if (lines.size() < 2) {
         place.line = lines.empty() ? place.line : lines.front();
         return;

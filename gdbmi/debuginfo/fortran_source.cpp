@@ -106,6 +106,24 @@ std::vector<int> FortranSource::callsFrom(int line, std::string_view name) const
     return lines;
 }
 
+std::vector<int> FortranSource::callsBefore(int line, std::string_view name) const {
+    auto one = statementFrom(line);
+    if (one == m_statements.end() || one == m_statements.begin()) {
+        return {};
+    }
+    const bool followsInternalProcedures = endsProcedure(one->text) && endsProcedure(std::prev(one)->text);
+    while (followsInternalProcedures && one != m_statements.begin() && one->text != "contains") {
+        --one;
+    }
+    std::vector<int> lines;
+    while (one != m_statements.begin() && !endsProcedure((--one)->text)) {
+        if (endOfCall(one->text, name) != std::string::npos) {
+            lines.insert(lines.begin(), one->firstLine);
+        }
+    }
+    return lines;
+}
+
 bool FortranSource::mentions(int line, std::string_view name) const {
     const auto one = statementFrom(line);
     return one != m_statements.end() && one->firstLine <= line && one->text.find(name) != std::string::npos;

@@ -18,6 +18,8 @@ class FortranSource {
 
     /// The lines that call a subroutine, from the statement at `line` to the end of its procedure.
     [[nodiscard]] std::vector<int> callsFrom(int line, std::string_view name) const;
+    /// Works like callsFrom(), from the start of the procedure up to that statement.
+    [[nodiscard]] std::vector<int> callsBefore(int line, std::string_view name) const;
     [[nodiscard]] bool mentions(int line, std::string_view name) const;
     /// Counts the arguments of the call at this line. There is no result if the line has no call, or if the
     /// call depends on the preprocessor.

@@ -54,6 +54,10 @@ QString breakpointListText(const UserBreakpoint& b) {
     if (!b.refused.isEmpty()) {
         return text + u" refused: "_s + b.refused;
     }
+    if (const int written = b.location.section(u':', 1).section(u':', -1).toInt();
+        !b.pending && written > 0 && b.line > 0 && b.line != written) {
+        text += u" (moved to line %1)"_s.arg(b.line);
+    }
     return text + (b.pending ? u" pending"_s : u" hits %1"_s.arg(b.hits));
 }
 

@@ -117,19 +117,28 @@ Task<PartingCall> findPartingCall(Context& c, RankRanges ranges) {
                                     rankListText(ranks));
     }
     const QString subject = first + 1 < meetings.size() ? u"a collective call"_s : u"the last MPI call"_s;
-    PartingCall parting{
-        frames.begin()->first, u"%1 comes from %2"_s.arg(subject, places.join(u", but from ")), {}};
+    // The last call of such a rank is one that all have made, so it has yet to come to the call of the
+    // others.
+    const auto lags = [&](RankId rank) {
+        return first > 0 && meetings[first].at(rank) == meetings[first - 1].at(rank);
+    };
+    const auto leading =
+        std::ranges::find_if(frames, [&lags](const auto& one) { return !lags(one.second.first()); });
+    const auto& [line, callers] = leading != frames.end() ? *leading : *frames.begin();
+    PartingCall parting{line, u"%1 comes from %2"_s.arg(subject, places.join(u", but from ")), {}};
     for (const auto& [rank, index] : meetings[first]) {
         seek::ScanRange& range = parting.ranges[rank] = ranges.at(rank);
         const std::vector<std::uint64_t>& events = lists.at(rank).events;
-        range.to = {events[index] - 1, events[index]};
+        if (!lags(rank)) {
+            range.to = {events[index] - 1, events[index]};
+        }
         if (first > 0) {
             const std::uint64_t common = events[meetings[first - 1].at(rank)];
             range.from = {common - 1, common};
         }
     }
-    const RankId behind = frames.begin()->second.first();
-    const seek::SourceStack& stack = stackOfCall(lists.at(behind), meetings[first].at(behind));
+    const RankId caller = callers.first();
+    const seek::SourceStack& stack = stackOfCall(lists.at(caller), meetings[first].at(caller));
     co_await descendToSkippedLine(c, stack, parting);
     co_return parting;
 }

@@ -35,7 +35,11 @@ QString eventText(const Context& c, CallRef call, EventIndex event, const Comple
         if (details.thread != 0) {
             text += u" (MPI thread %1)"_s.arg(details.thread);
         }
-        const QString where = locationText(c.session.recording().sourceOf(call), c.options().verbose);
+        const SourceLocation location = c.session.recording().sourceOf(call);
+        QString where = locationText(location, c.options().verbose);
+        if (location.approximate && location.otherLines.empty()) {
+            where += u" (approximate)"_s;
+        }
         return where.isEmpty() ? text : text + u"  "_s + where;
     }
     QString text = u"%1 end   %2"_s.arg(event.value()).arg(functionText(details.function));

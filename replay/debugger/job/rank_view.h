@@ -47,7 +47,9 @@ struct SourceLocation {
     QString file; ///< The path is absolute where it is known.
     int line = 0; ///< It is 0 if the line is unknown.
     QString function;
-    QString module; ///< For a call without a line, this names its library or program.
+    QString module;                   ///< For a call without a line, this names its library or program.
+    bool approximate = false;         ///< It is true if the line of a call is a guess, or one of several.
+    std::vector<int> otherLines = {}; ///< The compiler has merged their calls with this one.
     [[nodiscard]] bool known() const { return line > 0; }
 };
 

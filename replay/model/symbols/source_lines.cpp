@@ -123,7 +123,11 @@ SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
     if (module.file == nullptr) {
         return {};
     }
-    SourceLine found = sourceLineOf(module.file->at(address.value() - 1 - module.begin + module.fileOffset));
+    const std::uint64_t offset = address.value() - 1 - module.begin + module.fileOffset;
+    SourceLine found = sourceLineOf(module.file->at(offset));
+    if (found.approximate) {
+        found.otherLines = module.file->otherLinesAt(offset);
+    }
     found.module = found.line == 0 ? sharedText(module.file->name()) : QString();
     return found;
 }

@@ -18,6 +18,7 @@ struct SourceLine {
     QString module;   ///< file name of the library or program, where it has no line there
     bool approximate = false;
     std::vector<SourceLine> callers = {}; ///< into which the function was inlined, innermost first
+    std::vector<int> otherLines = {};     ///< of the calls that the compiler has merged with this one
 };
 
 /// Resolves return addresses of one process image. Results are cached; the first look-up in a module reads its debug

@@ -29,6 +29,7 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
         const SiteText found = file->sites.of(rank, address);
         location.file = fromNative(found.file);
         location.line = found.line;
+        location.approximate = found.approximate;
         location.function = QString::fromStdString(found.function);
         if (m_opener.opened() != nullptr || location.line != 0 || !location.function.isEmpty()) {
             m_sites[key] = location;
@@ -46,7 +47,8 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
     }
     if (const SourceLines* lines = linesOf(rank)) {
         const SourceLine found = lines->ofReturnAddress(address);
-        location = {found.file, found.line, found.function, found.module};
+        location = {found.file,   found.line,        found.function,
+                    found.module, found.approximate, found.otherLines};
         m_sites[key] = location;
     }
     return location;

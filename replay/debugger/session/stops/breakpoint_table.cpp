@@ -673,6 +673,15 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
         shown.pending = false;
         shown.file = made.first.fullName.isEmpty() ? made.first.file : made.first.fullName;
         shown.line = made.first.line;
+        if (const int written = writtenLine(shown);
+            written > 0 && shown.line > 0 && shown.line != written &&
+            m_notices.firstTime(QStringLiteral("moved %1 %2").arg(shown.location).arg(shown.line))) {
+            m_notices.say(Severity::Warning,
+                          QObject::tr("Line %1 has no code, so breakpoint %2 stops at line %3.")
+                              .arg(written)
+                              .arg(shown.id)
+                              .arg(shown.line));
+        }
         if (!state.anchor && writtenLine(shown) > 0) {
             state.anchor.emplace(shown.file, writtenLine(shown));
         }

@@ -2,6 +2,8 @@
 
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/line_copies.h"
+#include "replay/seeker/mechanisms/expression/uncompiled_lines.h"
 #include "replay/seeker/mechanisms/expression/unused_arguments.h"
 #include "replay/seeker/mechanisms/flow/flow.h"
 
@@ -52,6 +54,23 @@ bool hasFormulaAtStop(const AssignedName& name, const names::Meaning& meaning, c
     };
     return type && constantOf(*type, DW_AT_encoding) == std::uint64_t{DW_ATE_float} &&
            std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isFormula);
+}
+
+bool hasRows(const std::set<int>& lines, const source::Statement& statement) {
+    return lines.lower_bound(statement.firstLine()) != lines.upper_bound(statement.lastLine());
+}
+
+/// The compiler has moved the statement into the function of an OpenMP region, which is complete when its
+/// call returns.
+bool isInOtherRegion(debuginfo::DwarfLines& lines, const Scope& scope, std::string_view file,
+                     const source::Statement& statement) {
+    Dwarf_Die unit = scope.unit;
+    return std::ranges::any_of(debuginfo::lineRowsOf(&unit), [&](const debuginfo::LineRow& row) {
+        const bool isOwn = statement.firstLine() <= row.line && row.line <= statement.lastLine() &&
+                           row.file != nullptr && row.file == file;
+        const std::optional<Dwarf_Die> function = isOwn ? lines.functionOf(row.address) : std::nullopt;
+        return function && function->addr != scope.point.function.addr && names::isRegion(*function);
+    });
 }
 
 /// The variables that an expression reads.
@@ -490,7 +509,8 @@ std::string StatementOrder::doubtAbout(const std::string& expression, const Scop
                 // Looking a name up takes longer than the test for a store.
                 const bool mayMatter = used.has(name.part) || used.has(name.variable) ||
                                        (m_fortran && !doubtAbout(file, one, true, around).empty());
-                if (!mayMatter || !used.includes(name, one)) {
+                if (!mayMatter || !used.includes(name, one) ||
+                    isUncompiled(statementsOf(file), one.firstLine(), own, marksStatements(scope.unit))) {
                     continue;
                 }
                 const bool isOwnStatement =
@@ -501,7 +521,9 @@ std::string StatementOrder::doubtAbout(const std::string& expression, const Scop
                            " may already be done";
                 }
                 const bool inMemory = isReadFromMemory(name, used.meaningOf(name.variable), scope);
-                if (std::string doubt = doubtAbout(file, one, inMemory, around); !doubt.empty()) {
+                if (std::string doubt = doubtAbout(file, one, inMemory, around);
+                    !doubt.empty() && (hasRows(own, one) || scope.dwarf == nullptr ||
+                                       !isInOtherRegion(m_cache->linesOf(scope.dwarf), scope, file, one))) {
                     return doubt;
                 }
             }

@@ -1,9 +1,10 @@
 #include "replay/seeker/mechanisms/lines/line_table.h"
 
-#include "gdbmi/debuginfo/fortran_calls.h"
+#include "gdbmi/debuginfo/fortran_source.h"
 #include "gdbmi/debuginfo/statements.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/expression/line_copies.h"
+#include "replay/seeker/mechanisms/lines/call_lines.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -36,34 +37,21 @@ LineTable::Unit describeUnit(Dwfl_Module* module, Address bias, Dwarf_Die root) 
             .marksStatements = expression::marksStatements(content)};
 }
 
-/// The rows for those MPI calls in a function that the source has at other lines than the table. `known` is
-/// any row of the function.
-LineTable::Rows callsAtOtherLines(ProgramImage& image, const LineTable::Code& known) {
-    const Function& function = *known.function;
-    const debuginfo::ElfFile file(image.files().fileAt(function.begin));
-    Dwarf_Addr bias = 0;
-    debuginfo::DwarfLines lines(dwfl_module_getdwarf(known.unit->module, &bias));
-    debuginfo::FortranCalls calls(file, lines);
-    LineTable::Rows rows;
-    for (const flow::Instruction& one : instructionsInFile(image, function.begin, function.end)) {
-        const Row& row = function.rowAt(one.address);
-        if (one.branch != flow::Instruction::Branch::Call || *row.file != *known.file || !file.valid()) {
-            continue;
-        }
-        debuginfo::CodeLine place;
-        place.file = *row.file;
-        place.line = row.line;
-        calls.correctLine(one.next - 1 - bias, place);
-        if (place.line != row.line && !place.approximate) {
-            rows.push_back({.unit = known.unit,
-                            .file = known.file,
-                            .line = place.line,
-                            .begin = one.address,
-                            .end = one.next,
-                            .isStatement = true});
+/// If a later line has lent its row to a call, its own code begins after that call.
+void cutCallFromLaterLine(std::map<int, LineTable::Rows>& lines, const Function& function,
+                          const CallLine& call) {
+    const int line = function.rowAt(call.begin).line;
+    if (line < call.line) {
+        return;
+    }
+    LineTable::Rows& rows = lines[line];
+    for (LineTable::Code& row : rows) {
+        if (row.begin <= call.begin && call.begin < row.end) {
+            row.begin = call.end;
         }
     }
-    return rows;
+    std::erase_if(
+        rows, [&call](const LineTable::Code& row) { return row.begin == call.end && row.end == call.end; });
 }
 
 /// The compiler writes a Fortran program's `main`, but it can inline the program into it.
@@ -180,9 +168,15 @@ void LineTable::addCallsWithoutRows(const std::string& path, std::map<int, Rows>
         }
     }
     for (const auto& [function, known] : functions) {
-        for (const Code& call : callsAtOtherLines(m_image, known)) {
-            if (lacking.contains(call.line)) {
-                lines[call.line].push_back(call);
+        for (const CallLine& call : callsAtOtherLines(m_image, *function)) {
+            if (lacking.contains(call.line) && *function->rowAt(call.begin).file == path) {
+                lines[call.line].push_back({.unit = known.unit,
+                                            .file = known.file,
+                                            .line = call.line,
+                                            .begin = call.begin,
+                                            .end = call.end,
+                                            .isStatement = true});
+                cutCallFromLaterLine(lines, *function, call);
             }
         }
     }

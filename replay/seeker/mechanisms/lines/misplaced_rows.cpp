@@ -4,6 +4,7 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/expression/construct_heads.h"
 #include "replay/seeker/mechanisms/expression/flow_graph.h"
+#include "replay/seeker/mechanisms/lines/array_loops.h"
 
 #include <algorithm>
 
@@ -68,7 +69,14 @@ bool MisplacedRows::contains(const Function& function, Address code) {
         return true;
     }
     return source::isFortranFile(*function.rowAt(code).file) &&
-           (leavesLoop(function, code) || headsOf(function).all.contains(code));
+           (leavesLoop(function, code) || headsOf(function).all.contains(code) ||
+            isInArrayLoop(function, code));
+}
+
+bool MisplacedRows::isInArrayLoop(const Function& function, Address code) {
+    const std::map<Address, Address>& loops = headsOf(function).arrayLoops;
+    const auto later = loops.upper_bound(code);
+    return later != loops.begin() && code < std::prev(later)->second;
 }
 
 int MisplacedRows::selectionAt(const Function& function, Address code) {
@@ -94,12 +102,17 @@ const MisplacedRows::Heads& MisplacedRows::headsOf(const Function& function) {
         heads->second.all = expression::rowsOfConstructHeads(m_sources.at(file), lines);
         heads->second.all.merge(rowsWithoutStatement(m_sources.at(file), function, lines));
         heads->second.selections = expression::rowsOfSelections(m_sources.at(file), lines);
+        heads->second.arrayLoops = arrayLoopsOf(m_image, function);
     }
     return heads->second;
 }
 
 // Another line jumps into the middle of a row only for generated code, or for the test of a loop's head.
 Address MisplacedRows::ownEnd(const Function& function, Address begin, Address end) {
+    const std::map<Address, Address>& loops = headsOf(function).arrayLoops;
+    if (const auto loop = loops.upper_bound(begin); loop != loops.end()) {
+        end = std::min(end, loop->first);
+    }
     if (!isParallelRegion(function)) {
         return end;
     }

@@ -7,9 +7,9 @@
 namespace stopline::seek {
 
 /// The rows of unoptimised code that are no execution of their line. In gfortran's code these are
-/// rowsOfConstructHeads(), and the `nop` through which a DO loop is left, which can have the last line of the
-/// loop's body. In a parallel region, the code that GCC generates continues the row before it. It caches its
-/// results for each function, and the image must outlive it.
+/// rowsOfConstructHeads(), arrayLoopsOf(), and the `nop` through which a DO loop is left, which can have the
+/// last line of the loop's body. In a parallel region, the code that GCC generates continues the row before
+/// it. It caches its results for each function, and the image must outlive it.
 class MisplacedRows {
   public:
     explicit MisplacedRows(ProgramImage& image) : m_image(image) {}
@@ -23,8 +23,10 @@ class MisplacedRows {
     struct Heads {
         std::set<Address> all;
         std::map<Address, int> selections;
+        std::map<Address, Address> arrayLoops;
     };
 
+    [[nodiscard]] bool isInArrayLoop(const Function& function, Address code);
     [[nodiscard]] bool leavesLoop(const Function& function, Address code);
     [[nodiscard]] const Heads& headsOf(const Function& function);
 

@@ -167,7 +167,7 @@ bool TranslatedReplay::passWrites(const seek::Hop& hop) {
     }
     m_how.hardware.clear();
     // A Walk takes the instruction after a write as visited.
-    m_standsAt = m_cache.original(m_probe->registers()).pc();
+    m_standsAt = m_cache.afterWrite(m_probe->registers().pc());
     return left == 0;
 }
 
@@ -258,7 +258,8 @@ CodeCounts TranslatedReplay::counts() const {
         std::ranges::lower_bound(blocks, registers.pc(), {}, &translation::CountedBlock::translated);
     if ((m_halt == Halt::Failure || m_isAfterWrite) && later != blocks.begin()) {
         const translation::CountedBlock& last = *std::prev(later);
-        const Address rest = m_cache.original(registers).pc() + (m_isAfterWrite ? 0 : 1);
+        const Address rest =
+            m_isAfterWrite ? m_cache.afterWrite(registers.pc()) : m_cache.original(registers).pc() + 1;
         if (last.begin < rest && rest < last.end) {
             counts.add({rest, last.end}, -1);
         }

@@ -146,6 +146,8 @@ class CodeCache {
     }
     /// The registers that the thread would have without translation, at an alarm, a trap or a fault.
     [[nodiscard]] Registers original(const Registers& registers) const;
+    /// The thread has stopped at `pc` after a write. This returns the program's next instruction.
+    [[nodiscard]] Address afterWrite(Address pc) const;
     /// Where a thread goes on after a fault in a term of a Tap. Nothing if the fault is the program's.
     [[nodiscard]] std::optional<Address> afterFailedTerm(Address pc) const;
     /// The blocks are in the order of their counters.

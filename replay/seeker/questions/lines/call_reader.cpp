@@ -2,6 +2,7 @@
 
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/expression/types.h"
+#include "replay/seeker/mechanisms/lines/call_lines.h"
 #include "replay/seeker/mechanisms/lines/misplaced_rows.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/lines/argument_values.h"
@@ -46,6 +47,31 @@ bool replacesResult(const flow::Instruction& instruction) {
     };
     return std::ranges::any_of(instruction.arguments, isResult) ||
            std::ranges::any_of(instruction.implicitWrites, isResult);
+}
+
+/// The addresses at which the lines of a function's body begin. A call that has borrowed the row of another
+/// line begins its own.
+std::set<Address> lineStartsOf(ProgramImage& image, const Function& function,
+                               const std::vector<CallLine>& calls) {
+    MisplacedRows misplaced(image);
+    std::set<Address> starts;
+    for (const Row& row : function.rows) {
+        if (row.address >= function.body && !misplaced.contains(function, row.address)) {
+            starts.insert(row.address);
+        }
+    }
+    for (const CallLine& call : calls) {
+        if (const Row& row = function.rowAt(call.begin); row.line > call.line) {
+            starts.erase(starts.lower_bound(row.address), starts.upper_bound(call.begin));
+            if (function.rowAt(call.end).address == row.address) {
+                starts.insert(call.end);
+            }
+        }
+    }
+    for (const CallLine& call : calls) {
+        starts.insert(call.begin);
+    }
+    return starts;
 }
 
 /// Those after the stack pointer.
@@ -251,13 +277,18 @@ void CallReader::addFunction(const Function& function) {
         }
     }
     const bool isOptimised = scope && scope->optimised;
-    MisplacedRows misplaced(m_image);
+    const std::vector<CallLine> calls = scope && scope->fortran && !isOptimised
+                                            ? callsAtOtherLines(m_image, function)
+                                            : std::vector<CallLine>();
+    for (const CallLine& call : calls) {
+        m_shown.correct(call.begin, call.line);
+    }
+    const std::set<Address> starts = lineStartsOf(m_image, function, calls);
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
     const Function* returned = nullptr; // whose result is still in its register
     for (const flow::Instruction* one : m_code.instructionsOf(m_memory, function)) {
-        if (function.rowAt(one->address).address == one->address && one->address >= function.body &&
-            !misplaced.contains(function, one->address)) {
+        if (starts.contains(one->address)) {
             m_tick();
             addRow(one->address);
         }
@@ -353,6 +384,27 @@ void CallReader::onPass(const scan::Pass& pass) {
     } else {
         record(pass, point);
     }
+}
+
+std::optional<std::uint64_t> CallReader::bitsIn(const expression::ThreadView& thread, const Term& term) try {
+    return term(thread).bits();
+} catch (const expression::NoValue&) {
+    return std::nullopt;
+}
+
+std::vector<NamedValue> CallReader::valuesIn(const expression::ThreadView& thread, const Point& point) {
+    std::vector<NamedValue> values;
+    values.reserve(point.values.size());
+    for (const SourceValue& one : point.values) {
+        values.push_back({one.name, one.shown(bitsIn(thread, one.term))});
+    }
+    return values;
+}
+
+std::vector<NamedValue> CallReader::argumentsAt(Address code, const expression::ThreadView& thread) const {
+    const auto point = std::ranges::find_if(
+        m_points, [code](const Point& one) { return one.role == Role::Arguments && one.place.pc == code; });
+    return point != m_points.end() ? valuesIn(thread, *point) : std::vector<NamedValue>();
 }
 
 WalkedCall CallReader::result() const {

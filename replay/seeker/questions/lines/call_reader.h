@@ -29,6 +29,9 @@ class CallReader : public scan::TapReader {
 
     [[nodiscard]] bool hasEnough() const override { return m_isOver; }
     [[nodiscard]] WalkedCall result() const;
+    /// The thread stands before `code`, whose taps have not run yet. Empty unless the body begins there.
+    [[nodiscard]] std::vector<NamedValue> argumentsAt(Address code,
+                                                      const expression::ThreadView& thread) const;
 
   protected:
     enum class Role : std::uint8_t { Entry, Arguments, Row, Store, Call, BeforeCall, Return };
@@ -47,6 +50,12 @@ class CallReader : public scan::TapReader {
         /// A BeforeCall keeps these until its call returns.
         std::vector<std::optional<std::uint64_t>> held = {};
     };
+
+    /// These two evaluate in a stopped thread, in place of a tap.
+    [[nodiscard]] static std::optional<std::uint64_t> bitsIn(const expression::ThreadView& thread,
+                                                             const expression::Term& term);
+    [[nodiscard]] static std::vector<NamedValue> valuesIn(const expression::ThreadView& thread,
+                                                          const Point& point);
 
     [[nodiscard]] virtual bool listsCallees() const { return true; }
     [[nodiscard]] virtual std::vector<SourceValue> valuesOfRow(const Spot& /*place*/) { return {}; }

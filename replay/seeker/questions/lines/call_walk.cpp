@@ -39,7 +39,16 @@ Stack::const_iterator chosenFrame(const Stack& stack, FrameChoice choice) {
     throw SearchError("does not have this call in a replay");
 }
 
+/// The frame is about to execute the instruction at its pc.
+bool standsBeforeInstruction(const Stack& stack, const StackFrame& frame, const Mark& end) {
+    return &frame == stack.data() && !end.endsWith(Trigger::Kind::End);
+}
+
 Position startOfCall(const HistorySearch& search, const StackFrame& frame, const Mark& end) {
+    // A search does not count the instruction at its end.
+    if (frame.pc == entryOf(frame) && !end.endsWith(Trigger::Kind::End)) {
+        return Position::on(end);
+    }
     const auto entered = search.last(end, search.inFrame(frame, {entryOf(frame)}));
     if (!entered) {
         throw search.nothingFound("start of this call");
@@ -82,7 +91,14 @@ class CallWalk {
             throw SearchError(std::string("is in no compiled function with source lines") + kWalkAdvice);
         }
         follow(*frame);
-        return replay({startOfCall(search, *frame, end), end}, m_image.functionAt(entryOf(*frame))->name());
+        const std::string name = m_image.functionAt(entryOf(*frame))->name();
+        WalkedCall call = replay({startOfCall(search, *frame, end), end}, name);
+        if (standsBeforeInstruction(stack, *frame, end) && frame->pc == frame->function->body &&
+            call.arguments.empty()) {
+            call.arguments = search.replays().look(
+                end, [&](Probe& probe) { return m_reader.argumentsAt(frame->pc, viewOfHit({}, probe)); });
+        }
+        return call;
     }
 
     void follow(const StackFrame& frame) {
@@ -199,11 +215,13 @@ CallReading readCall(const LineInquiry& asked, const ReadingRequest& request) {
     OpenCallReader reader(search.image(), asked.checkpoint(), asked.inquiry.tick, request);
     CallWalk walk(asked, reader);
     const Mark recent = ReadingRequest::recentStart(end);
-    const bool isMidway = request.onlyRecent && canResume(asked, *frame, recent, end);
+    const bool isMidway =
+        request.onlyRecent && frame->pc != entryOf(*frame) && canResume(asked, *frame, recent, end);
     walk.follow(*frame);
     reader.begin(isMidway);
     walk.replay({isMidway ? Position::on(recent) : startOfCall(search, *frame, end), end}, name);
-    if (frame == stack.begin() && reader.isCurrentRow(frame->pc) && !end.endsWith(Trigger::Kind::End)) {
+    if (standsBeforeInstruction(stack, *frame, end) &&
+        (reader.isCurrentRow(frame->pc) || frame->pc == frame->function->body)) {
         search.replays().look(end, [&](Probe& probe) {
             reader.endBefore(frame->pc, viewOfHit({}, probe));
             return true;

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/lines/deciding_branches.h"
 
 #include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/questions/lines/bypasses.h"
 
 #include <climits>
 #include <cstring>
@@ -118,7 +119,123 @@ void DecidingBranches::addIfUsed(const Way& way) {
     }
 }
 
-void DecidingBranches::add(Address instruction) {
+void DecidingBranches::addStatement(const std::set<Address>& copies, const std::vector<Address>& wanted) {
+    std::set<Way> known = std::exchange(m_ways, {});
+    Goal goal{.copies = copies};
+    for (const Address instruction : wanted) {
+        add(instruction, goal);
+    }
+    if (const Function* part = goal.guards.empty() ? nullptr : m_image.functionAt(wanted.front());
+        part != nullptr && isOptimisedAt(m_image.files(), wanted.front())) {
+        dropUnrelated(goal, *part);
+    }
+    for (const Address instruction : wanted) {
+        if (m_spin) {
+            addWaysOfSpin(*m_spin, instruction);
+        }
+    }
+    m_ways.merge(known);
+}
+
+bool DecidingBranches::leavesLoopOf(const Goal& goal, const expression::FlowGraph& graph, Address jump) {
+    return std::ranges::any_of(graph.loops(), [&](const expression::FlowGraph::Loop& loop) {
+        return std::ranges::count(loop.exits, jump) != 0 &&
+               std::ranges::any_of(goal.copies, [&loop](Address copy) { return loop.body.contains(copy); });
+    });
+}
+
+void DecidingBranches::dropUnrelated(const Goal& goal, const Function& part) {
+    std::map<std::string, bool> verdicts;
+    const expression::FlowGraph& graph = edgesOf(part).graph();
+    std::erase_if(m_ways, [&](const Way& way) {
+        if (way.kind == Way::Kind::Exception || !graph.isReachable(way.jump)) {
+            return false;
+        }
+        const Spot test = statementOf(way.jump);
+        const auto [verdict, isNew] = verdicts.try_emplace(test.place());
+        if (isNew) {
+            verdict->second = isRelated(goal, part, test);
+        }
+        return !verdict->second;
+    });
+}
+
+bool DecidingBranches::isRelated(const Goal& goal, const Function& part, const Spot& test) {
+    const FunctionEdges& edges = edgesOf(part);
+    const bool isGuard = goal.guards.contains(test.place());
+    std::vector<Address> jumps;
+    std::set<Address> guarding; // the jumps of the other guards
+    bool followsGuards = true;
+    for (const flow::Instruction* one : edges.instructions()) {
+        if ((!isConditionalJump(*one) && edges.targetsOf(one->address).empty()) ||
+            !edges.graph().isReachable(one->address)) {
+            continue;
+        }
+        const Spot place = statementOf(one->address);
+        if (place.place() == test.place()) {
+            jumps.push_back(one->address);
+        } else if (goal.guards.contains(place.place())) {
+            guarding.insert(one->address);
+            followsGuards = followsGuards && place.file == test.file && place.line < test.line;
+        }
+    }
+    if (!isGuard) {
+        guarding.insert(goal.copies.begin(), goal.copies.end());
+    }
+    // Where the compiler knows the outcome of a guard, only the mark of that statement is left.
+    std::set<Address> marked = guarding;
+    for (const Row& row : part.rows) {
+        const std::string place = Spot{.moment = {}, .file = *row.file, .line = row.line}.place();
+        if (row.statement && !source::isFortranFile(*row.file) && place != test.place() &&
+            goal.guards.contains(place)) {
+            marked.insert(row.address);
+        }
+    }
+    const Address entry = edges.instructions().front()->address;
+    return jumps.empty() || std::ranges::any_of(jumps, [&](Address jump) {
+               if (leavesLoopOf(goal, edges.graph(), jump)) {
+                   return true;
+               }
+               return bypassesOf(edges.graph(), entry, jump, marked).goOn() &&
+                      (isGuard || !followsGuards ||
+                       bypassesOf(edges.graph(), entry, jump, guarding).areComplete());
+           });
+}
+
+bool DecidingBranches::isInSpin(Address jump) const {
+    return m_spin &&
+           std::ranges::any_of(m_spin->steps, [jump](const auto& step) { return step.first == jump; });
+}
+
+void DecidingBranches::addWaysOfSpin(const Spin& spin, Address instruction) {
+    const Function* part = m_image.functionAt(instruction);
+    if (part == nullptr) {
+        return;
+    }
+    const expression::FlowGraph& graph = edgesOf(*part).graph();
+    const auto leadsThere = [&](const StackFrame& frame) {
+        return frame.function == part && graph.isReachable(instruction) &&
+               graph.leadingTo(instruction, {}).contains(graph.instructionAt(frame.code));
+    };
+    if (std::ranges::none_of(spin.stack, leadsThere)) {
+        return;
+    }
+    for (const auto& [from, to] : spin.steps) {
+        const Function* owner = m_image.functionAt(from);
+        const flow::Instruction* jump =
+            owner != nullptr && owner->isAuthors() ? m_code.at(m_memory, from) : nullptr;
+        if (jump == nullptr || !isConditionalJump(*jump)) {
+            continue;
+        }
+        // The tests of a loop around the instruction are among its usual ways.
+        const expression::FlowGraph::Loop* loop = edgesOf(*owner).graph().loopAround(from);
+        if (loop != nullptr && !loop->body.contains(instruction)) {
+            addIfUsed(Way::ofCondition(from, to != jump->next, false));
+        }
+    }
+}
+
+void DecidingBranches::add(Address instruction, Goal& goal) {
     constexpr std::size_t kMostUncalled = 16;
     const Function* part = m_image.functionAt(instruction);
     const Function* function =
@@ -129,11 +246,11 @@ void DecidingBranches::add(Address instruction) {
     if (m_counts.mostIn(function->begin, function->end) != 0) {
         const FunctionEdges& edges = edgesOf(*part);
         if (edges.graph().instructionAt(instruction) != instruction) {
-            addJumpsTo(*part, instruction);
+            addJumpsTo(*part, instruction, goal);
         } else if (!edges.graph().isReachable(instruction) && isCxxFunction(*function)) {
             m_hasHandler = true;
         } else {
-            addBranches(edges, instruction);
+            addBranches(edges, instruction, goal);
             addWaysPast(edges, instruction);
         }
     } else if (std::ranges::count(m_uncalled, function) == 0 && m_uncalled.size() < kMostUncalled) {
@@ -204,13 +321,14 @@ void DecidingBranches::addOwnTest(const FunctionEdges& edges, const Spot& line) 
     }
 }
 
-void DecidingBranches::addJumpsTo(const Function& function, Address nop) {
+void DecidingBranches::addJumpsTo(const Function& function, Address nop, Goal& goal) {
     for (const flow::Instruction* jump : m_code.instructionsOf(m_memory, function)) {
         if (jump->target() != nop) {
             continue;
         }
         if (m_counts.at(jump->address) == 0 || !jump->fallsThrough) {
-            add(jump->address);
+            goal.copies.insert(jump->address);
+            add(jump->address, goal);
             continue;
         }
         const Address next = nextBranchFrom(jump->next, nop);
@@ -232,6 +350,7 @@ void DecidingBranches::addCallsOf(const Function& callee) {
         }
         next = std::lower_bound(next, statements.end(), caller->end);
         const std::string code = m_memory.read(caller->begin, caller->end - caller->begin);
+        std::map<std::string, std::set<Address>> calls; // by their statements
         std::int32_t distance = 0;
         for (std::size_t end = sizeof distance; end <= code.size(); ++end) {
             std::memcpy(&distance, &code[end - sizeof distance], sizeof distance);
@@ -241,9 +360,16 @@ void DecidingBranches::addCallsOf(const Function& callee) {
             for (const flow::Instruction* one : m_code.instructionsOf(m_memory, *caller)) {
                 if (one->next == caller->begin + end && m_counts.at(one->address) == 0 &&
                     std::ranges::count(one->arguments, callee.begin, &flow::Argument::constant) != 0) {
-                    add(one->address);
+                    std::string statement = statementOf(one->address).place();
+                    for (const debuginfo::CodeLine& outer : m_statements.lineAt(one->address).callers) {
+                        statement += ' ' + std::to_string(outer.line);
+                    }
+                    calls[statement].insert(one->address);
                 }
             }
+        }
+        for (const auto& [statement, copies] : calls) {
+            addStatement(copies, {copies.begin(), copies.end()});
         }
     }
 }
@@ -375,7 +501,7 @@ std::vector<DecidingBranches::Way> DecidingBranches::casesOf(const FunctionEdges
     return ways;
 }
 
-void DecidingBranches::addBranches(const FunctionEdges& edges, Address instruction) {
+void DecidingBranches::addBranches(const FunctionEdges& edges, Address instruction, Goal& goal) {
     const expression::FlowGraph& graph = edges.graph();
     for (const Address jump : graph.jumpsControlling(instruction)) {
         const flow::Instruction* table = m_code.at(m_memory, jump);
@@ -387,7 +513,12 @@ void DecidingBranches::addBranches(const FunctionEdges& edges, Address instructi
         }
     }
     auto branches = graph.branchesDeciding({instruction});
-    std::erase_if(branches, [this](const auto& one) { return m_counts.at(one.first) == 0; });
+    const auto onlyChoosesCopy = [&](Address jump) {
+        return goal.copies.size() > 1 && !goal.copies.contains(jump) && !leavesLoopOf(goal, graph, jump) &&
+               !bypassesOf(graph, edges.instructions().front()->address, jump, goal.copies).areComplete();
+    };
+    std::erase_if(branches,
+                  [&](const auto& one) { return m_counts.at(one.first) == 0 || onlyChoosesCopy(one.first); });
 
     // A condition with && or || has several jumps, which count as one branch.
     int nearest = INT_MAX;
@@ -402,6 +533,7 @@ void DecidingBranches::addBranches(const FunctionEdges& edges, Address instructi
             statements.insert(statementOf(jump).place());
         }
     }
+    goal.guards.insert(statements.begin(), statements.end());
     for (const auto& [jump, distances] : branches) {
         const flow::Instruction* branch = m_code.at(m_memory, jump);
         if (!statements.contains(statementOf(jump).place()) || branch == nullptr || !branch->fallsThrough) {

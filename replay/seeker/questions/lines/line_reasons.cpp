@@ -4,6 +4,7 @@
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/questions/lines/deciding_branches.h"
 #include "replay/seeker/questions/lines/line_count.h"
+#include "replay/seeker/questions/lines/tested_memory.h"
 #include "replay/seeker/questions/lines/visited_line.h"
 #include "replay/seeker/questions/python/python_reasons.h"
 
@@ -141,6 +142,21 @@ void findLastExecutions(const LineInquiry& asked, const RangeCounts& counts, Sta
     }
 }
 
+/// The compiler drops the locations of variables that a loop does not change, and in a spin those are all.
+void recoverOperands(const LineInquiry& asked, BranchOutcome& outcome) {
+    const auto isLost = [](const NamedValue& one) { return one.value.kind == VisitValue::Kind::Missing; };
+    if (std::ranges::any_of(outcome.operands, isLost)) {
+        if (const std::vector<NamedValue> tested = memoryTestedAt(asked, outcome.spot.moment);
+            !tested.empty()) {
+            std::erase_if(outcome.operands, isLost);
+            std::ranges::copy_if(
+                tested, std::back_inserter(outcome.operands), [&outcome](const NamedValue& one) {
+                    return std::ranges::count(outcome.operands, one.name, &NamedValue::name) == 0;
+                });
+        }
+    }
+}
+
 void addNotesOnExceptions(Inquiry& inquiry, DecidingBranches& branches) {
     if (branches.hasHandler()) {
         inquiry.doubts.insert(
@@ -177,8 +193,16 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     LineReasons reasons{line.line, runs.count, runs.isBlurred};
     StatementValues statements(asked.search.image());
     DecidingBranches branches(asked, counts, statements);
-    for (const Address start : starts) {
-        branches.add(start);
+    for (const FunctionCopy& copy : line.copies) {
+        std::set<Address> stops;
+        std::vector<Address> wanted;
+        for (const auto& [address, stop] : copy.stops()) {
+            stops.insert(address);
+            if (!hasBegun || hasRun(address)) {
+                wanted.push_back(address);
+            }
+        }
+        branches.addStatement(stops, wanted);
     }
     branches.addOwnTests(starts);
     addNotesOnExceptions(asked.inquiry, branches);
@@ -194,6 +218,11 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
         }
     }
     findLastExecutions(asked, counts, statements, outcomes);
+    for (OutcomeWays& one : outcomes) {
+        if (branches.isInSpin(one.outcome.spot.pc)) {
+            recoverOperands(asked, one.outcome);
+        }
+    }
     std::ranges::transform(outcomes, std::back_inserter(reasons.outcomes), &OutcomeWays::outcome);
     // A range that begins inside the line's call has only the end of that earlier execution.
     const bool leadsOnlyAway =

@@ -135,21 +135,6 @@ void OpenCallReader::record(const scan::Pass& pass, Point& point) {
 }
 
 void OpenCallReader::endBefore(Address code, const expression::ThreadView& thread) {
-    const auto bitsOf = [&thread](const expression::Term& term) -> std::optional<std::uint64_t> {
-        try {
-            return term(thread).bits();
-        } catch (const expression::NoValue&) {
-            return std::nullopt;
-        }
-    };
-    const auto valuesAt = [&bitsOf](const Point& point) {
-        std::vector<NamedValue> values;
-        values.reserve(point.values.size());
-        for (const SourceValue& one : point.values) {
-            values.push_back({one.name, one.shown(bitsOf(one.term))});
-        }
-        return values;
-    };
     for (const Point& point : points()) {
         if (point.place.pc != code || !point.before || !isInFile(point.place)) {
             continue;
@@ -157,7 +142,7 @@ void OpenCallReader::endBefore(Address code, const expression::ThreadView& threa
         std::vector<std::optional<std::uint64_t>> terms;
         for (const auto part : {&SourceValue::term, &SourceValue::address}) {
             for (const SourceValue& one : point.values) {
-                terms.push_back(bitsOf(one.*part));
+                terms.push_back(bitsIn(thread, one.*part));
             }
         }
         for (const NamedValue& one : changedByCall(point, terms)) {
@@ -167,11 +152,10 @@ void OpenCallReader::endBefore(Address code, const expression::ThreadView& threa
     for (const Point& point : points()) {
         if (point.place.pc == code && point.role == Role::Row) {
             m_iterations->arrive(point.place.line, code);
-            m_operands = point.values.empty() ? m_operands : valuesAt(point);
-        } else if (point.place.pc == code && point.role == Role::Arguments) {
-            m_arguments = valuesAt(point);
+            m_operands = point.values.empty() ? m_operands : valuesIn(thread, point);
         }
     }
+    m_arguments = argumentsAt(code, thread);
 }
 
 CallReading OpenCallReader::finish() {

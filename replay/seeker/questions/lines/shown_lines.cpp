@@ -7,6 +7,9 @@ namespace stopline::seek {
 
 ShownLines::Place ShownLines::placeOf(Address code) const {
     Place place{m_statements.placeOf(code)};
+    if (const auto corrected = m_corrected.find(code); corrected != m_corrected.end()) {
+        place.statement.line = corrected->second;
+    }
     for (const debuginfo::CodeLine& call : m_statements.lineAt(code).callers) {
         if (isListed(place.statement)) {
             break;

@@ -18,11 +18,14 @@ class ShownLines {
 
     void list(const Spot& line) { m_listed.emplace(line.file, line.line); }
     [[nodiscard]] bool isListed(const Spot& line) const { return m_listed.contains({line.file, line.line}); }
+    /// Gives an instruction another line than the line table does.
+    void correct(Address code, int line) { m_corrected[code] = line; }
     [[nodiscard]] Place placeOf(Address code) const;
 
   private:
     StatementValues& m_statements;
     std::set<std::pair<std::string, int>> m_listed;
+    std::map<Address, int> m_corrected;
 };
 
 } // namespace stopline::seek

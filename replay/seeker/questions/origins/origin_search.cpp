@@ -9,11 +9,13 @@
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/questions/origins/call_wrapper.h"
 #include "replay/seeker/questions/origins/math_call.h"
+#include "replay/seeker/questions/origins/merged_call.h"
 #include "replay/seeker/questions/origins/merged_stores.h"
 #include "replay/seeker/questions/origins/nan_search.h"
 #include "replay/seeker/questions/origins/python_reference.h"
 #include "replay/seeker/questions/origins/reused_slot.h"
 #include "replay/seeker/questions/origins/shared_store.h"
+#include "replay/seeker/questions/origins/spill.h"
 #include "replay/seeker/questions/origins/window_search.h"
 
 #include <algorithm>
@@ -236,7 +238,11 @@ void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
 }
 
 Spot OriginSearch::spotOfCall(const ReplayedCall& call, std::uint64_t event) const {
-    Spot spot = spotOf(m_search.describe({}, call.probe()));
+    const Found found = m_search.describe({}, call.probe());
+    Spot spot = spotOf(found);
+    if (const StackFrame* caller = programFrame(found.stack)) {
+        spot.line = lineOfMergedCall(m_search, call.entry(), *caller).value_or(spot.line);
+    }
     if (spot.line == 0 && m_python.present()) {
         PythonSearch::addPlace(call.probe(), spot);
     }
@@ -414,6 +420,9 @@ bool OriginSearch::followOnce() {
         return false;
     }
     m_answer.links.back().by = remark;
+    if (store == frame->pc - 1 && passSpill(*write, *probe)) {
+        return false;
+    }
     if (settleStore(*frame, store)) {
         return true;
     }
@@ -421,6 +430,28 @@ bool OriginSearch::followOnce() {
         settleSharedStore(*probe, cell);
     }
     return false;
+}
+
+bool OriginSearch::passSpill(const Found& write, Probe& probe) {
+    const StackFrame& frame = write.stack.front();
+    const process::ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
+    const Address store = m_operands.code().storeBefore(unpatched, *frame.function, probe.registers().pc());
+    const flow::Instruction* instruction = store != 0 ? m_operands.code().at(unpatched, store) : nullptr;
+    const std::optional<Spill> spill =
+        instruction != nullptr ? findSpill(m_search, m_moment, m_address, frame, *instruction, m_makers)
+                               : std::nullopt;
+    if (!spill) {
+        return false;
+    }
+    Spot& spot = m_answer.links.back().spot;
+    if (const Spot maker = m_source ? spotOfInstruction(*m_source) : Spot();
+        maker.file == spill->file && maker.line == spill->lines.front()) {
+        spot = maker;
+    }
+    spot.file = spill->file;
+    spot.function = spill->function;
+    chooseLine(spill->lines, true);
+    return true;
 }
 
 void OriginSearch::keepOtherBranches(const SharedStore& store, std::vector<int>& lines) const {
@@ -766,8 +797,12 @@ bool OriginSearch::explainCall(const Found& write) {
     const ReplayedCall call(m_search.replays(), m_log, serial);
     const StackFrame* caller = authorFrame(write.stack);
     const auto callingLine = [&] {
-        return caller != nullptr ? authorsSpot(m_search.image(), m_search.lastRow(call.entry(), *caller))
-                                 : spotOfCall(call, call.endEvent());
+        if (caller == nullptr) {
+            return spotOfCall(call, call.endEvent());
+        }
+        Spot spot = authorsSpot(m_search.image(), m_search.lastRow(call.entry(), *caller));
+        spot.line = lineOfMergedCall(m_search, call.entry(), *caller).value_or(spot.line);
+        return spot;
     };
     m_moment = call.entry();
     if (const auto source = call.packingSource(m_address)) {

@@ -51,6 +51,9 @@ class OriginSearch {
     /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
     /// link.
     bool settleStore(const StackFrame& frame, Address code);
+    /// If the write has only moved a variable from its register to the stack, this gives the last link the
+    /// statement that has assigned the variable, and returns true. The probe stands after the write.
+    bool passSpill(const Found& write, Probe& probe);
     /// Gives the last link the statement that has assigned its cell, if several share the store. The probe
     /// stands after that store.
     void settleSharedStore(Probe& probe, Address cell);

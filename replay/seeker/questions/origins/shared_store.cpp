@@ -1,9 +1,12 @@
 #include "replay/seeker/questions/origins/shared_store.h"
 
+#include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/constructs.h"
+#include "replay/seeker/mechanisms/expression/line_copies.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/expression/uncompiled_lines.h"
 #include "replay/seeker/questions/origins/merged_stores.h"
 
 #include <algorithm>
@@ -94,6 +97,29 @@ std::optional<Address> valueOfAddress(const expression::Term& address,
     return std::nullopt;
 }
 
+/// Leaves out the directives, and the statements of the function that the preprocessor has removed.
+std::vector<source::Statement> compiledStatements(const source::SourceFile& file, const Function& function,
+                                                  const expression::Scope& scope) {
+    std::set<int> lines;
+    Dwarf_Die unit = scope.unit;
+    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+        if (const Address address = row.address + scope.point.bias;
+            function.begin <= address && address < function.end) {
+            lines.insert(row.line);
+        }
+    }
+    constexpr int kFarthestLines = 100;
+    const std::vector<source::Statement> all = file.statements();
+    std::vector<source::Statement> compiled;
+    std::ranges::copy_if(all, std::back_inserter(compiled), [&](const source::Statement& one) {
+        const bool isNear = std::abs(one.firstLine() - scope.line) <= kFarthestLines;
+        return !one.isDirective() &&
+               !(isNear && expression::isUncompiled(all, one.firstLine(), lines,
+                                                    expression::marksStatements(scope.unit)));
+    });
+    return compiled;
+}
+
 /// The statements at the line are conditions, or assign only numbers that are local variables.
 bool storesNoData(const std::vector<source::Statement>& all, int line, const expression::Scope& scope) {
     static const std::set<std::string> kHeads{"if", "else", "for", "do", "while", "select", "switch"};
@@ -160,8 +186,7 @@ SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memo
     }
     const std::string text = source::readText(line->file);
     const source::SourceFile file(text, source::formOf(line->file, text, scope->fortran));
-    std::vector<source::Statement> statements = file.statements();
-    std::erase_if(statements, std::mem_fn(&source::Statement::isDirective));
+    const std::vector<source::Statement> statements = compiledStatements(file, *function, *scope);
     const auto hasStore = [&](int at) { return storesOfStatement(statements, at, storing) != 0; };
     m_isMisplaced = !isFrameSlot && image.files().innermostLineAt(store).line == line->line &&
                     storesNoData(statements, line->line, *scope);

@@ -156,6 +156,14 @@ class OperandNames {
         }
     }
 
+    /// The pointer leads into a heap block, and the address lies in another one, which may have been freed.
+    /// Only malloc's header between two blocks can be taken for an overrun.
+    [[nodiscard]] bool leavesBlock(Address pointer, Address address) {
+        constexpr Address kHeaderBytes = 16;
+        const std::optional<Range> block = m_space.blockAt(pointer | 1);
+        return block && !Range{block->begin - kHeaderBytes, block->end + kHeaderBytes / 2}.holds(address);
+    }
+
     void add(Candidate one) {
         Findings& cell = m_cells[one.target];
         const AddressNamer::Target& target = m_targets[one.target];
@@ -175,6 +183,7 @@ class OperandNames {
                                 !one.pointer.ends_with(']') && !name.ends_with(')');
         // Any pointer reaches any address with some subscript, so the two must be related.
         if (isUntyped(name) || name.starts_with("this[") || ((isGuess || isInterior) && !isWritten) ||
+            (isGuess && leavesBlock(one.start, target.address)) ||
             (!isDirect && one.start == target.block.end && (cell.array || !isWritten)) ||
             (indexesNumbers && cell.array && !cell.array->holds(one.start))) {
             return;

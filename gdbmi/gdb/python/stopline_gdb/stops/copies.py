@@ -62,15 +62,9 @@ def _doubt_about(condition: str, found: Description, stops: List[int]) -> List[s
     return []
 
 
-def _doubt_about_count(found: Description, line: int) -> List[str]:
-    """The compiler can merge the code of an assignment with that of another, or of other iterations."""
+def _doubt_about_count(found: Description) -> List[str]:
+    """The compiler can merge the code of a line with that of other iterations."""
     name = os.path.basename(found["file"])
-    is_fortran = bool(_FORTRAN_FILE.search(name))
-    source = source_file(found["file"], is_fortran) if found["optimised"] and found["line"] != line else None
-    if source is not None and any(re.search(r"[\])]\s*=[^=]", one.code) and one not in source.at(found["line"])
-                                  for one in source.at(line)):
-        return [f"line {line} of {name} has no code, so it stops at line {found['line']}",
-                "Choose another line, or compile the file with -O0."]
     if found["doubt"]:
         return [f"line {found['line']} of {name} {found['doubt']}",
                 "Choose a line outside the loop, or compile the file with -O1."]
@@ -102,4 +96,4 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
     instead = not own or not (keeps_blocks or set(own) <= set(stops))
     doubt = _doubt(places, found["in_do_loop"]) or _doubt_about(condition, found, stops)
     return {"addresses": stops if instead else further, "instead": instead, "line": found["line"] * instead,
-            "doubt": doubt or (_doubt_about_count(found, int(number)) if counts or condition else [])}
+            "doubt": doubt or (_doubt_about_count(found) if counts or condition else [])}

@@ -62,6 +62,7 @@ std::int64_t ClosestVisit::weightOf(std::size_t word) const {
 }
 
 bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const process::ProcessMemory& memory) {
+    m_isFirstRepetition = false;
     if (registers[processor::kSp] != m_sp) {
         return false;
     }
@@ -84,6 +85,7 @@ bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const proces
         m_since = 0;
         m_tied = m_unstable = false;
     } else {
+        m_isFirstRepetition = m_since == 0 && state == m_closest;
         m_since += kSkipsPerStop;
         m_tied = m_tied || distance == m_distance;
         m_unstable = m_unstable || std::ranges::any_of(m_differing, [&](std::size_t word) {

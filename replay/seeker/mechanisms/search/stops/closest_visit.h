@@ -32,6 +32,8 @@ class ClosestVisit {
     /// At the closest visit, a small variable of the frame is not as at the stop, and later visits differ
     /// too.
     [[nodiscard]] bool missesVariable() const;
+    /// The last added visit is the one after the closest, and has the same state.
+    [[nodiscard]] bool isFirstRepetition() const { return m_isFirstRepetition; }
     [[nodiscard]] bool certain() const { return !m_tied && (!settled() || m_differing.empty()); }
 
   private:
@@ -54,6 +56,7 @@ class ClosestVisit {
     std::optional<expression::Term> m_filter;
     std::uint64_t m_since = 0; ///< visits after the closest, weighted by their cost
     bool m_tied = false;
+    bool m_isFirstRepetition = false;
     bool m_unstable = false;
 };
 

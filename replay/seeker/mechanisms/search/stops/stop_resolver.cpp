@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/restoration.h"
+#include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/search/stops/closest_visit.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
@@ -137,6 +138,7 @@ class StopResolver {
             throw SearchError("has stopped in the middle of a Python line; step to the next line first");
         }
         std::optional<Mark> closest;
+        std::optional<Mark> repetition;
         const auto probe = m_search.replays().reach(from);
         ClosestVisit visits(stop.state);
         const Module module = m_search.image().moduleAt(stop.pc);
@@ -174,9 +176,16 @@ class StopResolver {
                 visits.skip(hit->times);
             } else if (visits.add(probe->registers().inDwarfOrder(), probe->memory())) {
                 closest = hit->position.at;
+                repetition.reset();
                 improved = std::chrono::steady_clock::now();
+            } else if (visits.isFirstRepetition()) {
+                repetition = hit->position.at;
             }
             walk.setFilter(pc, visits.filter());
+        }
+        // A thread that spins has made at least one iteration without progress.
+        if (repetition && visits.settled()) {
+            closest = repetition;
         }
         // Threads that share an atomic counter can divide their work in another way.
         const bool certain = visits.certain() && !(stop.thread.pointer != 0 && visits.missesVariable());
@@ -220,7 +229,8 @@ class StopResolver {
         const auto registers = probe->registers().inDwarfOrder();
         for (std::size_t i = 0; i < 2 && i < stop.state.registers.size(); ++i) {
             if (registers[i] != stop.state.registers[i] &&
-                std::max(registers[i], stop.state.registers[i]) <= UINT32_MAX) {
+                std::max(registers[i], stop.state.registers[i]) <= UINT32_MAX &&
+                tellsIteration(unsigned(i), end, *probe)) {
                 const std::string doubt =
                     "crashes with other registers in the replay, perhaps in another iteration";
                 m_inquiry.doubts.insert(doubt);
@@ -230,6 +240,28 @@ class StopResolver {
     }
 
   private:
+    /// The crashing instruction uses the register for its address, or the register has changed since the
+    /// first visit of that instruction. Any other register can still hold what the last MPI call has left in
+    /// it, which is not replayed. The probe stands at the crash.
+    [[nodiscard]] bool tellsIteration(unsigned number, const Mark& crash, Probe& probe) const {
+        const Address pc = probe.registers().pc();
+        const auto instruction =
+            flow::Decoder().decode(probe.memory().read(pc, processor::kLongestInstruction), pc);
+        const flow::Argument* memory = instruction ? instruction->access() : nullptr;
+        const flow::Location own = flow::generalRegister(number);
+        if (memory != nullptr && (memory->base == own || memory->index == own)) {
+            return true;
+        }
+        bool hasChanged = false;
+        m_search.forEach({Position::on(crash.back(1)), crash}, {{{pc}}},
+                         [&](const Hit& /*hit*/, Probe& first) {
+                             hasChanged = first.registers().inDwarfOrder()[number] !=
+                                          probe.registers().inDwarfOrder()[number];
+                             return false;
+                         });
+        return hasChanged;
+    }
+
     /// The live rank has logged the start of one.
     [[nodiscard]] bool hasThreads() const { return m_inquiry.control.threads[0].length.load() != 0; }
 

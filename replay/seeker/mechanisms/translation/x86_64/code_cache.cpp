@@ -393,6 +393,22 @@ Registers CodeCache::original(const Registers& registers) const {
     return result;
 }
 
+// Taps and the jump at the end of a trace still belong to the instruction that has written.
+Address CodeCache::afterWrite(Address pc) const {
+    const std::vector<Origin>& origins = m_state->translation.origins;
+    const auto later = std::ranges::upper_bound(origins, pc, {}, &Origin::translated);
+    if (!holds(pc) || later == origins.begin()) {
+        return pc;
+    }
+    const Origin& origin = *std::prev(later);
+    const auto writer = flow::Decoder().decode(
+        m_state->host.memory->read(origin.source, processor::kLongestInstruction), origin.source);
+    if (origin.translated == pc || !writer || writer->repeated) {
+        return origin.source;
+    }
+    return writer->target() != 0 ? writer->target() : writer->next;
+}
+
 std::optional<Address> CodeCache::afterFailedTerm(Address pc) const {
     const std::map<Address, Address>& terms = m_state->translation.termBegins;
     const auto term = terms.upper_bound(pc);

@@ -1,0 +1,66 @@
+#include "replay/seeker/mechanisms/lines/array_loops.h"
+
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/flow_graph.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/lines/misplaced_rows.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+bool isUnoptimised(ProgramImage& image, const Function& function) try {
+    return !expression::Scope::ofCondition(image.files(), function.body).optimised;
+} catch (const expression::Unsupported&) {
+    return false;
+}
+
+/// The statement is a loop of the source, or can be the whole body of one without a head.
+bool mayRepeatItself(const source::Statement& statement) {
+    const std::set<std::string> words = expression::namesIn(statement);
+    return std::ranges::any_of(std::array{"do", "dowhile", "enddo", "exit", "return", "go", "goto", "stop"},
+                               [&words](const char* word) { return words.contains(word); });
+}
+
+} // namespace
+
+std::map<Address, Address> arrayLoopsOf(ProgramImage& image, const Function& function) {
+    std::map<Address, Address> ranges;
+    const std::string& path = *function.rows.front().file;
+    if (function.body == function.begin || !source::isFortranFile(path) || !isUnoptimised(image, function)) {
+        return ranges;
+    }
+    const expression::FlowGraph graph(
+        {{function.begin, codeInFileAt(image, function.begin, function.end - function.begin)}},
+        function.begin);
+    const std::string text = graph.loops().empty() ? std::string() : source::readText(path);
+    const source::SourceFile file(text, source::formOf(path, text));
+    const std::vector<source::Statement> statements = file.statementsByLine();
+    for (const expression::FlowGraph::Loop& loop : graph.loops()) {
+        const auto statement = std::ranges::lower_bound(statements, function.rowAt(loop.header).line, {},
+                                                        &source::Statement::lastLine);
+        const auto isOwn = [&](Address code) {
+            const Row& row = function.rowAt(code);
+            return *row.file == path && statement->firstLine() <= row.line &&
+                   row.line <= statement->lastLine();
+        };
+        const Address first = *loop.body.begin();
+        const Address last = *loop.body.rbegin();
+        const auto later = ranges.upper_bound(first);
+        const bool isNested = later != ranges.begin() && first < std::prev(later)->second;
+        // A statement that begins with its loop would be left without code.
+        if (isNested || statement == statements.end() || !isOwn(first - 1) || mayRepeatItself(*statement) ||
+            !std::ranges::all_of(loop.body, isOwn)) {
+            continue;
+        }
+        const std::vector<flow::Instruction> end =
+            instructionsInFile(image, last, std::min(last + processor::kLongestInstruction, function.end));
+        ranges.emplace(first, end.empty() ? last + 1 : end.front().next);
+    }
+    return ranges;
+}
+
+} // namespace stopline::seek
