@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "trust"))
-from trust_case import MPI, TrustCase, job  # noqa: E402
+from trust_case import MPI, TrustCase, job, visits  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 COMPILERS = {".c": "mpicc", ".cpp": "mpicxx", ".f90": "mpif90"}
@@ -40,9 +40,9 @@ class Tests(TrustCase):
 
     def test_spill(self):
         self.build("spill.c", "-O2")
-        chain = self.ask(f"{TO_END}; origin weight[3]; operand auto")["operand"][0]["data"]
-        self.assertEqual([(one["location"]["line"], one["value"]) for one in chain["links"][1:]],
-                         [(self.line("= first;"), "0"), (self.line("first = weight[0]"), "0")], self.output)
+        chain = self.ask(f"{TO_END}; origin weight[3]; operand 1")["operand"][0]["data"]
+        self.assertEqual([(one["location"]["line"], one["value"]) for one in chain["links"]],
+                         [(self.line("first = weight[0]"), "0")], self.output)
         self.assertEqual([one["value"] for one in chain["operands"]], ["0.75"], self.output)
         self.assertEqual(chain["notes"], [])
 
@@ -61,36 +61,102 @@ class Tests(TrustCase):
 
     def test_lost_copy(self):
         self.build("lost_copy.cpp", "-O2")
+        explained = self.stopline("explain", *job("./app"), code=None)
+        self.assertIn("It is computed from 0 / 0 in line " + str(self.line("g.u[i] = ")), explained)
+        self.assertRegex(explained, r"traced .* with .* = 1, g.dx = 0")
+        self.assertNotRegex(explained, r"g\.u\[(-\d|\d\d)")
 
     def test_wide_store(self):
         self.build("wide_store.c", "-O2")
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job("./app"))
+        run = "--reference", "good.stopline", *job("./app", "other")
+        got = self.ask(f"{TO_END}; origin grid[1].x rank 0; present; diff-origin; operand auto; chain", *run)
+        members = [self.line(f"c[i].{name} -=") for name in ("mass", "x", "y", "z")]
+        for verb in "origin", "operand", "chain":
+            link, = (one for one in got[verb][0]["data"]["links"] if "otherLines" in one)
+            self.assertEqual(sorted([link["location"]["line"], *link["otherLines"]]), members)
+            self.assertIn("may be at line", str(got[verb][0]["data"]["notes"]))
+        self.assertRegex(self.stopline("explain", *run, code=None), r"may be at line [\d or]+ instead")
 
     def test_first_line(self):
-        pass
+        self.build("first_line.c", "-O2")
+        walks = self.ask("break advance; run; wait; walk; continue; wait; continue; wait; walk")["walk"]
+        for walk, dt in zip(walks, (1, 3), strict=True):
+            self.assertRegex(walk["text"][0], rf"advance\(f = 0x\S+, dt = {dt}\)$")
+            self.assertEqual([text.strip() for text in walk["text"][2:3]], ["has not returned"])
 
     def test_last_pass(self):
-        pass
+        self.build("last_pass.cpp", "-O2")
+        got = self.ask("break advance ignore 19; run; wait; origin a.cells[1762]; walk; "
+                       "present; origin a.cells[1761]; walk")
+        for walk, passes in zip(got["walk"], (39, 38), strict=True):
+            self.assertRegex("\n".join(walk["text"]), rf" {passes} +{self.line('b[m + 1][j] =')}  b\[m \+ 1\]")
 
     def test_copied_guard(self):
-        pass
+        self.build("copied_guard.c", "-O2")
+        got = self.ask(f"{TO_END}; why {self.at('total += step')}; why {self.at('  on_two(step);')}; "
+                       f"why {self.at('MPI_Barrier')}")
+        *skipped, barrier = (one["data"]["reasons"][0] for one in got["why"])
+        self.assertEqual([branches(one) for one in skipped], [[(self.line("rank == 2"), False, 20)]] * 2)
+        self.assertEqual((barrier["runs"], {one[0] for one in branches(barrier)}), (20, {self.line("for (")}))
 
     def test_spin(self):
-        pass
+        for level, tested in ("-O2", "member[6]"), ("-O0", "member[i]"):
+            self.build("spin.c", level)
+            got = self.ask(f"tbreak sweep rank 1; run; wait stopped 1; continue; sleep 2; pause; "
+                           f"why {self.at('i = next[i]')} rank 1; why", ranks=2)
+            named, plain = ([one for one in reply["data"]["reasons"] if one["rank"] == 1][0] for reply in got["why"])
+            self.assertEqual((named["runs"], plain["runs"], plain["uncalled"]), (6, 0, []), self.output)
+            for reason in named, plain:
+                last = reason["branches"][-1]
+                self.assertEqual((last["location"]["line"], last["towards"]), (self.line("if (member[i])"), False))
+                self.assertIn((tested, "0"), [(one["expression"], one["value"]) for one in last["operands"]])
+
+    def expect_stop_at_last_call(self):
+        got = self.ask(f"break {self.at('MPI_Finalize')}; run; wait; expect where 0 {self.at('MPI_Finalize')}; "
+                       f"print u(2); walk; continue; wait exited; counts {self.source.name}")
+        self.assertEqual(got["print"][0]["text"], ["[0] u(2) = 7"])
+        walked = "\n".join(got["walk"][0]["text"])
+        self.assertRegex(walked, rf"  1 +{self.line('MPI_Init(e)')}  call MPI_Init")
+        self.assertNotRegex(walked, "MPI_Finalize|end program")
+        counts = self.counts(got["counts"][0])
+        self.assertEqual([counts[self.line(text)] for text in ("MPI_Init(e)", "u = 7", "MPI_Finalize")], [1, 1, 1])
+        return counts
 
     def test_last_call(self):
-        pass
+        self.build("last_call.f90")
+        self.assertEqual(self.expect_stop_at_last_call()[self.line("end program")], 1)
 
     def test_lent_line(self):
-        pass
+        self.build("lent_line.f90")
+        self.assertEqual(self.expect_stop_at_last_call()[self.line("sum(u)")], 1)
 
     def test_end_of_loop(self):
-        pass
+        self.build("end_of_loop.f90")
+        place, used = self.at("end do"), self.line("MPI_Finalize")
+        output = self.script(f"break {place} if step == 3; run; wait exited; breakpoints", *job("./app", ranks=1))
+        self.assertIn(f"Line {used - 1} has no code, so breakpoint 1 stops at line {used}.", output)
+        self.assertIn(f"1 {place} if step == 3 (moved to line {used}) hits 0", output)
 
     def test_crash_after_call(self):
-        pass
+        self.build("crash_after_call.c", "-O2")
+        writes = self.ask("run; wait stopped 1; writes state.group rank 1", ranks=2)["writes"][0]
+        self.assertIn("state.group was written once", writes["text"][0])
+        self.assertEqual(writes["data"]["notes"], [])
+        self.expect_no_doubt(writes)
+
+    def expect_values_without_doubt(self, expression, line, values):
+        reply = self.ask(f"{TO_END}; values {expression} at {self.at(line)}")["values"][0]
+        self.assertEqual(visits(reply), values)
+        self.assertNotIn("wrong values", self.output)
 
     def test_uncompiled_assignment(self):
-        pass
+        self.build("uncompiled.c", "-O2")
+        self.expect_values_without_doubt("all", "printf", [1])
+
+    def test_assignment_in_region(self):
+        self.build("region.c", "-O2", "-fopenmp")
+        self.expect_values_without_doubt("sum", "MPI_Allreduce", [915, 1891])
 
 
 if __name__ == "__main__":
