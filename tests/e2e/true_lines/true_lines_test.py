@@ -43,7 +43,8 @@ class Tests(TrustCase):
         chain = self.ask(f"{TO_END}; origin weight[3]; operand 1")["operand"][0]["data"]
         self.assertEqual([(one["location"]["line"], one["value"]) for one in chain["links"]],
                          [(self.line("first = weight[0]"), "0")], self.output)
-        self.assertEqual([one["value"] for one in chain["operands"]], ["0.75"], self.output)
+        self.assertEqual([(one["expression"], one["value"]) for one in chain["operands"] if not one["index"]],
+                         [("weight[0]", "0.75")])
         self.assertEqual(chain["notes"], [])
 
     def test_merged_calls(self):

@@ -51,10 +51,11 @@ class TrueLinesWindowTest : public LaptopWindow {
         start(u"break advance ignore 2"_s);
         click(u"Run"_s);
         SOON(allStandIn(u"advance"_s, 2));
-        SOON(noteAt(u"{\n    for"_s).contains(u"dt = ") || noteAt(u"void advance"_s).contains(u"dt = "));
-        SOON(!m_window->findChild<RunAnnotator*>()->busy());
-        const QString head = noteAt(u"void advance"_s) + noteAt(u"{\n    for"_s);
-        QVERIFY2(head.contains(u"dt = 3") && !head.contains(u"dt = 2"), qPrintable(head));
+        const auto head = [this] {
+            return noteAt(u"void advance"_s) + noteAt(u"{\n    for"_s) + noteAt(u"for (int i"_s);
+        };
+        SOON(head().contains(u"dt = ") && !m_window->findChild<RunAnnotator*>()->busy());
+        QVERIFY2(head().contains(u"dt = 3") && !head().contains(u"dt = 2"), qPrintable(head()));
         QCOMPARE(noteAt(u"+= dt"_s), QString());
     }
 
@@ -119,5 +120,4 @@ class TrueLinesWindowTest : public LaptopWindow {
 };
 
 QTEST_MAIN(TrueLinesWindowTest)
-#include "moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
 #include "window_test.moc"
