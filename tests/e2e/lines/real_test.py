@@ -9,13 +9,14 @@ from unittest import mock
 TESTS = Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "e2e/questions"), str(TESTS / "suite/real")]
 from compare_walks import DIFFERENT, EQUAL, MISSING, PARTLY, UNCONFIRMED, outcome  # noqa: E402
-from examine_real import RIGHT, VERBS, WRONG, Session, draw_places, examine, parse_options  # noqa: E402
+from examine_real import PARTLY_CHECKED, RIGHT, WRONG, examine_all, kinds_of, parse_options  # noqa: E402
 from question_case import BUILD, QuestionCase  # noqa: E402
 from witnesses import CompiledWitness  # noqa: E402
 
 MODELS = TESTS / "e2e/endings/models"
 GENERAL_NOTE = "rank 0 runs optimised code here, in which visits can be merged and stores can be moved"
 FALSE_NUMBER = "-98765"
+FIRST_LINE_OF_STEP = 54
 
 
 def moved(location):
@@ -25,6 +26,8 @@ def moved(location):
 def falsifications(verb):
     """Each spoils the data of a right reply."""
     return {
+        "chain": [lambda data: data["links"][1].update(value=FALSE_NUMBER),
+                  lambda data: moved(data["links"][-1]["location"])],
         "counts": [lambda data: [one.update(counts=[one["counts"][0] + 1]) for one in data["lines"]],
                    lambda data: data["lines"].clear()],
         "why": [lambda data: data["reasons"][0].update(runs=987654), lambda data: moved(data["reasons"][0]),
@@ -49,22 +52,23 @@ def falsifications(verb):
 
 class Tests(QuestionCase):
     def answers(self, sources, *arguments):
-        """For one place of each verb: the place, the score, the data, and the function that scores it."""
+        """One answer of each kind."""
         (self.folder / "model.in").write_text("8 3 0 1\n")
-        options = parse_options(["--stopline", str(BUILD / "bin/stopline"), "--sources", str(sources), "--places",
-                                 str(len(VERBS)), *map(str, arguments)])
+        options = parse_options(["--stopline", str(BUILD / "bin/stopline"), "--sources", str(sources),
+                                 *map(str, arguments)])
+        self.kinds = kinds_of(options)
+        options.places = len(self.kinds)
         self.addCleanup(os.chdir, os.getcwd())
         os.chdir(self.folder)
         with mock.patch.dict(os.environ, {**self.environment, "OMP_NUM_THREADS": "1"}):
-            places = draw_places(options, self.folder)
-            with Session(options, self.folder) as session:
-                session.start()
-                return [(place, *examine(session, place)) for place in places]
+            return examine_all(options, self.folder)
 
     def expect_strict_scores(self, answers):
-        self.assertCountEqual([(place.verb, score) for place, score, *_ in answers], [(one, RIGHT) for one in VERBS])
-        for place, _, data, score in answers:
-            for number, falsify in enumerate(falsifications(place.verb)):
+        self.assertCountEqual([(one.place.verb, one.score.replace(PARTLY_CHECKED, RIGHT)) for one in answers],
+                              [(one, RIGHT) for one in self.kinds])
+        for place, _, data, score, _ in answers:
+            for number, falsify in enumerate(falsifications(score.__name__.removeprefix("score_"))
+                                             if place.verb != "walk" else falsifications("walk")):
                 with self.subTest(verb=place.verb, falsification=number):
                     false = copy.deepcopy(data)
                     falsify(false)
@@ -78,7 +82,8 @@ class Tests(QuestionCase):
         return self.answers(MODELS / "c", *arguments, "--unoptimised", "./app", "--coverage", "./counted", "./app")
 
     def test_c(self):
-        self.expect_strict_scores(self.compiled_answers("--ranks", "1"))
+        self.expect_strict_scores(self.compiled_answers("--ranks", "1", "--time-loop",
+                                                        f"{MODELS}/c/main.c:{FIRST_LINE_OF_STEP}=0"))
 
     def test_flight_recording(self):
         self.expect_strict_scores(self.compiled_answers("--flight"))

@@ -16,15 +16,16 @@ import sys
 import tempfile
 from collections import Counter
 from pathlib import Path
+from typing import Callable, NamedTuple, Optional
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 import real_scores as scores  # noqa: E402
-from answer_scores import OPTIMISED_OUT, REFUSED, RIGHT, SCORES, WRONG  # noqa: E402
-from examine_generated import VERBS  # noqa: E402
-from places import Draw  # noqa: E402
+from places import KINDS, Draw  # noqa: E402
+from real_scores import OPTIMISED_OUT, PARTLY_CHECKED, REFUSED, RIGHT, SCORES, WRONG  # noqa: E402
 from witnesses import PATIENCE, CompiledWitness, PythonWitness, preload_library  # noqa: E402
 
 IMMEDIATE = "catch", "focus", "next", "run"
+FOLLOWED_OPERANDS = 3
 
 
 class Refusal(Exception):
@@ -98,6 +99,15 @@ class Examiner:
     def values(self):
         return self.ask(f"values {self.place.operand} at {self.at} {self.rank}"), scores.score_values
 
+    def unrun(self):
+        return self.counts() if self.task["is_weighted"] else self.why()
+
+    def steps(self):
+        step = f"steps {self.task['step']}"
+        if self.task["is_weighted"]:
+            return self.ask(f"counts {self.task['file']} all {step} {self.rank}"), scores.score_counts
+        return self.ask(f"values {self.place.operand} at {self.at} {step} all {self.rank}"), scores.score_values
+
     def at_visit(self, command, score):
         """The visit is a known moment only if the visits are those of the source."""
         visits, score_visits = self.values()
@@ -115,6 +125,24 @@ class Examiner:
 
     def origin(self):
         return self.at_visit(f"origin {self.place.operand} {self.rank}", scores.score_origin)
+
+    def chain(self):
+        """The witness confirms the further links later; see score_chains()."""
+        data, score = self.origin()
+        if score is not scores.score_origin:
+            return data, score
+        chain = {**data, "first": len(data["links"])}
+        for _ in range(FOLLOWED_OPERANDS):
+            numbers = [one["number"] for one in data["operands"] if not one["index"]]
+            if not numbers:
+                break
+            try:
+                data = self.ask(f"operand {numbers[0]}")
+            except Refusal:  # as for a constant
+                break
+            chain.update(links=chain["links"] + data["links"], notes=chain["notes"] + data["notes"])
+        self.task["assigned"] = {}
+        return chain, scores.score_chain
 
     def walk(self):
         """A function that is inlined or parallel has no numbered calls, so it is walked up to a visit."""
@@ -151,15 +179,51 @@ def examine(session, place):
         session.stopline("do", "present")
 
 
-def draw_places(options, folder):
+def kinds_of(options):
+    """Only a compiled program has counts of the lines that did not run, and a witness of its time steps."""
+    lacking = set() if options.unoptimised else {"unrun", "steps"}
+    return options.verb or [one for one in KINDS if one not in lacking and (one != "steps" or options.time_loop)]
+
+
+def new_draw(options, folder):
+    return Draw(options, (CompiledWitness if options.unoptimised else PythonWitness)(options, folder))
+
+
+def draw_places(options, draw):
     if options.keep and options.keep.exists():
         return pickle.loads(options.keep.read_bytes())
-    draw = Draw(options, (CompiledWitness if options.unoptimised else PythonWitness)(options, folder))
-    places = draw.places(options.verb or VERBS)
+    places = draw.places(kinds_of(options))
     print("drawn again, for lack of a true answer:", dict(draw.dropped), flush=True)
     if options.keep:
         options.keep.write_bytes(pickle.dumps(places))
     return places
+
+
+class Answer(NamedTuple):
+    place: scores.Place
+    score: str
+    data: Optional[dict]
+    scorer: Optional[Callable]
+    replies: list
+
+
+def score_chains(draw, answers):
+    """Scores the chains again, after a run of the witness has noted what the statements of their links assign."""
+    chains = [one for one in answers if one.scorer is scores.score_chain]
+    assigned = draw.assigned_at([(one.place, one.data["links"][one.data["first"]:]) for one in chains])
+    for answer, numbers in zip(chains, assigned):
+        answer.place.task["assigned"] = numbers
+    return [one._replace(score=one.scorer(one.data, one.place)) if one.scorer is scores.score_chain else one
+            for one in answers]
+
+
+def examine_all(options, folder):
+    draw = new_draw(options, folder)
+    places = draw_places(options, draw)
+    with Session(options, folder) as session:
+        session.start()
+        answers = [Answer(place, *examine(session, place), list(session.log)) for place in places]
+    return score_chains(draw, answers)
 
 
 def parse_options(arguments=None):
@@ -169,7 +233,9 @@ def parse_options(arguments=None):
     parser.add_argument("--flight", action="store_true", help="ask a flight recording of the whole job")
     parser.add_argument("--sources", default=".", type=os.path.abspath, help="the folder of the program's sources")
     parser.add_argument("--files", default="", help="a pattern for the files to draw from")
-    parser.add_argument("--verb", action="append", choices=VERBS, help="ask only these (default: all in turn)")
+    parser.add_argument("--verb", action="append", choices=KINDS, help="ask only these (default: all in turn)")
+    parser.add_argument("--time-loop", default="", metavar="FILE:LINE=N",
+                        help="the first statement in the body of the time loop, and the number of the first step")
     parser.add_argument("--keep", type=Path, help="a file of your own for the places, which a later run reuses")
     parser.add_argument("--log", default=os.devnull,
                         help="a file for the replies and the truth of answers that are not right")
@@ -191,19 +257,16 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # which ends the served run too
     os.environ.update(OMP_NUM_THREADS=str(options.threads), OMP_WAIT_POLICY="passive")
     with tempfile.TemporaryDirectory() as folder, open(options.log, "w") as log:
-        places = draw_places(options, Path(folder))
-        with Session(options, Path(folder)) as session:
-            session.start()
-            for place in places:
-                score = examine(session, place)[0]
-                table.update([(place.verb, score), ("all", score)])
-                if score != RIGHT:
-                    print(f"{score}: {place.verb} at {Path(place.task['file']).name}:{place.task['line']}", flush=True)
-                    print(json.dumps({"score": score, "verb": place.verb, "task": place.task, "facts": place.facts,
-                                      "replies": session.log}), file=log, flush=True)
-    for verb in dict.fromkeys([*(options.verb or VERBS), "all"]):
+        answers = examine_all(options, Path(folder))
+        for place, score, _, _, replies in answers:
+            table.update([(place.verb, score), ("all", score)])
+            if score not in (RIGHT, PARTLY_CHECKED):
+                print(f"{score}: {place.verb} at {Path(place.task['file']).name}:{place.task['line']}")
+                print(json.dumps({"score": score, "verb": place.verb, "task": place.task, "facts": place.facts,
+                                  "replies": replies}), file=log)
+    for verb in dict.fromkeys([*kinds_of(options), "all"]):
         print(f"{verb}:", ", ".join(f"{table[verb, score]} {score}" for score in SCORES))
-    return int(not places or table["all", WRONG] > 0)
+    return int(not answers or table["all", WRONG] > 0)
 
 
 if __name__ == "__main__":

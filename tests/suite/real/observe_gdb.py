@@ -61,7 +61,21 @@ class Hook(gdb.Breakpoint):
             os._exit(1)
 
 
+class TimeLoop:
+    """Counts the passes of the time loop at the first statement of its body."""
+
+    def __init__(self):
+        location, _, first = os.environ.get("WITNESS_TIME_LOOP", "").rpartition("=")
+        self.step, self.first = None, int(first or 0)
+        self.hook = Hook(location, self.begin_pass) if location else None
+
+    def begin_pass(self):
+        self.step = self.first if self.step is None else self.step + 1
+
+
 class Line:
+    loop = None
+
     def __init__(self, task):
         self.task, self.hooks, self.is_done = task, [], False
         self.calls, self.stops, self.open_targets = 0, 0, {}
@@ -93,7 +107,8 @@ class Line:
         self.stops += 1
         if len(visits) < self.task["most"]:
             values = {text: evaluate(text) for text in self.task["operands"]}
-            visits.append({"call": self.calls, "numbers": {text: one[1] for text, one in values.items()}})
+            visits.append({"call": self.calls, "step": self.loop.step,
+                           "numbers": {text: one[1] for text, one in values.items()}})
             if self.task["target"]:
                 target = evaluate(self.task["target"])[0]
                 self.open_targets[thread] = visits[-1], None if target is None else target.address
@@ -146,7 +161,8 @@ class Cell(Line):
                 self.is_done = frame.name() == "realloc"  # the earlier writes were to another address
                 return self.is_done
             if place.symtab is not None and not gdb.solib_name(frame.pc()):
-                lines.append([Path(place.symtab.filename).name, place.line])
+                if not place.symtab.fullname().startswith("/usr/"):  # the headers of the standard library
+                    lines.append([Path(place.symtab.filename).name, place.line])
             elif not lines:
                 libraries.append(gdb.solib_name(frame.pc()) or "")
             frame = frame.older()
@@ -158,7 +174,7 @@ class Cell(Line):
         if libraries and self.writes and self.writes[-1]["lines"] == lines and self.writes[-1]["by_library"]:
             self.writes.pop()  # one call can store a value in parts
         self.writes.append({"number": number[1], "lines": lines, "by_library": bool(libraries),
-                            "by_mpi": any("mpi" in one for one in libraries)})
+                            "by_mpi": any("mpi" in one for one in libraries), "step": self.loop.step})
         self.stops += 1
         self.is_done = self.stops > MOST_WRITES
         return self.is_done
@@ -178,6 +194,7 @@ def main():
         gdb.execute("set auto-solib-add on")
         gdb.execute("sharedlibrary")
     Tick("tick")
+    Line.loop = TimeLoop()  # gdb calls the older hook first
     observers = [(Cell if "cell" in one else Line)(one) for one in tasks]
     gdb.execute("set language auto")
     while gdb.selected_inferior().pid:
@@ -185,6 +202,10 @@ def main():
         for observer in observers:
             while observer.is_done and observer.hooks:
                 observer.hooks.pop().delete()
+    for task in tasks:
+        task["last_step"] = Line.loop.step
+        for write in task.get("writes", []):  # the last pass has no known end
+            write["step"] = write["step"] if write["step"] != Line.loop.step else None
     exchange.write_text(json.dumps(tasks))
 
 

@@ -41,7 +41,8 @@ class Witness:
         words = [word for command in commands for word in (":", "-n", "1", "env", *command, *self.options.job[1:])]
         self.runs += 1
         job = subprocess.run(["mpirun", "--timeout", str(PATIENCE), *map(str, words[1:])], stdin=subprocess.DEVNULL,
-                             env={**os.environ, "WITNESS_FILLING": str(1 + self.runs % 2)},
+                             env={**os.environ, "WITNESS_FILLING": str(1 + self.runs % 2),
+                                  "WITNESS_TIME_LOOP": self.options.time_loop},
                              capture_output=True, text=True, errors="replace", timeout=2 * PATIENCE, check=False)
         if job.returncode != 0:
             raise RuntimeError(f"A run of the witness has failed:\n{job.stdout[-500:]}{job.stderr[-4000:]}")
