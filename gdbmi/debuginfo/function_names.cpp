@@ -1,5 +1,7 @@
 #include "gdbmi/debuginfo/function_names.h"
 
+#include "gdbmi/debuginfo/demangling.h"
+
 #include <cstdlib>
 #include <cxxabi.h>
 #include <memory>
@@ -147,7 +149,7 @@ std::string readableFunctionName(std::string_view linkageName) {
         const std::unique_ptr<char, void (*)(void*)> text(
             abi::__cxa_demangle(terminated.c_str(), nullptr, nullptr, &status), std::free);
         if (status == 0 && text != nullptr) {
-            return withoutParameters(text.get());
+            return withoutRustEscapes(withoutParameters(text.get()));
         }
         return terminated;
     }

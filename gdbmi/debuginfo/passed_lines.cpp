@@ -39,7 +39,8 @@ bool isLibrarySource(std::string_view path) {
     static const std::vector<std::string> marked = libraryFoldersOfUser();
     const auto has = [path](std::string_view part) { return path.find(part) != std::string_view::npos; };
     return path.starts_with("/usr/include/") || path.starts_with("/usr/lib/") || has("/include/c++/") ||
-           has("/lib/gcc/") || has("/lib/clang/") || has("/Eigen/src/") || std::ranges::any_of(marked, has);
+           has("/lib/gcc/") || has("/lib/clang/") || has("/Eigen/src/") || path.starts_with("/rustc/") ||
+           std::ranges::any_of(marked, has);
 }
 
 std::string definingFile(Dwarf_Die function, Dwarf_Die* root) {

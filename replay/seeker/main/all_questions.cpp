@@ -127,7 +127,8 @@ void addPaths(QuestionTable& table) {
     addPathQuery<CallsRequest>(table, paths);
     addPathQuery<PlaceRequest>(table, paths);
     addPathQuery<StopPlaceRequest>(table, paths);
-    addPathQuery<ThrowPlaceRequest>(table, paths);
+    addPathQuery<LastThrowRequest>(table, paths);
+    addPathQuery<OpenThrowRequest>(table, paths);
     addPathQuery<PathRequest>(table, paths);
     addPathQuery<BranchRequest>(table, paths);
     addPathQuery<CounterpartRequest>(table, paths);

@@ -32,6 +32,14 @@ PastQuery<growth::Element> elementOf(const growth::Array& array, const growth::S
     return PastQuery<growth::Element>(growth::ElementRequest{.array = array, .sample = sample});
 }
 
+PastQuery<std::optional<seek::Thrown>> lastThrow(const seek::Mark& moment) {
+    return PastQuery<std::optional<seek::Thrown>>(seek::LastThrowRequest(), moment);
+}
+
+PastQuery<std::optional<seek::Thrown>> openThrow(std::uint64_t event) {
+    return PastQuery<std::optional<seek::Thrown>>(seek::OpenThrowRequest{.call = event});
+}
+
 PastQuery<inputs::LastRead> lastRead() {
     return PastQuery<inputs::LastRead>(inputs::LastReadRequest());
 }

@@ -3,6 +3,7 @@
 
 #include "replay/debugger/queries/questions.h"
 #include "replay/protocol/dependence_protocol.h"
+#include "replay/protocol/exception_protocol.h"
 #include "replay/protocol/experiment_protocol.h"
 #include "replay/protocol/growth_protocol.h"
 #include "replay/protocol/input_protocol.h"
@@ -28,6 +29,12 @@ numberCounterparts(const numbers::Parameters& parameters);
 [[nodiscard]] PastQuery<growth::Survey> survey(const std::vector<growth::Array>& arrays,
                                                const std::vector<std::uint64_t>& events);
 [[nodiscard]] PastQuery<growth::Element> elementOf(const growth::Array& array, const growth::Sample& sample);
+
+/// Returns the last exception shortly before the moment.
+[[nodiscard]] PastQuery<std::optional<seek::Thrown>> lastThrow(const seek::Mark& moment);
+/// Returns the exception for which the rank unwinds or runs a handler at the call that begins with this
+/// event.
+[[nodiscard]] PastQuery<std::optional<seek::Thrown>> openThrow(std::uint64_t event);
 
 // These two are for a rank that has failed.
 [[nodiscard]] PastQuery<inputs::LastRead> lastRead();

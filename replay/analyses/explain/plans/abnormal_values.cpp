@@ -1,6 +1,7 @@
 #include "replay/analyses/explain/plans/abnormal_values.h"
 
 #include "replay/analyses/explain/inquest/frame_values.h"
+#include "replay/analyses/explain/plans/failed_test.h"
 
 #include <ranges>
 
@@ -29,23 +30,45 @@ void blameAbsentArgument(Inquest& inquest, const QJsonValue& found, const Step& 
     verdict.add(crash);
 }
 
-Task<> blameIndex(Inquest& inquest, QJsonValue found, Step crash) {
+Task<> addOriginOfIndex(Inquest& inquest, explain::Verdict& verdict, RankId rank, QString variable) {
     constexpr int kMostSearches = 3;
-    const QString subscript = found[u"subscript"].toString();
-    explain::Verdict& verdict = inquest.addLead(
-        u"The index `%1` is %2, but `%3` has the size %4."_s.arg(
-            subscript, found[u"index"].toString(), found[u"container"].toString(), found[u"size"].toString()),
-        {u"origin %1 rank %2"_s.arg(subscript, rankText(crash.rank))}, Blame::Cause);
-    crash.role = Step::Role::Cause;
-    verdict.add(crash);
-    const Command start = [&] { return inquest.session.origin.start(crash.rank, subscript); };
+    const Command start = [&] { return inquest.session.origin.start(rank, variable); };
     co_await inquest.command(start);
+    verdict.commands << u"origin %1 rank %2"_s.arg(variable, rankText(rank));
     Trail trail{inquest.session.origin.chain()};
     co_await extendFurther(inquest, trail, kMostSearches);
     for (const OriginLink& link : trail.chain.links | std::views::drop(1)) {
         verdict.add(Step::of(link, Step::Role::Input));
     }
     co_return Unit{};
+}
+
+/// No index fits an empty container, and a constant has no origin. The way to the access matters then.
+Task<> blameIndex(Inquest& inquest, QJsonValue found, Step crash) {
+    const QString container = found[u"container"].toString();
+    const QString index = found[u"index"].toString();
+    const QString size = found[u"size"].toString();
+    const QString variable = found[u"variable"].toString();
+    const bool isEmpty = size == u"0";
+    QString claim = u"The index `%1` is %2, but `%3` has the size %4."_s.arg(found[u"subscript"].toString(),
+                                                                             index, container, size);
+    if (variable.isEmpty()) {
+        claim = u"`%1` %2, so it has no element %3."_s.arg(
+            container, isEmpty ? u"is empty"_s : u"has the size "_s + size, index);
+    }
+    explain::Verdict& verdict = inquest.addLead(claim, {}, Blame::Cause);
+    crash.role = Step::Role::Cause;
+    verdict.add(crash);
+    if (variable.isEmpty() || isEmpty) {
+        co_await inquest.beginQueries();
+        const Mark stop = co_await inquest.session.queries.presentMark(crash.rank);
+        const seek::ExecutedPlace place = co_await inquest.ask(crash.rank, questions::placeOfStop(stop));
+        if (!variable.isEmpty()) {
+            co_await attempt(addOriginOfIndex(inquest, verdict, crash.rank, variable));
+        }
+        co_return co_await addLastTest(inquest, verdict, crash.rank, place);
+    }
+    co_return co_await addOriginOfIndex(inquest, verdict, crash.rank, variable);
 }
 
 } // namespace

@@ -69,6 +69,41 @@ class BranchSearch {
         co_return Unit{};
     }
 
+    /// The rank has made such calls before. This adds the last branch that has led away after them, which
+    /// is usually the end of their loop, and the tests that have skipped calls on the way.
+    Task<> addEndOfSeries() {
+        constexpr int kEarlierCalls = 8;
+        const CallRef last = m_omission.example.value();
+        const seek::SourceStack stack = co_await stackOfCall(m_inquest, last);
+        m_waiter.stack = co_await stackOfCall(m_inquest, m_omission.waiter);
+        for (const seek::SourceFrame& line : std::views::reverse(stack)) {
+            seek::LineReasons reasons = co_await askWhy(m_inquest, m_absent.rank, line, m_absent.range);
+            const auto leadsThere = [](const seek::BranchOutcome& one) { return one.leadsToLine; };
+            std::erase_if(reasons.outcomes, leadsThere);
+            if (reasons.outcomes.empty()) {
+                continue;
+            }
+            const Branch branch{.away = reasons.outcomes.back()};
+            co_await addLead(branch, line);
+            explain::Verdict& verdict = m_inquest.verdicts.back();
+            verdict.claim =
+                u"Two ranks disagree on the number of messages. Rank %1 makes no further call at %2 after this branch, but rank %3 expects one."_s
+                    .arg(rankText(m_absent.rank), lineText(sourceOfPlace(line)), rankText(m_waiter.rank));
+            const seek::ScanRange range{.from =
+                                            rangeBefore(m_inquest.timeline(), last, {}, kEarlierCalls).from,
+                                        .to = m_absent.range.to};
+            const seek::LineReasons earlier = co_await askWhy(m_inquest, m_absent.rank, line, range);
+            for (const seek::BranchOutcome& one : earlier.outcomes) {
+                if (!one.leadsToLine && one.spot.place() != branch.away.spot.place()) {
+                    verdict.add(stepOfOutcome(m_inquest, m_absent.rank, one, Step::Role::Input,
+                                              u"has skipped the call"_s));
+                }
+            }
+            break;
+        }
+        co_return Unit{};
+    }
+
   private:
     struct Side {
         RankId rank{0};
@@ -245,6 +280,18 @@ Task<bool> addDecidingBranch(Inquest& inquest, std::vector<Omission> omissions) 
             u"Only %1 of the %2 missing calls were examined"_s.arg(kMostOmissions).arg(omissions.size()));
     }
     co_return false;
+}
+
+Task<> addEndOfMessages(Inquest& inquest, std::vector<Omission> omissions) {
+    const Timeline& timeline = inquest.timeline();
+    const auto ended = std::ranges::find_if(omissions, [&timeline](const Omission& one) {
+        return one.kind != Omission::Kind::Collective && one.repeatsExample && one.isFinal(timeline);
+    });
+    if (ended != omissions.end()) {
+        BranchSearch search(inquest, *ended);
+        co_await search.addEndOfSeries();
+    }
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

@@ -9,5 +9,8 @@ namespace stopline::replay {
 /// Asks `why` about the lines that lead to each missing call, and adds a lead for the first one that a branch
 /// explains. Returns true in that case.
 Task<bool> addDecidingBranch(Inquest& inquest, std::vector<Omission> omissions);
+/// Adds a lead if a rank waits for one more message of a series than its partner has made. No single branch
+/// need decide that.
+Task<> addEndOfMessages(Inquest& inquest, std::vector<Omission> omissions);
 
 } // namespace stopline::replay

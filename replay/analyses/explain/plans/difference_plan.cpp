@@ -592,7 +592,7 @@ class DifferencePlan {
             m_inquest.result.notes = notes;
             co_return Unit{};
         } else {
-            m_inquest.verdicts.back().reachesSymptom = m_inquest.verdicts.back().blame != Blame::None;
+            m_inquest.verdicts.back().reachesSymptom = false;
             m_inquest.note(
                 u"The steps explain an earlier difference, and the symptom can have further causes: "_s +
                 text);

@@ -1,9 +1,7 @@
 // A crash, an abort, an exception or an error exit.
 #include "replay/analyses/explain/growth/growth_rule.h"
-#include "replay/analyses/explain/growth/large_values.h"
-#include "replay/analyses/explain/inquest/guards.h"
-#include "replay/analyses/explain/inquest/reasons.h"
 #include "replay/analyses/explain/plans/abnormal_values.h"
+#include "replay/analyses/explain/plans/failed_test.h"
 #include "replay/analyses/explain/plans/nan_signs.h"
 #include "replay/analyses/explain/plans/plans.h"
 #include "replay/analyses/explain/plans/suspicions.h"
@@ -138,94 +136,6 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
     co_return Unit{};
 }
 
-/// The branches of an error handler only decide how the rank ends: it ends in that function either way.
-Task<bool> endsEitherWay(Inquest& inquest, const Guard& guard) {
-    const seek::Mark moment = co_await momentOf(inquest, guard);
-    const experiment::Request request{experiment::Request::Kind::ToEnd,
-                                      {experiment::Change::Kind::Branch, moment}};
-    const experiment::Trial trial = co_await inquest.test(guard.rank, request);
-    const experiment::Outcome& end = trial.changed;
-    co_return end.spot.function == guard.decision.branch.function &&
-        (end.ending == experiment::Outcome::Ending::Crash
-             ? trial.control.ending == end.ending
-             : !end.call.starts_with("MPI_") || end.call == "MPI_Abort" || end.call == "MPI_Finalize");
-}
-
-/// The tests of a program's own printf only decide which rank prints.
-bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
-    const QString statement = inquest.statementAt(sourceOfPlace(frame));
-    return statement.contains(u"vprintf") || statement.contains(u"vfprintf");
-}
-
-/// As in `if (rank == 0) print`.
-Task<bool> onlyTestsRank(Inquest& inquest, const Guard& guard) {
-    constexpr int kMostCopies = 4;
-    const seek::Mark moment = co_await momentOf(inquest, guard);
-    OriginChoice next = instructionAt(guard.rank, moment);
-    Trail trail;
-    for (int copies = 0; copies <= kMostCopies; ++copies) {
-        co_await extendQuietly(inquest, trail, next);
-        if (trail.values().size() != 1 || trail.values().first().scalar.kind == u"real") {
-            break;
-        }
-        next = trail.values().first();
-    }
-    co_return trail.chain.answer.links.back().by == "MPI_Comm_rank";
-}
-
-/// The last test outside error handlers, as the jumps of its line, the latest first. Empty if there is none.
-Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
-    constexpr std::uint64_t kMostCalls = 4;
-    std::vector<Guard> inHandler;
-    for (std::uint64_t back = 0; back < kMostCalls && 2 * back <= place.stretch.event; ++back) {
-        const std::vector<Guard> guards =
-            co_await guardsOf(inquest, place, rank, place.stretch.event - 2 * back);
-        for (auto guard = guards.begin(); guard != guards.end(); ++guard) {
-            if (guard->leadsAway()) {
-                continue;
-            }
-            const std::vector<Guard> line(
-                guard, std::find_if(guard, guards.end(), [&guard](const Guard& one) {
-                    return one.decision.branch != guard->decision.branch || one.leadsAway();
-                }));
-            if (line.size() == 1 && inquest.ending.failed.value().phase != RankPhase::Stopped) {
-                const bool choosesPrinter = co_await onlyTestsRank(inquest, *guard);
-                if (choosesPrinter) {
-                    inHandler = inHandler.empty() ? line : inHandler;
-                    continue;
-                }
-            }
-            if (place.stack.empty() || guard->decision.branch.function == place.stack.front().function) {
-                co_return line;
-            }
-            if (guard->decision.branch.function == place.stack.back().function &&
-                printsForCaller(inquest, place.stack.back())) {
-                continue;
-            }
-            const bool isInHandler = co_await endsEitherWay(inquest, *guard);
-            if (!isInHandler) {
-                co_return line;
-            }
-            inHandler = inHandler.empty() && inquest.verdicts.empty() ? line : inHandler;
-        }
-    }
-    co_return inHandler;
-}
-
-/// Adds a caught exception as a fact, and returns its place.
-Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::ExecutedPlace& failed) {
-    const seek::ExecutedPlace place = co_await inquest.ask(rank, questions::placeOfThrow(failed.moment));
-    explain::Fact fact{explain::Fact::Kind::Throw,
-                       u"Shortly before, rank %1 has thrown a C++ exception here:"_s.arg(rankText(rank))};
-    for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
-        const SourceLocation location = sourceOfPlace(frame);
-        fact.frames.append({u"#%1"_s.arg(fact.frames.size()), location, inquest.statementAt(location)});
-    }
-    fact.commands = {u"catch throw"_s, u"reverse-continue"_s};
-    inquest.addFact(fact);
-    co_return place;
-}
-
 /// An exit code alone has no place, so the last message of the rank stands for it.
 Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view) {
     co_await inquest.beginQueries();
@@ -258,98 +168,21 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
     co_return co_await inquest.ask(view.rank, questions::placeAt(line.moment));
 }
 
-constexpr int kSearchesPerInput = 4;
-
-/// It asks about the line to which the test has led.
-QString commandForTest(RankId rank, const seek::ExecutedPlace& place, const Guard& guard) {
-    const auto frame =
-        std::ranges::find(place.stack, guard.decision.branch.function, &seek::SourceFrame::function);
-    return whyCommand(frame != place.stack.end() ? *frame : place.stack.back(), {rank});
-}
-
-Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place,
-                      const QString& outcome) {
-    constexpr std::size_t kMostJumps = 3;
-    const std::vector<Guard> guards = co_await decisiveGuards(inquest, rank, place);
-    if (guards.empty() || place.stack.empty()) {
-        co_return failure(u"no branch shortly before %1 has led to it"_s.arg(outcome));
-    }
-    const seek::Mark moment = co_await momentOf(inquest, guards.front());
-    // Turning this branch would always avoid the failure, so that experiment would prove nothing.
-    explain::Verdict& verdict = inquest.addLead(u"This is the last test that has led to %1."_s.arg(outcome),
-                                                {commandForTest(rank, place, guards.front())});
-    const seek::SourceFrame& frame = place.stack.back();
-    const seek::Trigger last = place.moment.hops.empty() ? seek::Trigger() : place.moment.hops.back().trigger;
-    verdict.add(inquest.stepAt(rank,
-                               {place.moment, place.stretch.event,
-                                last.kind == seek::Trigger::Kind::Code ? last.address : 0, frame.file,
-                                frame.line, frame.function},
-                               Step::Role::Effect, outcome));
-    Trail branch = co_await examineInstruction(inquest, rank, moment);
-    const auto test = std::prev(inquest.verdicts.end());
-    const auto isFinite = [&branch] {
-        return std::ranges::all_of(branch.values(), &Scalar::isFinite, &OriginChoice::scalar);
-    };
-    const bool testsReal = largestOperand(branch).has_value(); // a blow-up then needs no other jump
-    if (testsReal && isFinite()) {
-        co_await explainGrowth(inquest, branch);
-    }
-    const std::size_t jumps = testsReal && hasGrowth(inquest) ? 1 : std::min(guards.size(), kMostJumps);
-    for (std::size_t i = 1; i < jumps; ++i) { // as in `failed && rank == 0`
-        const seek::Mark earlier = co_await momentOf(inquest, guards[i]);
-        const Trail part = co_await examineInstruction(inquest, rank, earlier);
-        for (const OriginChoice& one : part.chain.choices) {
-            if (!one.isNameless &&
-                std::ranges::none_of(branch.chain.choices, [&one](const OriginChoice& known) {
-                    return known.scalar.expression == one.scalar.expression;
-                })) {
-                branch.chain.choices << one;
-            }
-        }
-    }
-    if (!testsReal && isFinite()) {
-        co_await explainGrowth(inquest, branch);
-    }
-    if (hasGrowth(inquest)) { // the test has only noticed it
-        QVector<Step>& steps = inquest.verdicts.front().steps;
-        if (steps.last().moment != branch.end().moment) {
-            steps << testStep(branch);
-        }
-        inquest.verdicts.erase(test);
-        co_return Unit{};
-    }
-    co_await addBranch(inquest, verdict, branch, kSearchesPerInput);
-
-    // The program's own test for NaNs only reports one, so its origin goes first.
-    const QVector<OriginChoice> operands = branch.values();
-    const auto bad =
-        std::ranges::find_if(operands, [](const OriginChoice& one) { return !one.scalar.isFinite(); });
-    if (bad != operands.end()) {
-        const PrintedValue tested{*bad, Step::of(branch.end(), Step::Role::Effect)};
-        co_await followNan(inquest, tested);
-        inquest.verdicts.splice(inquest.verdicts.end(), inquest.verdicts, test);
-    }
-    co_return Unit{};
-}
-
 Task<> followTestedValue(Inquest& inquest, const RankView& view) {
     inquest.setActivity(u"looking for the failed test"_s);
     const seek::ExecutedPlace place = co_await placeOfFailure(inquest, view);
     if (inquest.ending.signal == SIGFPE) {
+        constexpr int kSearchesPerOperand = 4;
         explain::Verdict& verdict =
             inquest.addLead(u"This operation fails because of its operands."_s, {u"origin EXPRESSION"_s});
         const Trail operation =
-            co_await blameBranch(inquest, verdict, view.rank, place.moment, kSearchesPerInput);
+            co_await blameBranch(inquest, verdict, view.rank, place.moment, kSearchesPerOperand);
         co_await explainGrowthBeforeNan(inquest, operation);
         co_return Unit{};
     }
-    const Result<seek::ExecutedPlace> thrown = co_await attempt(findThrow(inquest, view.rank, place));
-    if (thrown) { // the exception can also be a harmless one
-        const QString outcome = u"that exception"_s;
-        co_await attempt(followLastTest(inquest, view.rank, thrown.value(), outcome));
-        if (hasGrowth(inquest)) {
-            co_return Unit{};
-        }
+    co_await attempt(followLastThrow(inquest, view.rank, place)); // The exception can also be a harmless one.
+    if (hasGrowth(inquest)) {
+        co_return Unit{};
     }
     const QString outcome = u"the failure"_s;
     co_return co_await followLastTest(inquest, view.rank, place, outcome);

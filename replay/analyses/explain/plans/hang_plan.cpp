@@ -1,8 +1,11 @@
 // A deadlock, or ranks that call different collectives.
 #include "replay/analyses/explain/inquest/reasons.h"
 #include "replay/analyses/explain/plans/deciding_branch.h"
+#include "replay/analyses/explain/plans/failed_test.h"
 #include "replay/analyses/explain/plans/plans.h"
 #include "replay/analyses/explain/plans/suspicions.h"
+
+#include <set>
 
 namespace stopline::replay {
 
@@ -48,6 +51,26 @@ void addUnreceivedMessage(Inquest& inquest, explain::Verdict& verdict) {
     }
 }
 
+/// An exception takes a rank past its calls without any branch. Returns true if that has happened.
+Task<bool> explainUnwinding(Inquest& inquest, std::vector<Omission> omissions, std::vector<Omission> later) {
+    constexpr std::size_t kMostRanks = 4;
+    std::ranges::copy(later, std::back_inserter(omissions));
+    std::set<RankId> asked;
+    for (const Omission& omission : omissions) {
+        const LanguageId language = languageOfFile(inquest.session.recording.sourceOf(omission.instead).file);
+        if (language == LanguageId::Python || language == LanguageId::Fortran || asked.size() == kMostRanks ||
+            !asked.insert(omission.rank).second) {
+            continue;
+        }
+        inquest.setActivity(u"looking for an exception"_s);
+        const Result<bool> isUnwinding = co_await attempt(followOpenThrow(inquest, omission.instead));
+        if (isUnwinding && isUnwinding.value()) {
+            co_return true;
+        }
+    }
+    co_return false;
+}
+
 } // namespace
 
 Task<> explainDeadlock(Inquest& inquest) {
@@ -72,7 +95,17 @@ Task<> explainDeadlock(Inquest& inquest) {
     const std::vector<Omission> omissions =
         hasPair ? omissionsBetween(timeline, *first->sides[0].call, *first->sides[1].call)
                 : findOmissions(timeline);
-    const bool isExplained = co_await addDecidingBranch(inquest, omissions);
+    // Calls from different stacks can be correct. The calls that hang are examined too in that case.
+    const std::vector<Omission> later =
+        hasPair && hasMatchedCalls(timeline, *first) ? findOmissions(timeline) : std::vector<Omission>();
+    bool isExplained = co_await explainUnwinding(inquest, omissions, later);
+    if (!isExplained) {
+        isExplained = co_await addDecidingBranch(inquest, omissions);
+    }
+    const bool mayBeShifted = hasPair && first->level != FindingLevel::Note;
+    if (!isExplained && !mayBeShifted) {
+        isExplained = co_await addDecidingBranch(inquest, later);
+    }
     if (isExplained) {
         co_return Unit{};
     }
@@ -82,13 +115,20 @@ Task<> explainDeadlock(Inquest& inquest) {
         co_await attempt(addPartedCalls(inquest, omissions.front().waiter, omissions.front().instead));
     }
     co_await explainMisuse(inquest);
-    if (inquest.verdicts.empty() && deadlock != nullptr) {
+    const auto hasLead = [&inquest] {
+        return std::ranges::any_of(inquest.verdicts, &explain::Verdict::reachesSymptom);
+    };
+    if (!hasLead() && deadlock != nullptr) {
+        co_await attempt(addEndOfMessages(inquest, findOmissions(timeline)));
+    }
+    if (!hasLead() && deadlock != nullptr) {
         explain::Verdict& verdict = addFinding(inquest, *deadlock);
         verdict.blame = Blame::None;
         verdict.claim =
             u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
         addUnreceivedMessage(inquest, verdict);
     }
+    std::ranges::stable_partition(inquest.verdicts, &explain::Verdict::reachesSymptom);
     co_return Unit{};
 }
 

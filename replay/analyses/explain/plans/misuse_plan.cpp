@@ -28,7 +28,53 @@ bool isMisuse(const Finding& finding) {
            finding.kind < FindingKind::Exception;
 }
 
+/// Returns true if the rank still waits in this call, or if its message has found no partner.
+bool isOpen(const Timeline& timeline, CallRef call) {
+    return lastCallOf(timeline, call.rank) == call ||
+           std::ranges::any_of(timeline.openMessages(), [&](MessageIndex index) {
+               const Message open = timeline.messages()[index.value()];
+               return open.send == MaybeCall(call) || open.post == MaybeCall(call);
+           });
+}
+
+/// Returns true if the symptom depends on the calls of the finding. A wrong call can be harmless beside a
+/// failure or a hang elsewhere, and calls that only look unusual are no errors at all.
+bool leadsToSymptom(const Inquest& inquest, const Finding& finding) {
+    const Timeline& timeline = inquest.timeline();
+    if (hasMatchedCalls(timeline, finding)) {
+        return false;
+    }
+    if (const std::optional<RankView>& failed = inquest.ending.failed) {
+        return hasFailedInMpi(*failed) &&
+               (finding.kind == FindingKind::CollectiveMismatch || finding.ranks.contains(failed->rank));
+    }
+    switch (inquest.result.kind) {
+    case explain::Symptom::Nan:
+    case explain::Symptom::Difference:
+        return false;
+    case explain::Symptom::Deadlock:
+        // A near match is found from the calls that hang, and a mismatch shifts all later collectives.
+        return finding.kind == FindingKind::NearMatch || finding.kind == FindingKind::CollectiveMismatch ||
+               std::ranges::any_of(finding.sides, [&timeline](const FindingSide& side) {
+                   return side.call && isOpen(timeline, *side.call);
+               });
+    default:
+        return true;
+    }
+}
+
 } // namespace
+
+bool hasMatchedCalls(const Timeline& timeline, const Finding& finding) {
+    const std::vector<FindingSide>& sides = finding.sides;
+    if (finding.kind != FindingKind::NearMatch || sides.size() < 2) {
+        return false;
+    }
+    const MaybeCall one = sides[0].call;
+    const MaybeCall other = sides[1].call;
+    return one && other && timeline.collectiveOf(*one) &&
+           timeline.collectiveOf(*one) == timeline.collectiveOf(*other);
+}
 
 void listOtherMisuse(Inquest& inquest) {
     constexpr int kMostListed = 3;
@@ -58,21 +104,21 @@ void listOtherMisuse(Inquest& inquest) {
 Task<> explainMisuse(Inquest& inquest) {
     // While a rank is in an endless loop, the others wait at harmless near matches.
     const bool hasSymptom = inquest.result.hasSymptom();
-    const auto finding = std::ranges::find_if(inquest.findings, [hasSymptom](const Finding& one) {
-        return (one.kind == FindingKind::NearMatch && hasSymptom) || one.kind == FindingKind::MpiError ||
-               isMisuse(one);
+    std::vector<Finding> candidates = inquest.findings;
+    std::erase_if(candidates, [hasSymptom](const Finding& one) {
+        const bool isNearMatch = one.kind == FindingKind::NearMatch && one.level != FindingLevel::Note;
+        return !(isNearMatch && hasSymptom) && one.kind != FindingKind::MpiError && !isMisuse(one);
     });
-    if (finding == inquest.findings.end()) {
+    if (candidates.empty()) {
         co_return Unit{};
     }
+    std::ranges::stable_partition(candidates, std::bind_front(leadsToSymptom, std::cref(inquest)));
+    const Finding* finding = &candidates.front();
     if (!hasSymptom) {
         inquest.setSymptom(explain::Symptom::Misuse, Inquest::sentence(finding->rule().summary.toString()));
     }
-    // A wrong call can be harmless beside a failure elsewhere.
     const std::optional<RankView>& failed = inquest.ending.failed;
-    const bool isTied = failed ? hasFailedInMpi(*failed)
-                               : inquest.result.kind != explain::Symptom::Nan &&
-                                     inquest.result.kind != explain::Symptom::Difference;
+    const bool isTied = leadsToSymptom(inquest, *finding);
     const std::vector<FindingSide>& sides = finding->sides;
     // The plan for a hang has examined the other kinds.
     const bool mayBeShifted = failed || (finding->kind != FindingKind::NearMatch &&

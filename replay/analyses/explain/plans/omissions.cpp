@@ -25,9 +25,11 @@ void findExample(const Timeline& timeline, const Message& open, Omission& omissi
         }
         if (own->rank == omission.rank && other->rank == omission.waiter.rank) {
             omission.example = *own;
-            omission.continuesSeries =
-                timeline.call(*other).end.value() + 1 == timeline.call(omission.waiter).begin.value() &&
+            omission.repeatsExample =
                 detailsOf(timeline, *other).site == detailsOf(timeline, omission.waiter).site;
+            omission.continuesSeries =
+                omission.repeatsExample &&
+                timeline.call(*other).end.value() + 1 == timeline.call(omission.waiter).begin.value();
             return;
         }
         omission.example = omission.example.value_or(*own);

@@ -14,6 +14,8 @@ struct Omission {
     CallRef waiter;                      ///< Its counterpart on another rank.
     CallRef instead;                     ///< The call at which `rank` has arrived.
     std::optional<CallRef> example = {}; ///< The last such call of this rank, or else one of another rank.
+    /// It is true if the counterpart of the example came from the waiter's rank and line.
+    bool repeatsExample = false;
     /// It is true if the waiter's previous call was the counterpart of the example.
     bool continuesSeries = false;
 

@@ -17,6 +17,10 @@ Task<> explainMisuse(Inquest& inquest);
 Task<> explainLoop(Inquest& inquest);
 Task<> explainNumber(Inquest& inquest);
 
+/// Returns true for a near match of two collectives that MPI has matched, but which come from different
+/// stacks.
+[[nodiscard]] bool hasMatchedCalls(const Timeline& timeline, const Finding& finding);
+
 /// These two add symptoms beside the explained one. They follow no chain.
 void listOtherMisuse(Inquest& inquest);
 Task<> listOtherNan(Inquest& inquest);

@@ -29,6 +29,10 @@ bool printsAs(double value, const std::string& text) {
     return std::abs(value - shown) <= 0.501 * unit + 1e-15 * std::abs(shown);
 }
 
+bool isWhole(const std::string& text) {
+    return text.find_first_not_of("+-0123456789") == std::string::npos;
+}
+
 constexpr const char* kPythonFormatter = "PyOS_double_to_string";
 
 // NumPy's scalars format themselves. These names of their types stand for the functions, which have no
@@ -96,8 +100,13 @@ std::vector<seek::Operand> numberArguments(const std::string& name, const flow::
         } else if (has("character")) {
             count = 0;
         }
+        // The descriptor of an array has the type of its elements.
+        constexpr flow::Location kTypeInDescriptor = 29;
+        constexpr std::uint64_t kIntegerType = 1;
+        const bool isInteger =
+            has("array") ? machine.number(data + kTypeInDescriptor, 1) == kIntegerType : has("integer");
         for (unsigned i = 0; i < count; ++i) {
-            add((has("array") ? machine.number(data) : data) + i * size, size, !has("integer"));
+            add((has("array") ? machine.number(data) : data) + i * size, size, !isInteger);
         }
     } else if (name == kPythonFormatter) {
         add(flow::vectorRegister(0), sizeof(double), true);
@@ -159,10 +168,10 @@ std::map<seek::Address, std::string> callsNear(seek::ProgramImage& image, const 
 /// unless it `mayBeRounded`.
 std::optional<seek::Operand> valueLike(const std::string& text, const std::vector<seek::Operand>& values,
                                        bool mayBeRounded) {
-    const bool isWhole = text.find_first_not_of("+-0123456789") == std::string::npos;
     for (const seek::Operand& one : values) {
-        if (one.real ? printsAs(flow::realOf(one.cell.bytes), isWhole && !mayBeRounded ? text + ".000" : text)
-                     : isWhole && printsAs(flow::integerOf(one.cell.bytes), text)) {
+        if (one.real ? printsAs(flow::realOf(one.cell.bytes),
+                                isWhole(text) && !mayBeRounded ? text + ".000" : text)
+                     : isWhole(text) && printsAs(flow::integerOf(one.cell.bytes), text)) {
             return one;
         }
     }
@@ -202,8 +211,9 @@ std::optional<seek::Operand> lastPassed(const seek::HistorySearch& search, const
     return found;
 }
 
-/// The functions of the runtime libraries that turn numbers into text, by their entries.
-std::map<seek::Address, std::string> formattersOf(const seek::HistorySearch& search) {
+/// The functions of the runtime libraries that can turn a number into this text, by their entries.
+std::map<seek::Address, std::string> formattersOf(const seek::HistorySearch& search,
+                                                  const std::string& text) {
     seek::ProgramImage& image = search.image();
     std::map<seek::Address, std::string> entries = numpyFormatters(search);
     for (const std::string& file : image.files().files()) {
@@ -216,7 +226,10 @@ std::map<seek::Address, std::string> formattersOf(const seek::HistorySearch& sea
             static const std::regex kFormatter(
                 "_*(IO_)?(f|s|sn)?printf(_chk)?|_ZNSo(lsEd|lsEf|9_M_insertIdE\\w+)|"
                 "_gfortran_transfer_(real|complex|array)_write");
-            if (one.name == kPythonFormatter || std::regex_match(one.name, kFormatter)) {
+            static const std::regex kOfIntegers(
+                "_ZNSo(lsE[ijlmxy]|9_M_insertI[lmxy]E\\w+)|_gfortran_transfer_integer_write");
+            if (one.name == kPythonFormatter || std::regex_match(one.name, kFormatter) ||
+                (isWhole(text) && std::regex_match(one.name, kOfIntegers))) {
                 entries[one.begin] = one.name;
             }
         }
@@ -310,7 +323,7 @@ seek::Operand findPrintedValue(const Setup& setup) {
         }
     }
     // A program can format a number into a string anywhere, and print that later.
-    auto entries = formattersOf(search);
+    auto entries = formattersOf(search, text);
     std::erase_if(entries, [](const auto& one) {
         return !isPythonFormatter(one.second) && one.second.find("sprintf") == std::string::npos &&
                one.second.find("snprintf") == std::string::npos;
@@ -321,7 +334,7 @@ seek::Operand findPrintedValue(const Setup& setup) {
         }
     }
     // A helper or an operator<< can have returned before the line is flushed.
-    if (const auto formatted = findFormatted(search, window, formattersOf(search), text, false)) {
+    if (const auto formatted = findFormatted(search, window, formattersOf(search, text), text, false)) {
         return formatted->argument;
     }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
@@ -332,11 +345,12 @@ std::optional<NumberWrite> findFormattedNumber(const Setup& setup, const Formatt
     const seek::Mark oldest{search.replays().roots().front().firstSegment};
     const seek::Mark begin = request.begin != seek::Mark() ? request.begin : oldest;
     const std::uint64_t end = seek::CallLog(setup.inquiry, search.replays()).callOfEvent(request.endEvent);
-    if (const auto found = end > begin.calls ? findFormatted(search,
-                                                             {seek::Position{begin, seek::Mark{begin.calls}},
-                                                              seek::Mark::endOf(end - 1)},
-                                                             formattersOf(search), request.number, true)
-                                             : std::nullopt) {
+    if (const auto found =
+            end > begin.calls
+                ? findFormatted(search,
+                                {seek::Position{begin, seek::Mark{begin.calls}}, seek::Mark::endOf(end - 1)},
+                                formattersOf(search, request.number), request.number, true)
+                : std::nullopt) {
         return NumberWrite{.argument = found->argument,
                            .statement = seek::authorsSpot(search.image(), found->call)};
     }

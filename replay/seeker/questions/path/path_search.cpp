@@ -9,6 +9,7 @@
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/questions/origins/instruction_inputs.h"
 #include "replay/seeker/questions/path/path_record.h"
+#include "replay/seeker/questions/path/recent_throws.h"
 #include "replay/seeker/questions/path/site_reader.h"
 #include "replay/seeker/questions/path/tail_calls.h"
 
@@ -97,7 +98,13 @@ class PathSearch {
                    : placeOfPause();
     }
 
-    seek::ExecutedPlace placeOfThrow() { return placeOfLastCall(lastThrow()); }
+    std::optional<seek::Thrown> lastThrow() { return placeOfLast(recentThrows(m_search, m_query.mark)); }
+
+    std::optional<seek::Thrown> openThrow(std::uint64_t call) {
+        std::vector<Throw> throws = recentThrows(m_search, Mark::endOf(m_log.callOfEvent(call) - 1));
+        std::erase_if(throws, [](const Throw& one) { return !one.isOpen; });
+        return placeOfLast(throws);
+    }
 
     seek::Path recordPath() {
         const ContextSites context(m_places, m_unpatched, m_request);
@@ -142,27 +149,13 @@ class PathSearch {
         return m_search.replays().rootOf(segment).firstSegment == segment;
     }
 
-    [[nodiscard]] Mark lastThrow() const {
-        constexpr std::uint64_t kRecentSegments = 32; // a handler may log, read clocks and finalise
-        seek::Wanted wanted;
-        for (const std::string& file : m_search.image().files().files()) {
-            if (file.find("c++") != std::string::npos) {
-                for (const debuginfo::FunctionSymbol& one : m_search.image().files().functionsOf(file)) {
-                    if (one.name == "__cxa_throw") {
-                        wanted.observed.code.push_back(one.begin);
-                    }
-                }
-            }
+    std::optional<seek::Thrown> placeOfLast(const std::vector<Throw>& throws) {
+        if (throws.empty()) {
+            return std::nullopt;
         }
-        for (const seek::Window& window : m_search.windowsBefore(m_query.mark)) {
-            if (wanted.observed.code.empty() || window.to.calls + kRecentSegments < m_query.mark.calls) {
-                break;
-            }
-            if (const auto found = m_search.lastIn(window, wanted)) {
-                return found->moment();
-            }
-        }
-        throw SearchError("has thrown no exception shortly before that");
+        seek::Thrown thrown = throws.back().thrown;
+        thrown.place = placeOfLastCall(throws.back().moment);
+        return thrown;
     }
 
     /// The last instruction of the program's own code: the one that has crashed, or a call.
@@ -366,10 +359,16 @@ seek::ExecutedPlace PathQueries::answer(seek::Inquiry& inquiry, const seek::Hist
     return PathSearch(inquiry, search, query, {}, placesOf(search)).placeOfStop();
 }
 
-seek::ExecutedPlace PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        const seek::Query& query,
-                                        const seek::ThrowPlaceRequest& /*request*/) {
-    return PathSearch(inquiry, search, query, {}, placesOf(search)).placeOfThrow();
+std::optional<seek::Thrown> PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                                const seek::Query& query,
+                                                const seek::LastThrowRequest& /*request*/) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).lastThrow();
+}
+
+std::optional<seek::Thrown> PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                                const seek::Query& query,
+                                                const seek::OpenThrowRequest& request) {
+    return PathSearch(inquiry, search, query, {}, placesOf(search)).openThrow(request.call);
 }
 
 seek::Path PathQueries::answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,

@@ -1,12 +1,13 @@
 #pragma once
 
+#include "replay/protocol/exception_protocol.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 #include "replay/seeker/questions/path/source_places.h"
 
 namespace stopline::path {
 
-/// Answers the queries of path_protocol.h. It keeps the source lines of addresses from one to the next. The
-/// table of questions owns it.
+/// Answers the queries of path_protocol.h and exception_protocol.h. It keeps the source lines of addresses
+/// from one to the next. The table of questions owns it.
 class PathQueries {
   public:
     /// The image must have the program's lines.
@@ -20,9 +21,14 @@ class PathQueries {
                                              const seek::Query& query, const seek::PlaceRequest& request);
     [[nodiscard]] seek::ExecutedPlace answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
                                              const seek::Query& query, const seek::StopPlaceRequest& request);
-    [[nodiscard]] seek::ExecutedPlace answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                             const seek::Query& query,
-                                             const seek::ThrowPlaceRequest& request);
+    [[nodiscard]] std::optional<seek::Thrown> answer(seek::Inquiry& inquiry,
+                                                     const seek::HistorySearch& search,
+                                                     const seek::Query& query,
+                                                     const seek::LastThrowRequest& request);
+    [[nodiscard]] std::optional<seek::Thrown> answer(seek::Inquiry& inquiry,
+                                                     const seek::HistorySearch& search,
+                                                     const seek::Query& query,
+                                                     const seek::OpenThrowRequest& request);
     [[nodiscard]] seek::Path answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,
                                     const seek::Query& query, const seek::PathRequest& request);
     [[nodiscard]] seek::Spot answer(seek::Inquiry& inquiry, const seek::HistorySearch& search,

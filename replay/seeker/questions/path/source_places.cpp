@@ -15,7 +15,8 @@ const seek::SourceStack& SourcePlaces::framesAt(Address code) {
     if (const auto line =
             function != nullptr && function->isAuthors() ? m_image.files().lineAt(code) : std::nullopt) {
         const auto add = [&frames = known->second](const debuginfo::CodeLine& one) {
-            if (one.line != 0 && one.file.find("/include/c++/") == std::string::npos) {
+            if (one.line != 0 && one.file.find("/include/c++/") == std::string::npos &&
+                !one.file.starts_with("/rustc/")) {
                 frames.push_back(
                     {std::filesystem::path(one.file).lexically_normal(), one.line, one.function});
             }

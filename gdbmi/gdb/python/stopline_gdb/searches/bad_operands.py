@@ -30,6 +30,11 @@ def _all_references(code: str, fortran: bool) -> Iterator[Reference]:
             yield from _all_references(inner, fortran)
 
 
+def _is_variable(text: str) -> bool:
+    value = try_read(text)
+    return value is not None and value.type.strip_typedefs().code == gdb.TYPE_CODE_INT
+
+
 def _index_outside(text: str) -> Optional[Found]:
     """A vector's memory beyond its size can be allocated, so no search for memory errors sees the overrun."""
     for brackets in re.finditer(r"\[[^\]]*\]", masked(text)):
@@ -38,7 +43,9 @@ def _index_outside(text: str) -> Optional[Found]:
         with contextlib.suppress(gdb.error):
             _, size, is_inside = (None if container is None else sequence_of(container)) or (None, None, False)
             if size is not None and not is_inside and index is not None and not 0 <= int(index) < size:
-                return {"container": name, "size": str(size), "subscript": subscript, "index": str(int(index))}
+                variables = [one.text for one in references(subscript, False) if _is_variable(one.text)]
+                return {"container": name, "size": str(size), "subscript": subscript, "index": str(int(index)),
+                        "variable": variables[0] if variables else None}
     return None
 
 
