@@ -1,5 +1,6 @@
 #include "app/cli/check_options.h"
 
+#include "app/cli/quantity_options.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
 #include "tracelib/machine/machine.h"
 
@@ -38,12 +39,9 @@ QList<QCommandLineOption> CheckOptions::ofReport() {
 
 QString CheckOptions::read(const QCommandLineParser& parser) {
     constexpr int kLargest = 1'000'000;
-    const double seconds = parser.value(u"timeout"_s).toDouble();
-    if (parser.isSet(u"timeout"_s) && !(seconds >= 0.001 && seconds <= kLargest)) {
-        return u"--timeout needs a number of seconds above 0 and up to %1, not `%2`."_s.arg(kLargest).arg(
-            parser.value(u"timeout"_s));
+    if (const QString wrong = readSecondsOption(parser, u"timeout"_s, timeout); !wrong.isEmpty()) {
+        return wrong;
     }
-    timeout = std::chrono::milliseconds(qRound64(seconds * 1000));
     explore = parser.value(u"explore"_s).toInt();
     if (parser.isSet(u"explore"_s) && (explore < 1 || explore > kLargest)) {
         return u"--explore needs a number of runs from 1 to %1, not `%2`."_s.arg(kLargest).arg(

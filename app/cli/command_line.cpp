@@ -1,5 +1,6 @@
 #include "app/cli/command_line.h"
 
+#include "app/cli/quantity_options.h"
 #include "app/cli/command_table.h"
 #include "app/cli/consent_option.h"
 #include "app/cli/debug_log_option.h"
@@ -174,15 +175,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     } else {
         result.scriptFile = parser.value(options.sessionScript);
     }
-    if (parser.isSet(options.wait)) {
-        bool ok = false;
-        const int seconds = parser.value(options.wait).toInt(&ok);
-        if (!ok || seconds < 1) {
-            return invalid(QStringLiteral("--wait needs a number of seconds of 1 or more, not `%1`.")
-                               .arg(parser.value(options.wait)));
-        }
-        result.wait = std::chrono::seconds(seconds);
+    int waitSeconds = int(result.wait.count());
+    if (const QString wrong = readSecondsOption(parser, options.wait.names().first(), 1, waitSeconds); !wrong.isEmpty()) {
+        return invalid(wrong);
     }
+    result.wait = std::chrono::seconds(waitSeconds);
     if (parser.isSet(options.historyEvents)) {
         bool ok = false;
         result.historyEvents = parser.value(options.historyEvents).toULongLong(&ok);
@@ -192,10 +189,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         }
     }
     if (parser.isSet(options.historySize)) {
-        result.historyBytes = bytesOf(parser.value(options.historySize));
-        if (!result.historyBytes || (*result.historyBytes != 0 && *result.historyBytes < quint64{1} << 20)) {
-            return invalid(QStringLiteral("--history-size needs a size of at least 1M, such as 512M or 4G, or 0 for all, not `%1`.")
-                               .arg(parser.value(options.historySize)));
+        constexpr SizeRange kLoaded{.least = kAtLeastOneMebibyte.least, .allowsZero = true,
+                                    .description = u"of at least 1M, such as 512M or 4G, or 0 for all"};
+        const QString wrong = readSizeOption(parser, options.historySize.names().first(), kLoaded, result.historyBytes.emplace());
+        if (!wrong.isEmpty()) {
+            return invalid(wrong);
         }
     }
     // The session looks at the environment as well; here it is told where that makes no sense.

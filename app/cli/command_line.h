@@ -51,6 +51,7 @@ enum class ColourStyle { System, Light, Dark };
 struct CommandLine {
     RunMode mode = RunMode::Window;
     QString text;
+    QStringList notes; ///< Sentences about words that may not do what the user has meant.
     replay::LaunchSpec launch; ///< empty program and command: nothing given, the window asks
     QString openFile;     ///< recording to be shown, told about or exported
     std::optional<replay::ExternalRanks> external; ///< of attach and cores

@@ -2,6 +2,7 @@
 
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
+#include "app/cli/quantity_options.h"
 #include "app/cli/rewind_options.h"
 #include "replay/model/recording/recording_file.h"
 
@@ -20,21 +21,6 @@ bool namesRecording(const QString& path) {
            (QFileInfo(path).isFile() && file.open(QIODevice::ReadOnly) &&
             file.read(reinterpret_cast<char*>(&magic), sizeof magic) > 0 && magic == replay::kFileMagic);
 }
-
-namespace {
-
-QString readSeconds(const QCommandLineParser& parser, const QString& name, std::chrono::milliseconds& time) {
-    const double seconds = parser.value(name).toDouble();
-    if (seconds >= 0.001 && seconds <= 1e6) {
-        time = std::chrono::milliseconds(qRound64(seconds * 1000));
-    } else if (parser.isSet(name)) {
-        return u"--%1 needs a number of seconds above 0 and up to 1000000, not `%2`."_s.arg(
-            name, parser.value(name));
-    }
-    return {};
-}
-
-} // namespace
 
 QList<QCommandLineOption> ExplainOptions::ofSearch() {
     return {
@@ -71,8 +57,8 @@ QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line
     line.replayLauncher = {parser.value(m_launch.launcher),
                            QProcess::splitCommand(parser.value(m_launch.launcherArgs))};
     QStringList problems{line.openFile.isEmpty() ? m_launch.read(parser, line.launch) : QString(),
-                         readSeconds(parser, u"timeout"_s, line.check.timeout),
-                         readSeconds(parser, u"budget"_s, line.explain.budget),
+                         readSecondsOption(parser, u"timeout"_s, line.check.timeout),
+                         readSecondsOption(parser, u"budget"_s, line.explain.budget),
                          readReferenceOptions(parser, line.comparison),
                          readBudgetOptions(parser, line.rewind)};
     line.rewind.mode = replay::RewindMode::Checkpoint;

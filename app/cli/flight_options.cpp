@@ -2,6 +2,7 @@
 
 #include "app/cli/history_options.h"
 #include "app/cli/launch_options.h"
+#include "app/cli/quantity_options.h"
 #include "app/cli/rewind_options.h"
 #include "replay/model/recording/recording_file.h"
 
@@ -14,14 +15,6 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 
 namespace {
-
-QString readStretch(const QString& text, replay::FlightOptions& options) {
-    const auto parts = QRegularExpression(u"\\A([1-9][0-9]{0,5})(ms|s|m|h)\\z"_s).match(text);
-    const QMap<QString, int> units{{u"ms"_s, 1}, {u"s"_s, 1000}, {u"m"_s, 60'000}, {u"h"_s, 3'600'000}};
-    options.last = std::chrono::milliseconds(parts.captured(1).toLongLong() * units.value(parts.captured(2)));
-    return parts.hasMatch() ? QString()
-                            : u"--last needs a time such as 500ms, 60s, 10m or 1h, not `%1`."_s.arg(text);
-}
 
 QString readSaveCauses(const QStringList& values, replay::FlightOptions& options) {
     for (const QString& text : values.isEmpty() ? QStringList() : values.join(u',').split(u',')) {
@@ -44,12 +37,6 @@ QString readSavePattern(const QString& text, replay::FlightOptions& options) {
                ? QString()
                : u"--save-on-output needs a regular expression, not `%1`: %2."_s.arg(
                      text, text.isEmpty() ? u"it is empty"_s : pattern.errorString());
-}
-
-QString readProgramSize(const QString& text, replay::FlightOptions& options) {
-    const std::optional<quint64> bytes = bytesOf(text);
-    options.programBytes = bytes.value_or(0);
-    return bytes ? QString() : u"--program-size needs a size such as 256M or 2G, or 0, not `%1`."_s.arg(text);
 }
 
 } // namespace
@@ -118,13 +105,13 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     replay::FlightOptions& flight = options.emplace();
     replay::RewindSettings budgets;
     for (const QString& wrong :
-         {parser.isSet(u"last"_s) ? readStretch(parser.value(u"last"_s), flight) : QString(),
+         {readTimeOption(parser, u"last"_s, false, flight.last),
           readSavedRanks(parser.value(u"save"_s), flight),
           readSaveCauses(parser.values(u"save-on"_s), flight),
           parser.isSet(u"save-on-output"_s) ? readSavePattern(parser.value(u"save-on-output"_s), flight)
                                             : QString(),
-          parser.isSet(u"program-size"_s) ? readProgramSize(parser.value(u"program-size"_s), flight)
-                                          : QString(),
+          readSizeOption(parser, u"program-size"_s, {.description = u"such as 256M or 2G, or 0"},
+                         flight.programBytes),
           readBudgetOptions(parser, budgets)}) {
         if (!wrong.isEmpty()) {
             return wrong;

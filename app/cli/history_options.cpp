@@ -2,6 +2,7 @@
 
 #include "app/cli/flight_options.h"
 #include "app/cli/launch_options.h"
+#include "app/cli/quantity_options.h"
 
 #include <QFileInfo>
 #include <QProcess>
@@ -13,34 +14,6 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// "0", "500ms", "1.5s", "3h10m".
-std::optional<std::chrono::milliseconds> jobTimeOf(const QString& text) {
-    static const QRegularExpression kTime(
-        uR"(\A(?:([0-9]{1,4})h)?(?:([0-9]{1,6})m)?(?:([0-9]{1,7}(?:\.[0-9]{1,3})?)s)?(?:([0-9]{1,9})ms)?\z)"_s);
-    const QRegularExpressionMatch parts = kTime.match(text);
-    if (text != u"0" && (text.isEmpty() || !parts.hasMatch())) {
-        return std::nullopt;
-    }
-    return std::chrono::hours(parts.captured(1).toInt()) + std::chrono::minutes(parts.captured(2).toInt()) +
-           std::chrono::milliseconds(qRound64(1000 * parts.captured(3).toDouble()) +
-                                     parts.captured(4).toInt());
-}
-
-/// Leaves `time` alone if the option is not set.
-QString readJobTime(const QCommandLineParser& parser, const QString& option, bool allowsZero,
-                    std::chrono::milliseconds& time) {
-    if (!parser.isSet(option)) {
-        return {};
-    }
-    const auto given = jobTimeOf(parser.value(option));
-    if (!given || (given->count() == 0 && !allowsZero)) {
-        return u"--%1 needs a time such as 500ms, 90s or 3h10m, not `%2`."_s.arg(option,
-                                                                                 parser.value(option));
-    }
-    time = *given;
-    return {};
-}
-
 QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
     static const QRegularExpression kStep(uR"(\Astep:([1-9][0-9]{0,8})\z)"_s);
     static const QRegularExpression kSet(uR"(\Aset:([1-9][0-9]{0,8})\z)"_s);
@@ -49,14 +22,15 @@ QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOption
     }
     const QString text = parser.value(u"at"_s);
     options.step = kStep.match(text).captured(1).toUInt();
-    options.at = jobTimeOf(text);
+    const auto time = readDuration(text, BareNumber::IsRefused);
+    options.at = time ? std::optional(time.value()) : std::nullopt;
     options.set = kSet.match(text).captured(1).toUInt();
     options.takesInterval = options.set != 0 && !parser.isSet(u"last"_s);
     if (options.at || options.step != 0 || options.set != 0) {
         return {};
     }
     return u"--at needs a time such as 90s or 3h10m, a time step such as step:1200, or a set such as set:3, "
-           u"not `%1`."_s.arg(text);
+           u"not %1."_s.arg(refusedText(text, time));
 }
 
 } // namespace
@@ -90,7 +64,6 @@ QList<QCommandLineOption> extractionOptions() {
 }
 
 QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOptions& options) {
-    constexpr quint64 kLeastBudgetBytes = quint64{1} << 20;
     if (!parser.isSet(u"history"_s)) {
         for (const QCommandLineOption& option : historyOptions()) {
             if (parser.isSet(option)) {
@@ -99,24 +72,25 @@ QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOpti
         }
         return {};
     }
-    const QString size = parser.value(u"history"_s);
-    options.budgetBytes = bytesOf(size).value_or(0);
-    if (options.budgetBytes < kLeastBudgetBytes) {
-        return u"--history needs a size of at least 1M, such as 500G or 8T, not `%1`."_s.arg(size);
+    constexpr SizeRange kBudget{.least = kAtLeastOneMebibyte.least,
+                                .description = u"of at least 1M, such as 500G or 8T"};
+    if (const QString wrong = readSizeOption(parser, u"history"_s, kBudget, options.budgetBytes);
+        !wrong.isEmpty()) {
+        return wrong;
     }
     for (const QString& other : {u"last"_s, u"until-fail"_s, u"checkpoint-memory"_s}) {
         if (parser.isSet(other)) {
             return u"--history and --%1 exclude each other."_s.arg(other);
         }
     }
-    const QString wrong = readJobTime(parser, u"checkpoint-interval"_s, false, options.period);
-    return wrong.isEmpty() ? readJobTime(parser, u"longest-pause"_s, false, options.longestPause) : wrong;
+    const QString wrong = readTimeOption(parser, u"checkpoint-interval"_s, false, options.period);
+    return wrong.isEmpty() ? readTimeOption(parser, u"longest-pause"_s, false, options.longestPause) : wrong;
 }
 
 QString readExtractionOptions(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
     replay::FlightOptions ranks;
     for (const QString& wrong :
-         {readEndOfPart(parser, options), readJobTime(parser, u"last"_s, true, options.last),
+         {readEndOfPart(parser, options), readTimeOption(parser, u"last"_s, true, options.last),
           readSavedRanks(parser.value(u"save"_s), ranks)}) {
         if (!wrong.isEmpty()) {
             return wrong;

@@ -1,5 +1,6 @@
 #include "app/cli/launch_options.h"
 
+#include "app/cli/quantity_options.h"
 #include "tracelib/format/logs/thread_log.h"
 #include "tracelib/format/mapping.h"
 #include "app/cli/command_line.h"
@@ -11,18 +12,6 @@
 #include <optional>
 
 namespace stopline::app {
-
-std::optional<quint64> bytesOf(const QString& text) {
-    static const QString kUnits = QStringLiteral("KMGT");
-    const qsizetype unit = text.isEmpty() ? -1 : kUnits.indexOf(text.back().toUpper());
-    bool ok = false;
-    const quint64 count = (unit < 0 ? text : text.chopped(1)).toULongLong(&ok);
-    const int shift = unit < 0 ? 0 : 10 * (int(unit) + 1);
-    if (!ok || count > (~quint64(0) >> shift)) {
-        return std::nullopt;
-    }
-    return count << shift;
-}
 
 bool parseOptions(QCommandLineParser& parser, QStringList arguments) {
     if (parser.parse(arguments)) {
@@ -46,12 +35,9 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
         }
         launch.environment.append({pair.left(equals), pair.mid(equals + 1)});
     }
-    if (parser.isSet(keep)) {
-        const auto bytes = bytesOf(parser.value(keep));
-        if (!bytes || *bytes < trace::kLeastBlockBytes || *bytes > trace::kMostBlockBytes) {
-            return QStringLiteral("--keep needs a size from 256K to 1024G, not `%1`.").arg(parser.value(keep));
-        }
-        launch.keepBytes = *bytes;
+    constexpr SizeRange kKept{.least = trace::kLeastBlockBytes, .most = trace::kMostBlockBytes, .description = u"from 256K to 1024G"};
+    if (const QString wrong = readSizeOption(parser, keep.names().first(), kKept, launch.keepBytes); !wrong.isEmpty()) {
+        return wrong;
     }
     if (parser.isSet(checkData)) {
         launch.alsoNoted |= trace::kNoteSent;

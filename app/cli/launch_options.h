@@ -13,9 +13,6 @@ namespace stopline::app {
 /// As QCommandLineParser::parse(), but also accepts "-n4" for "-n 4".
 [[nodiscard]] bool parseOptions(QCommandLineParser& parser, QStringList arguments);
 
-/// "256K", "64M", "2G" or plain bytes.
-[[nodiscard]] std::optional<quint64> bytesOf(const QString& text);
-
 struct LaunchOptions {
     QCommandLineOption ranks{{QStringLiteral("n"), QStringLiteral("np"), QStringLiteral("ranks")},
                              QStringLiteral("Number of ranks (default 4)."),

@@ -1,6 +1,7 @@
 #include "app/cli/rewind_options.h"
 
 #include "app/cli/launch_options.h"
+#include "app/cli/quantity_options.h"
 #include "replay/analyses/session/api/debug_build_api.h"
 
 #include <QFileInfo>
@@ -94,10 +95,9 @@ QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettin
 QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings) {
     for (const auto& [option, bytes] : {std::pair(u"checkpoint-memory"_s, &settings.memoryBytes),
                                         std::pair(u"log-size"_s, &settings.logBytes)}) {
-        *bytes = bytesOf(parser.value(option)).value_or(0);
-        if (parser.isSet(option) && *bytes < quint64{1} << 20) {
-            return u"--%1 needs a size of at least 1M, such as 512M or 4G, not `%2`."_s.arg(
-                option, parser.value(option));
+        if (const QString wrong = readSizeOption(parser, option, kAtLeastOneMebibyte, *bytes);
+            !wrong.isEmpty()) {
+            return wrong;
         }
     }
     if (parser.isSet(u"log-directory"_s)) {

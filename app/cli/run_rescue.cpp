@@ -4,6 +4,7 @@
 #include "app/cli/rescued_runs.h"
 #include "app/script/good_run.h"
 #include "app/script/program_path.h"
+#include "app/script/quantities.h"
 #include "replay/debugger/job/recorder/recording_files.h"
 #include "replay/debugger/session/api/saving_api.h"
 #include "replay/model/describe/words.h"
@@ -35,13 +36,13 @@ void removeRescueFile(const QString& file) {
 
 quint64 RunRescue::configuredBytes(replay::Uses<replay::NoticeApi> session) {
     const QString text = qEnvironmentVariable("STOPLINE_RESCUE_SIZE");
-    const std::optional<quint64> bytes = bytesOf(text);
+    const Result<quint64> bytes = readSize(text);
     if (!bytes && !text.isEmpty()) {
         session.notices().say(replay::Severity::Warning,
                               u"STOPLINE_RESCUE_SIZE is `%1`, which is no size, so 2G applies."_s.arg(text),
                               u"Set it to a size such as 500M, or to 0."_s);
     }
-    return bytes.value_or(quint64(2) << 30);
+    return bytes ? bytes.value() : quint64(2) << 30;
 }
 
 RunRescue::RunRescue(replay::UsesAll session, quint64 mostBytes)

@@ -1,5 +1,7 @@
 #include "app/cli/serve_command_line.h"
 
+#include "app/cli/quantity_options.h"
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
@@ -84,7 +86,7 @@ QString readServeOptions(const QCommandLineParser& parser, bool isServe, Command
     line.serve.name = parser.value(u"name"_s);
     line.serve.foreground = parser.isSet(u"foreground"_s);
     int idle = int(line.serve.idle.count());
-    QString wrong = readCountOption(parser, u"idle"_s, 0, idle);
+    QString wrong = readSecondsOption(parser, u"idle"_s, 0, idle);
     line.serve.idle = std::chrono::seconds(idle);
     return wrong;
 }
@@ -94,7 +96,7 @@ CommandLine readDo(const QCommandLineParser& parser) {
     ServeOptions& serve = line.serve;
     int wait = int(line.wait.count());
     for (const QString& wrong :
-         {readCountOption(parser, u"wait"_s, 0, wait), readCountOption(parser, u"page"_s, 1, serve.page),
+         {readSecondsOption(parser, u"wait"_s, 0, wait), readCountOption(parser, u"page"_s, 1, serve.page),
           readCountOption(parser, u"answer"_s, 1, serve.request),
           readCountOption(parser, u"cancel"_s, 1, serve.request)}) {
         if (!wrong.isEmpty()) {

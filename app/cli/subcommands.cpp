@@ -1,5 +1,6 @@
 #include "app/cli/subcommands.h"
 
+#include "app/cli/quantity_options.h"
 #include "app/cli/command_table.h"
 #include "app/cli/consent_option.h"
 #include "app/cli/debug_log_option.h"
@@ -115,11 +116,8 @@ CommandLine readRecord(const QCommandLineParser& parser) {
         }
     }
     if (parser.isSet(u"hang"_s)) {
-        bool ok = false;
-        result.hangSeconds = parser.value(u"hang"_s).toInt(&ok);
-        if (!ok || result.hangSeconds < 1) {
-            return only(RunMode::Invalid,
-                        u"--hang needs a number of seconds of 1 or more, not `%1`."_s.arg(parser.value(u"hang"_s)));
+        if (const QString wrong = readSecondsOption(parser, u"hang"_s, 1, result.hangSeconds); !wrong.isEmpty()) {
+            return only(RunMode::Invalid, wrong);
         }
         if (result.untilFail == 0 && !result.flight) {
             return only(RunMode::Invalid, u"--hang needs --until-fail or --last."_s);
@@ -293,6 +291,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
             return only(RunMode::Invalid, optionErrorText(parser, command));
         }
         CommandLine result = parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
+        if (command.takesJob() && !arguments.contains(u"--"_s)) {
+            result.notes = misplacedOptionNotes(result.launch, command);
+        }
         result.consents = parser.optionNames().contains(consentOption().names().first());
         return result;
     }

@@ -65,6 +65,29 @@ QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& co
     return {};
 }
 
+QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command) {
+    QStringList words = QStringList{launch.program} + launch.arguments;
+    if (!launch.command.isEmpty()) { // The launcher's own options stand before the first program file.
+        const auto program =
+            std::find_if(std::next(launch.command.begin()), launch.command.end(), [](const QString& word) {
+                const QFileInfo file(word);
+                return file.isFile() && file.isExecutable();
+            });
+        words = QStringList(program, launch.command.end());
+    }
+    const QStringList own = optionNamesOf(command);
+    QStringList notes;
+    for (const QString& word : words.mid(1)) {
+        const QString option = word.section(u'=', 0, 0);
+        if (option.startsWith(u"--") && own.contains(option.mid(2))) {
+            notes
+                << u"%1 went to the program, because it follows %2. Stopline's own options come before the program"_s
+                       .arg(option, words.first());
+        }
+    }
+    return notes;
+}
+
 QString unknownTopicText(const QString& topic) {
     if (const QString meant = closestSubcommand(topic); !meant.isEmpty()) {
         return u"`%1` is not a subcommand. Did you mean `%2`?"_s.arg(topic, meant);

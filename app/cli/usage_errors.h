@@ -15,6 +15,9 @@ namespace stopline::app {
 /// own.
 [[nodiscard]] QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& command);
 
+/// Returns a sentence for each argument of the program that is also a long option of the subcommand.
+[[nodiscard]] QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command);
+
 /// Use it for `stopline help TOPIC`.
 [[nodiscard]] QString unknownTopicText(const QString& topic);
 

@@ -77,6 +77,7 @@ void selectFindings(const CommandLine& line, std::vector<Finding> findings, cons
         }
         std::ranges::stable_sort(findings, {}, &Finding::level);
     }
+    report.idleRules = suppressions.idleRules(findings);
     report.suppressed = suppressions.apply(findings);
     report.findings = std::move(findings);
 }
@@ -94,8 +95,11 @@ int presentReport(const CommandLine& line, const CheckReport& report, bool inter
     if (!report.unchecked.isEmpty()) {
         say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
     }
-    for (const QString& remark : remarks) {
+    for (const QString& remark : remarks + line.notes) {
         say(remark + u'.');
+    }
+    if (!report.idleRules.isEmpty() && !interrupted) {
+        say(u"these suppressions match no finding: `%1`."_s.arg(report.idleRules.join(u"`, `")));
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
@@ -300,6 +304,9 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     const QString refusal = run.interrupted() ? u"the run was interrupted"_s : run.searchMemory();
     CheckReport report;
     selectFindings(line, session.findings().findings(), suppressions, report);
+    if (session.findings().suppressed() != 0) { // The session has applied the default file already.
+        report.idleRules.clear();
+    }
     report.suppressed += session.findings().suppressed();
     report.command = publicCommandOf(line.launch);
     report.timeline = &session.recording().timeline();

@@ -1,6 +1,7 @@
 #include "app/dap/launch_config.h"
 
 #include "app/dap/request.h"
+#include "app/dispatch/line_spelling.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -82,6 +83,29 @@ Result<QStringList> launchWords(const QJsonObject& arguments) {
     return words << command << textsOf(arguments[u"args"]);
 }
 
+/// Editors add keys of their own, so an unknown one is no error.
+QStringList notesOnUnknownKeys(const QJsonObject& arguments) {
+    QStringList known{u"processId"_s,     u"type"_s,
+                      u"request"_s,       u"name"_s,
+                      u"preLaunchTask"_s, u"postDebugTask"_s,
+                      u"presentation"_s,  u"internalConsoleOptions"_s,
+                      u"debugServer"_s,   u"serverReadyAction"_s,
+                      u"linux"_s,         u"osx"_s,
+                      u"windows"_s};
+    for (const Field& field : configFields()) {
+        known << field.name.toString();
+    }
+    QStringList notes;
+    for (const QString& key : arguments.keys()) {
+        if (!known.contains(key) && !key.startsWith(u'_')) {
+            const QString meant = closestWord(key, known);
+            notes << u"The configuration's key `%1` is unknown, and has no effect."_s.arg(key) +
+                         (meant.isEmpty() ? meant : u" Did you mean `%1`?"_s.arg(meant));
+        }
+    }
+    return notes;
+}
+
 } // namespace
 
 Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind kind) {
@@ -97,7 +121,7 @@ Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind ki
     const auto environment = readPairs(arguments, u"env");
     const auto sourceMap = readPairs(arguments, u"sourceMap");
     if (!words) {
-        return words.error();
+        return failure((QStringList{words.error().text} + notesOnUnknownKeys(arguments)).join(u' '));
     }
     if (!environment) {
         return environment.error();
@@ -113,6 +137,7 @@ Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind ki
         return failure(u"`options` takes the options of a debugging session, such as --keep=2G. It takes no "
                        u"subcommand and no script."_s);
     }
+    config.line.notes += notesOnUnknownKeys(arguments);
     config.noDebug = arguments[u"noDebug"].toBool();
     config.line.stopAtStart = arguments[u"stopOnEntry"].toBool(config.line.stopAtStart) && !config.noDebug;
     config.line.launch.environment += environment.value();

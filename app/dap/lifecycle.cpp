@@ -115,6 +115,9 @@ Task<> Lifecycle::configurationDone(Context& /*c*/, Request& /*request*/) {
 
 void Lifecycle::configure(const LaunchConfig& config) {
     m_adapter.config = config;
+    for (const QString& note : config.line.notes) {
+        m_adapter.client.print(note, u"important"_s);
+    }
     m_adapter.sources.configure(config);
     m_session.origin().setSourceFinder(std::bind_front(&SourceFinder::find, m_adapter.sources.finder()));
     m_session.job().setLaunch(config.line.launch);

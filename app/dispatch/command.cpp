@@ -1,5 +1,7 @@
 #include "app/dispatch/command.h"
 
+#include <QRegularExpression>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
@@ -64,6 +66,17 @@ bool Command::acceptsCount(qsizetype words) const {
         most += argument.repeats ? words : wordsOfOne;
     }
     return least <= words && words <= most;
+}
+
+QString Command::wrongCountText(const QStringList& words) const {
+    for (qsizetype count = words.size(); count-- > 0;) {
+        if (acceptsCount(count)) {
+            return u"`%1` is not expected here; usage: %2"_s.arg(words.mid(count).join(u' '), usage);
+        }
+    }
+    static const QRegularExpression kOptional(uR"(\[(?:[^][]|(?R))*\])"_s);
+    const QStringList required = usage.toString().remove(kOptional).split(u' ', Qt::SkipEmptyParts).mid(1);
+    return u"%1 is missing; usage: %2"_s.arg(required.value(words.size(), u"an argument"_s), usage);
 }
 
 QString Command::whyWrong(const QStringList& words) const {

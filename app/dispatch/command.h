@@ -106,6 +106,8 @@ struct Command {
 
     [[nodiscard]] QString name() const;
     [[nodiscard]] bool acceptsCount(qsizetype words) const;
+    /// Names the missing argument or the stray ones. The number of words must not be acceptable.
+    [[nodiscard]] QString wrongCountText(const QStringList& words) const;
     /// Returns the first complaint about the words of positional arguments. The result is empty if there is
     /// none.
     [[nodiscard]] QString whyWrong(const QStringList& words) const;

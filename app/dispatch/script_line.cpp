@@ -2,6 +2,7 @@
 
 #include "app/dispatch/gdb_words.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/script/quantities.h"
 
 #include <QRegularExpression>
 
@@ -11,24 +12,24 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// Removes "within SECONDS" from the end of `rest`; false when the number is not one.
-bool takeWithin(ScriptLine& line) {
+/// Removes "within SECONDS" from the end of `rest`. Returns what is wrong with the time, or an empty string.
+QString takeWithin(ScriptLine& line) {
     const qsizetype at = line.rest.lastIndexOf(QLatin1StringView("within "));
     if (at < 0 || (at > 0 && !line.rest.at(at - 1).isSpace())) {
-        return true;
+        return {};
     }
     const QString number = line.rest.mid(at + 7).trimmed();
     if (number.contains(u' ')) {
-        return true; // the words belong to the verb: `echo`-like text, a condition
+        return {}; // the words belong to the verb: `echo`-like text, a condition
     }
-    bool ok = false;
-    const double seconds = number.toDouble(&ok);
-    if (!ok || seconds < 0 || seconds > 86400) {
-        return false;
+    const auto time = readDuration(number, BareNumber::IsSeconds);
+    if (!time || time.value() > std::chrono::days(1)) {
+        return u"`within` needs a number of seconds, or a time of at most a day, not "_s +
+               refusedText(number, time);
     }
-    line.within = std::chrono::milliseconds(static_cast<qint64>(seconds * 1000));
+    line.within = time.value();
     line.rest = line.rest.left(at).trimmed();
-    return true;
+    return {};
 }
 
 } // namespace
@@ -84,12 +85,12 @@ Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text
         return failure(u"`%1` needs the window: use --session-script instead of --batch"_s.arg(line.name));
     }
     line.rest = normal.mid(line.name.size()).trimmed();
-    if (line.command->waits && !takeWithin(line)) {
-        return failure(u"`within` needs a number of seconds"_s);
+    if (const QString wrong = line.command->waits ? takeWithin(line) : QString(); !wrong.isEmpty()) {
+        return failure(wrong);
     }
     line.words = splitWords(line.rest);
     if (!line.command->acceptsCount(line.words.size())) {
-        return Error{ErrorCode::WrongUsage, u"usage: %1"_s.arg(line.command->usage)};
+        return Error{ErrorCode::WrongUsage, line.command->wrongCountText(line.words)};
     }
     return line;
 }

@@ -1,6 +1,7 @@
 // Verbs about the script itself.
 #include "app/dispatch/context.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/script/quantities.h"
 #include "app/verbs/verb_overview.h"
 #include "app/verbs/verbs.h"
 
@@ -12,12 +13,12 @@ using namespace replay;
 namespace {
 
 Task<> sleepVerb(Context& c) {
-    bool ok = false;
-    const double seconds = c.line.words.first().toDouble(&ok);
-    if (!ok || !(seconds >= 0 && seconds <= 3600)) {
-        co_return failure(u"needs a number of seconds from 0 to 3600"_s);
+    const auto time = readDuration(c.line.words.first(), BareNumber::IsSeconds);
+    if (!time || time.value() > std::chrono::hours(1)) {
+        co_return failure(u"needs a number of seconds from 0 to 3600, not "_s +
+                          refusedText(c.line.words.first(), time));
     }
-    co_await c.sleep(std::chrono::milliseconds(qint64(seconds * 1000)));
+    co_await c.sleep(time.value());
     co_return Unit{};
 }
 

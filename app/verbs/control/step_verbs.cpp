@@ -5,6 +5,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_questions.h"
+#include "app/verbs/step_count.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/job/frames/user_frames.h"
 
@@ -31,13 +32,6 @@ QString whyNotStep(const Context& c) {
 
 bool lacksDirection(const ScriptLine& line) {
     return line.words.isEmpty() || line.words.first().toInt() > 0;
-}
-
-Result<int> readStepCount(const QStringList& words) {
-    const int count = words.value(0, u"1"_s).toInt();
-    return count > 0 && words.size() < 2
-               ? Result<int>(count)
-               : failure(u"needs a number of steps of 1 or more, not `%1`"_s.arg(words.join(u' ')));
 }
 
 /// No breakpoint, signal or pause has ended the last step of a rank.

@@ -1,4 +1,5 @@
 // From a symptom to its cause.
+#include "app/script/quantities.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
@@ -18,7 +19,7 @@ namespace {
 
 Result<ExplainRequest> readExplainRequest(const Context& c) {
     static const QRegularExpression kForm(
-        uR"re(^(?:budget\s+(\d{1,6}(?:\.\d+)?)\s*)?(?:number\s+"?(.+?)"?|section\s+(.+))?$)re"_s);
+        uR"re(^(?:budget\s+(\S+)\s*)?(?:number\s+"?(.+?)"?|section\s+(.+))?$)re"_s);
     const QRegularExpressionMatch match = kForm.match(c.line.rest.trimmed());
     if (!match.hasMatch()) {
         return failure(u"usage: "_s + c.line.command->helpText());
@@ -30,7 +31,12 @@ Result<ExplainRequest> readExplainRequest(const Context& c) {
         return failure(u"name the recording of a good run with `diff reference FILE` or --reference"_s);
     }
     if (!match.captured(1).isEmpty()) {
-        request.budget = std::chrono::milliseconds(qRound64(match.captured(1).toDouble() * 1000));
+        const auto budget = readDuration(match.captured(1), BareNumber::IsSeconds);
+        if (!budget || budget.value() > std::chrono::days(7)) {
+            return failure(u"the budget needs a time of at most 7 days, not "_s +
+                           refusedText(match.captured(1), budget));
+        }
+        request.budget = budget.value();
     }
     return request;
 }

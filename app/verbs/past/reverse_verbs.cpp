@@ -6,6 +6,7 @@
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/past/search_coverage.h"
 #include "app/verbs/state/rank_report.h"
+#include "app/verbs/step_count.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
 #include "replay/debugger/session/inspect/message_data.h"
@@ -33,7 +34,11 @@ QString whyNotReverse(const Context& c) {
 
 template <Verb kVerb>
 Task<> reverseVerb(Context& c) {
-    return searchAndListRanks(c, c.session.searches().reverse(kVerb));
+    const int count = co_await readStepCount(c.line.words);
+    for (int done = 1; done < count; ++done) {
+        co_await awaitSearch(c, c.session.searches().reverse(kVerb));
+    }
+    co_return co_await searchAndListRanks(c, c.session.searches().reverse(kVerb));
 }
 
 Task<> reverseContinueVerb(Context& c) {
@@ -248,18 +253,20 @@ Task<> gotoOutputVerb(Context& c) {
 
 void addReverseVerbs(Registry& registry) {
     addExtractVerb(registry);
-    registry.add({.usage = u"reverse-step",
-                  .help = u"move the focus back one source line, into called functions; waits",
+    registry.add({.usage = u"reverse-step [N]",
+                  .help = u"move the focus back one source line, or N, into called functions; waits",
                   .example = u"reverse-step",
                   .aliases = {{u"rs"}},
+                  .arguments = {arg::optional(arg::Word)},
                   .waits = true,
                   .repeatable = alwaysRepeatable,
                   .whyNot = whyNotReverse<Verb::ReverseStep>,
                   .handler = reverseVerb<Verb::ReverseStep>});
-    registry.add({.usage = u"reverse-next",
-                  .help = u"move the focus back one line of the current function; waits",
+    registry.add({.usage = u"reverse-next [N]",
+                  .help = u"move the focus back one line of the current function, or N; waits",
                   .example = u"reverse-next",
                   .aliases = {{u"rn"}},
+                  .arguments = {arg::optional(arg::Word)},
                   .waits = true,
                   .repeatable = alwaysRepeatable,
                   .whyNot = whyNotReverse<Verb::ReverseNext>,

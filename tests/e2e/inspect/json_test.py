@@ -33,7 +33,8 @@ class Tests(InspectCase):
             {"line": 4, "command": "wait running 5", "verb": "wait", "ok": False, "text": [], "data": {},
              "error": {"code": "failed", "message": "there is no rank 5: the job has 0 ranks"}}])
         self.assertEqual(self.objects("run; undo now", "true", code=2),
-                         [{"line": 2, "ok": False, "error": {"code": "invalid", "message": "usage: undo"}}])
+                         [{"line": 2, "ok": False, "error": {
+                             "code": "invalid", "message": "`now` is not expected here; usage: undo"}}])
         [failure] = self.objects("ranks", "open", "missing.stopline", code=1)
         self.assertEqual((set(failure), failure["error"]["code"]), ({"ok", "error"}, "failed"))
 

@@ -69,7 +69,8 @@ class DispatchTest : public QObject {
 
     void oneDeclarationServesParserHelpAndChecks() {
         QCOMPARE(m_dispatcher->parse(u"SL within 2"_s).value().words, QStringList{u"b"_s});
-        QCOMPARE(m_dispatcher->parse(u"slow a b"_s).error().text, u"usage: slow [a|b|c]"_s);
+        QCOMPARE(m_dispatcher->parse(u"slow a b"_s).error().text,
+                 u"`b` is not expected here; usage: slow [a|b|c]"_s);
         QCOMPARE(started(u"help sl"_s)->reply().text, (QStringList{u"slow [a|b|c]\n        answer later"_s,
                                                                    u"        Also spelt: sl (slow b)"_s}));
         QCOMPARE(started(u"slow d"_s)->reply().error->text, u"a, b or c, not `d`"_s);

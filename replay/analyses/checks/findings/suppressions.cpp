@@ -58,7 +58,8 @@ QString Suppressions::add(const QString& rule) {
     const QString text = withoutComment(rule);
     const QRegularExpressionMatch gap = separator.match(text);
     const Rule parsed{text.left(gap.capturedStart()).toUtf8(),
-                      gap.hasMatch() ? normalPlace(text.mid(gap.capturedEnd())).toUtf8() : QByteArray()};
+                      gap.hasMatch() ? normalPlace(text.mid(gap.capturedEnd())).toUtf8() : QByteArray(),
+                      text};
     if (std::ranges::none_of(findingRules(),
                              [&](const FindingRule& known) { return matchesPattern(parsed.id, known.id); })) {
         return u"`%1` is not a finding id. `stopline check --list` prints them."_s.arg(
@@ -109,15 +110,27 @@ QString Suppressions::save(const QString& directory, const QString& rule) {
     return u"%1 cannot be written: %2."_s.arg(file.fileName(), file.errorString());
 }
 
+bool Suppressions::Rule::matches(const Finding& finding) const {
+    return matchesPattern(id, finding.rule().id) &&
+           (place.isEmpty() || std::ranges::any_of(finding.sides, [this](const FindingSide& side) {
+                return isAtPlace(place, side);
+            }));
+}
+
 std::size_t Suppressions::apply(std::vector<Finding>& findings) const {
     return std::erase_if(findings, [this](const Finding& finding) {
-        return std::ranges::any_of(m_rules, [&](const Rule& rule) {
-            return matchesPattern(rule.id, finding.rule().id) &&
-                   (rule.place.isEmpty() || std::ranges::any_of(finding.sides, [&](const FindingSide& side) {
-                        return isAtPlace(rule.place, side);
-                    }));
-        });
+        return std::ranges::any_of(m_rules, [&finding](const Rule& rule) { return rule.matches(finding); });
     });
+}
+
+QStringList Suppressions::idleRules(const std::vector<Finding>& findings) const {
+    QStringList idle;
+    for (const Rule& rule : m_rules) {
+        if (std::ranges::none_of(findings, std::bind_front(&Rule::matches, &rule))) {
+            idle << rule.text;
+        }
+    }
+    return idle;
 }
 
 QString Suppressions::ruleFor(const Finding& finding) {

@@ -20,6 +20,8 @@ class Suppressions {
 
     /// Removes the suppressed findings and returns their number.
     std::size_t apply(std::vector<Finding>& findings) const;
+    /// Returns the rules that match none of the findings, as they were written.
+    [[nodiscard]] QStringList idleRules(const std::vector<Finding>& findings) const;
     /// Returns the rule for just this finding.
     [[nodiscard]] static QString ruleFor(const Finding& finding);
 
@@ -27,6 +29,9 @@ class Suppressions {
     struct Rule {
         QByteArray id;
         QByteArray place;
+        QString text;
+
+        [[nodiscard]] bool matches(const Finding& finding) const;
     };
     std::vector<Rule> m_rules;
 };
