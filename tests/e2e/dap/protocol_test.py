@@ -217,6 +217,8 @@ class Tests(unittest.TestCase):
                          "A hit count is N, >=N or >N. Each rank stops from that hit on.")
         client.request("configurationDone")
         self.assert_refused("exactly one of", "launch")
+        self.assert_refused("key `programm` is unknown, and has no effect. Did you mean `program`?", "launch",
+                            programm="a")
         self.assert_refused("`args` must be a list of strings", "launch", program="a", args="b c")
         self.assert_refused("Correct `cwd`", "launch", program="a", cwd="/no/such/place")
         self.assert_refused("Unknown option 'fast'", "launch", program="a", options=["--fast"])

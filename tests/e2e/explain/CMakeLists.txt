@@ -34,4 +34,4 @@ stopline_case_tests(explain chains openmpi ${MPIRUN_OPENMPI} . "running_maximum|
 stopline_case_tests(explain growth openmpi ${MPIRUN_OPENMPI} . "late_growth|fill_value_behind_a_tail_call")
 stopline_case_tests(explain answers openmpi ${MPIRUN_OPENMPI} . "stop_text_without_checkpoints|python_loop|caught_exception")
 stopline_case_tests(explain dependences openmpi ${MPIRUN_OPENMPI} . "two_faces_share_a_tag|loop_leaves_out_a_row")
-stopline_case_tests(explain leads openmpi ${MPIRUN_OPENMPI} . "coupled_programs|unwinding")
+stopline_case_tests(explain ties openmpi ${MPIRUN_OPENMPI} . "coupled_programs|unwinding")

@@ -117,10 +117,16 @@ class Tests(CheckCase):
         found = self.misuse("unsafe", options=["--suppress", "potential-deadlock:other.c"])
         self.assertEqual(found[0], "unsafe: warning: Only buffering prevents a deadlock: ranks 0,1 would wait in "
                                    f"MPI_Send (misuse.c:{LINES['unsafe']}) for each other. [potential-deadlock]")
+        self.assertIn("these suppressions match no finding: `potential-deadlock:other.c`.", self.text)
         self.assertIn("no findings, 1 suppressed", self.script("suppress * unsafe; findings", "open", "check.stopline"))
         (self.folder / ".stopline-suppressions").write_text(f"# known\npotential-deadlock misuse.c:{LINES['unsafe']}\n")
         self.misuse("unsafe", "leaks", options=["--suppress", "*-leak"], code=0)
         self.assertIn("no findings, 3 suppressed", self.text)
+        self.assertNotIn("match no finding", self.text)
+
+    def test_option_behind_the_program(self):
+        self.misuse("--memory", code=0)
+        self.assertRegex(self.text, r"--memory went to the program, because it follows \S+misuse\S*\. .*\n.*no findings")
 
     def test_could_not_run(self):
         for words, reason in ((["--suppress", "dedlock", "true"], "`dedlock` is not a finding id"),

@@ -142,7 +142,7 @@ class Tests(ReverseCase):
     def test_from_events(self) -> None:
         self.debug(f"""break {at('LAST')}; run; wait; delete all; point 0 9 before; go alone
             reverse-next; {stands('BARRIER', turn=2)}; point 0 9 after; go alone; next; reverse-next
-            {stands('BARRIER', turn=2)}; point 0 9 after; go alone; reverse-next; rn; rn; {stands('AGAIN', turn=1)}
+            {stands('BARRIER', turn=2)}; point 0 9 after; go alone; reverse-next; rn 2; {stands('AGAIN', turn=1)}
             point 0 1 after; go alone; reverse-step; expect place 0 before MPI_Init""", "loops_c plain 100")
 
     def test_output(self) -> None:

@@ -74,6 +74,7 @@ class BranchSearch {
     Task<> addEndOfSeries() {
         constexpr int kEarlierCalls = 8;
         const CallRef last = m_omission.example.value();
+        m_absent.range.from = borderAt(m_inquest.timeline(), last);
         const seek::SourceStack stack = co_await stackOfCall(m_inquest, last);
         m_waiter.stack = co_await stackOfCall(m_inquest, m_omission.waiter);
         for (const seek::SourceFrame& line : std::views::reverse(stack)) {

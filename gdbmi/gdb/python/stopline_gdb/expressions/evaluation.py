@@ -178,16 +178,18 @@ def qualify(expression: str) -> str:
     operands = last_operands.unmarked(expression)
     if operands is not None:
         return qualify(last_operands.substituted(operands))
-    return _respelled(checked(expression, in_fortran()))
+    fortran = in_fortran()
+    return _respelled(checked(expression, fortran), fortran)
 
 
 def qualify_change(expression: str) -> str:
     """As qualify(), for the user's explicit assignment or call."""
-    return _respelled(checked_change(expression, in_fortran()))
+    fortran = in_fortran()
+    return _respelled(checked_change(expression, fortran), fortran)
 
 
-def _respelled(expression: str) -> str:
-    view, fortran = Viewpoint.of_frame(), in_fortran()
+def _respelled(expression: str, fortran: bool) -> str:
+    view = Viewpoint.of_frame()
     view = view if view is not None and view.fortran == fortran else None
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
