@@ -153,10 +153,4 @@ struct StopPlaceRequest {
     using Result = ExecutedPlace;
 };
 
-/// Finds the last C++ exception shortly before the query's mark.
-struct ThrowPlaceRequest {
-    static constexpr std::string_view kName = "place of throw";
-    using Result = ExecutedPlace;
-};
-
 } // namespace stopline::seek

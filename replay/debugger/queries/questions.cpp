@@ -42,10 +42,6 @@ PastQuery<seek::ExecutedPlace> placeOfStop(const seek::Mark& stop) {
     return PastQuery<seek::ExecutedPlace>(seek::StopPlaceRequest(), stop);
 }
 
-PastQuery<seek::ExecutedPlace> placeOfThrow(const seek::Mark& moment) {
-    return PastQuery<seek::ExecutedPlace>(seek::ThrowPlaceRequest(), moment);
-}
-
 PastQuery<seek::Path> path(const seek::PathRequest& request) {
     return PastQuery<seek::Path>(request);
 }

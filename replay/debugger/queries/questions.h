@@ -23,8 +23,6 @@ namespace stopline::replay::questions {
 [[nodiscard]] PastQuery<seek::ExecutedPlace> placeOfCall(std::uint64_t event);
 /// The live rank has failed or is paused at the mark.
 [[nodiscard]] PastQuery<seek::ExecutedPlace> placeOfStop(const seek::Mark& stop);
-/// The last C++ exception shortly before the moment.
-[[nodiscard]] PastQuery<seek::ExecutedPlace> placeOfThrow(const seek::Mark& moment);
 /// The branches on the way to a statement.
 [[nodiscard]] PastQuery<seek::Path> path(const seek::PathRequest& request);
 /// The moment of the decision with the request's index. It has no pc if the replay has gone another way.
