@@ -89,9 +89,18 @@ void IterationBar::noteGrowth() {
 }
 
 bool IterationBar::find(Deadline deadline) {
-    if (!isVisible()) {
-        const StepLoop* loop = m_session.timeSteps().chosen(m_rank);
-        present(loop != nullptr ? loop->steps : nullptr, {});
+    if (const StepLoop* loop = m_session.timeSteps().chosen(m_rank); loop != nullptr && !isVisible()) {
+        // Of a long run, the ruler has the part around the rank that replays have scanned.
+        const Timeline& timeline = m_session.recording().timeline();
+        const EventIndex next(m_session.ranks().rank(m_rank).place.event.value() + 1);
+        const Gap gap = std::clamp(callsBefore(timeline, m_rank, next), loop->passes.front().head.gap,
+                                   loop->passes.back().head.gap);
+        present(loop->iterationsAround(gap, timeline), {});
+        return true;
+    }
+    if (!isVisible() &&
+        (m_session.timeSteps().busy(m_rank) || !m_session.timeSteps().loops(m_rank).empty())) {
+        present(nullptr, {});
         return true;
     }
     if (!m_search) {
@@ -118,7 +127,7 @@ bool IterationBar::find(Deadline deadline) {
 
 void IterationBar::present(std::shared_ptr<const Iterations> iterations, const std::vector<Loop>& loops) {
     m_iterations = std::move(iterations);
-    m_diagram->setIterations(m_iterations, !isVisible() && !m_session.timeSteps().isGuess(m_rank));
+    m_diagram->setIterations(m_iterations, !isVisible() && m_session.timeSteps().chosen(m_rank) != nullptr);
     m_loops->clear();
     for (const Loop& loop : loops) {
         m_loops->addItem(tr("of %L1").arg(loop.iterations));

@@ -14,12 +14,21 @@
 #include <QStyle>
 
 #include <algorithm>
+#include <climits>
 #include <utility>
 
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
+
+namespace {
+
+int sliderValueOf(StepNumber number) {
+    return int(std::clamp<StepNumber>(number, INT_MIN / 2, INT_MAX));
+}
+
+} // namespace
 
 StepBar::StepBar(Access session, Look* look, QWidget* parent)
     : QWidget(parent), m_session(session), m_look(look) {
@@ -39,7 +48,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     m_loops->setFocusPolicy(Qt::NoFocus);
     m_loops->setMenu(new QMenu(this));
     m_loops->setPopupMode(QToolButton::InstantPopup);
-    fixWidthFor(*m_loops, {tr("of 00,000 (guess)")});
+    fixWidthFor(*m_loops, {tr("of 00,000,000")});
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(14, 0, 4, 0);
     row->addWidget(new QLabel(tr("Time step"), this));
@@ -59,7 +68,6 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     connect(m_loops->menu(), &QMenu::aboutToShow, this, &StepBar::fillMenu);
     connect(&session.timeSteps(), &TimeSteps::changed, this, &StepBar::present);
     connect(look, &Look::stackChanged, this, &StepBar::present);
-    connect(look, &Look::mainThreadChanged, this, &StepBar::present);
     for (const auto signal :
          {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::operationChanged,
           &SessionEvents::timelineChanged, &SessionEvents::verbsChanged}) {
@@ -72,7 +80,8 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     }
     connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
         m_loopPlace.clear();
-        moveTo(0);
+        m_wanted.reset();
+        m_due.start(0);
     });
     refresh();
 }
@@ -93,26 +102,20 @@ bool StepBar::eventFilter(QObject* /*watched*/, QEvent* event) {
     return false;
 }
 
-std::pair<int, int> StepBar::reachableSteps(int count) const {
-    const RankId rank = m_look->rank();
-    const TimeSteps& steps = m_session.timeSteps();
-    const SavedRankApi* ranks = m_session.savedRanks();
-    const std::optional<LoneRank> saved = ranks != nullptr ? ranks->savedEvents(rank) : std::nullopt;
-    const StepLoop* loop = steps.chosen(rank);
-    if (!saved || loop == nullptr || count == 0) {
-        return {1, std::max(1, count)};
+void StepBar::warnOfUnsavedStep(int number, const StepLoop& loop) {
+    const SavedRankApi* saved = m_session.savedRanks();
+    QString remedy;
+    if (saved != nullptr && saved->savedEvents(loop.rank)) {
+        remedy = saved->history()
+                     ? tr("The history has the others. In Commands, `extract step %1` replays that one.")
+                           .arg(number)
+                     : tr("Record with a larger --last to keep more.");
     }
-    const Timeline& timeline = m_session.recording().timeline();
-    const int last =
-        std::clamp(int(steps.stepAt(rank, std::min(saved->last, timeline.lastEvent(rank)))), 1, count);
-    int first = std::clamp(int(steps.stepAt(rank, saved->first)), 1, last);
-    if (timeline
-            .call({rank,
-                   CallIndex{loop->steps->calls(std::min<std::uint32_t>(first, loop->steps->count())).first}})
-            .begin < saved->first) {
-        first = std::min(first + 1, last);
-    }
-    return {first, std::cmp_less(last, loop->steps->count()) ? last : count};
+    const QString text = remedy.isEmpty()
+                             ? tr("The history has only the time steps %1 to %2 of rank %3.")
+                             : tr("The recording has saved only the time steps %1 to %2 of rank %3.");
+    emit m_session.events()->message(
+        Severity::Warning, text.arg(loop.firstWhole()).arg(loop.last()).arg(rankText(loop.rank)), remedy);
 }
 
 void StepBar::moveTo(int number) {
@@ -124,26 +127,18 @@ void StepBar::refresh() {
     if (!m_session.control().operation().isEmpty()) {
         return;
     }
-    if (const int number = std::exchange(m_wanted, 0); number > 0) {
+    if (const std::optional<int> number = std::exchange(m_wanted, std::nullopt)) {
         const StepLoop* loop = m_session.timeSteps().chosen(m_look->rank());
-        const auto [first, last] = reachableSteps(m_number->maximum());
-        if (loop != nullptr && (number < first || number > last)) {
-            emit m_session.events()->message(
-                Severity::Warning,
-                tr("The recording has saved only the time steps %1 to %2 of rank %3.")
-                    .arg(first)
-                    .arg(last)
-                    .arg(rankText(m_look->rank())),
-                m_session.savedRanks()->history()
-                    ? tr("The history has the others. In Commands, `extract step %1` replays that one.")
-                          .arg(number)
-                    : tr("Record with a larger --last to keep more."));
+        if (loop == nullptr || *number == m_number->minimum()) {
             present();
-        } else if (loop != nullptr &&
-                   std::cmp_greater(number, loop->steps->count())) { // it has made no call yet
-            emit m_look->commandWanted(u"present"_s, {});
+        } else if (*number < loop->firstWhole()) {
+            warnOfUnsavedStep(*number, *loop);
+            present();
+        } else if (*number == loop->last() &&
+                   loop->passes.back().head.gap == m_session.recording().timeline().callCount(loop->rank)) {
+            emit m_look->commandWanted(u"present"_s, {}); // the step has made no call yet
         } else {
-            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number), u"same-line"_s});
+            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(*number), u"same-line"_s});
         }
         return;
     }
@@ -177,13 +172,10 @@ void StepBar::announceLoop() {
 void StepBar::present() {
     const TimeSteps& steps = m_session.timeSteps();
     const StepLoop* loop = steps.chosen(m_look->rank());
-    if (m_slider->isSliderDown() || m_wanted != 0 || !m_session.control().operation().isEmpty()) {
+    if (m_slider->isSliderDown() || m_wanted || !m_session.control().operation().isEmpty()) {
         return;
     }
-    const int count =
-        int(steps.countOf(m_session.ranks().rank(m_look->rank()), m_look->framesWithMainThread()));
-    const int step =
-        int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->framesWithMainThread()));
+    const RankView view = m_session.ranks().rank(m_look->rank());
     const QSignalBlocker quietSlider(m_slider);
     const QSignalBlocker quietNumber(m_number);
     setEnabled(!steps.loops(m_look->rank()).empty());
@@ -193,28 +185,40 @@ void StepBar::present() {
         m_number->specialValueText() != outside) {
         m_number->setSpecialValueText(outside);
     }
-    const bool counts =
-        steps.busy(m_look->rank()) && m_session.ranks().rank(m_look->rank()).phase != RankPhase::Running;
-    QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("no loop");
-    QString tip = loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString();
-    if (steps.isGuess(m_look->rank())) {
-        total += tr(" (guess)");
-        tip += tr("<p>These time steps are a guess from repeating MPI calls. Click to find the loop in the "
-                  "source.</p>");
+    const bool isBusy = steps.busy(view.rank) && view.phase != RankPhase::Running;
+    if (loop != nullptr) {
+        m_loops->setText(tr("of %L1").arg(loop->last()));
+        m_loops->setToolTip(u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()));
+    } else if (steps.needsPatience(view.rank) && !isBusy) {
+        m_loops->setText(tr("of ?"));
+        m_loops->setToolTip(
+            tr("<p>The loop has no counter that can be read. Click to count its passes.</p>"));
+    } else {
+        m_loops->setText(isBusy ? tr("of …") : tr("no loop"));
+        m_loops->setToolTip(steps.problem(view.rank).toHtmlEscaped());
     }
-    m_loops->setText(counts ? tr("of …") : total);
-    m_loops->setToolTip(tip);
     announceLoop();
-    const int shown = step <= count ? step : 0;
-    if (m_number->maximum() != count ||
+    const int first = loop != nullptr ? sliderValueOf(loop->firstWhole()) : 0;
+    const int last = loop != nullptr ? sliderValueOf(loop->last()) : 0;
+    // The box shows its special text at this value. It accepts unsaved steps, so that they get an answer.
+    const int outside = loop != nullptr ? std::min(sliderValueOf(loop->first()), 1) - 1 : 0;
+    const StepSpan here = steps.stepsOf(view);
+    int shown = here.first <= here.last ? sliderValueOf(here.first) : outside;
+    const bool isPending = here.first != here.last && (isBusy || m_due.isActive());
+    if (isPending && (here.last < here.first || m_number->value() == here.last)) {
+        shown = m_number->value();
+    }
+    if (m_number->minimum() != outside || m_number->maximum() != last ||
         m_number->value() != shown) { // either call discards a half-typed number
-        m_number->setMaximum(count);
+        m_number->setRange(outside, last);
         m_number->setValue(shown);
     }
-    const auto [first, last] = reachableSteps(count);
-    m_slider->setRange(first, last);
+    m_slider->setRange(std::min(first, last), last);
     m_slider->setPageStep(std::max(1, (last - first + 1) / 10));
-    m_slider->setValue(step);
+    const bool isAfterLoop = shown == outside && loop != nullptr && loop->exit &&
+                             callsBefore(m_session.recording().timeline(), view.rank,
+                                         EventIndex(view.place.event.value() + 1)) >= loop->exit->gap;
+    m_slider->setValue(isAfterLoop ? last : shown);
 }
 
 void StepBar::fillMenu() {
@@ -225,14 +229,13 @@ void StepBar::fillMenu() {
                                [this, word] { emit m_look->commandWanted(u"time-steps"_s, {word}); });
     };
     menu->clear();
-    for (const StepLoop& loop : steps.loops(m_look->rank())) {
-        QAction* action = add(loop.isGuess() ? tr("%1 (a guess)").arg(loop.text()) : loop.text(),
-                              QString::number(menu->actions().size() + 1));
+    for (const StepLoop* loop : steps.loops(m_look->rank())) {
+        QAction* action = add(loop->text(), QString::number(menu->actions().size() + 1));
         action->setCheckable(true);
-        action->setChecked(&loop == steps.chosen(m_look->rank()));
+        action->setChecked(loop == steps.chosen(m_look->rank()));
     }
     menu->addSeparator();
-    add(tr("Replay the run to find its loops"), u"search"_s);
+    add(tr("Detect the time loop"), u"search"_s);
 }
 
 } // namespace stopline::app

@@ -7,6 +7,12 @@
 #include <QTimer>
 #include <QToolButton>
 
+#include <optional>
+
+namespace stopline::replay {
+struct StepLoop;
+}
+
 namespace stopline::app {
 
 /// Shows the time step of the shown rank, takes all ranks to another one, and lets the user choose the time
@@ -23,14 +29,12 @@ class StepBar : public QWidget {
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
-    /// Returns the first and last of `count` steps that the shown rank can go to. A flight recording has only
-    /// some.
-    [[nodiscard]] std::pair<int, int> reachableSteps(int count) const;
     void refresh();
     void present();
     void announceLoop();
     void fillMenu();
     void moveTo(int number);
+    void warnOfUnsavedStep(int number, const replay::StepLoop& loop);
 
     Access m_session;
     Look* m_look;
@@ -38,8 +42,8 @@ class StepBar : public QWidget {
     QSpinBox* m_number = new QSpinBox(this);
     QToolButton* m_loops = new QToolButton(this);
     QTimer m_due{this};
-    QString m_loopPlace; ///< The place of the last source loop that was shown.
-    int m_wanted = 0;    ///< The step that was chosen during a move.
+    QString m_loopPlace;         ///< The place of the last source loop that was shown.
+    std::optional<int> m_wanted; ///< The step that was chosen during a move.
 };
 
 } // namespace stopline::app

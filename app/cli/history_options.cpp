@@ -42,17 +42,22 @@ QString readJobTime(const QCommandLineParser& parser, const QString& option, boo
 }
 
 QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
-    static const QRegularExpression kStep(uR"(\Astep:([1-9][0-9]{0,8})\z)"_s);
+    static const QRegularExpression kStep(
+        uR"(\Astep:([0-9]{1,9})(?::([^\s:;]+:[0-9]+))?(?::([^\s:;]+))?\z)"_s);
     static const QRegularExpression kSet(uR"(\Aset:([1-9][0-9]{0,8})\z)"_s);
     if (!parser.isSet(u"at"_s)) {
         return {};
     }
     const QString text = parser.value(u"at"_s);
-    options.step = kStep.match(text).captured(1).toUInt();
+    if (const QRegularExpressionMatch step = kStep.match(text); step.hasMatch()) {
+        options.step = step.captured(1).toUInt();
+        options.stepLoop =
+            step.captured(2) + (step.hasCaptured(3) ? u" counter "_s + step.captured(3) : QString());
+    }
     options.at = jobTimeOf(text);
     options.set = kSet.match(text).captured(1).toUInt();
     options.takesInterval = options.set != 0 && !parser.isSet(u"last"_s);
-    if (options.at || options.step != 0 || options.set != 0) {
+    if (options.at || options.step || options.set != 0) {
         return {};
     }
     return u"--at needs a time such as 90s or 3h10m, a time step such as step:1200, or a set such as set:3, "

@@ -31,7 +31,7 @@ namespace {
 
 struct RestoredRank {
     QString variables; ///< with its place and stack, or the reason why they are missing
-    int timeStep = 0;  ///< 0 if it is not known
+    std::optional<qint64> timeStep;
 };
 
 /// Has another Stopline restore the rank, so that a failure there cannot change the job's exit code.
@@ -50,7 +50,9 @@ RestoredRank inspectSavedRank(const QString& recording, RankId rank) {
     for (const QByteArray& line : debugger.readAllStandardOutput().split('\n')) {
         const QJsonObject reply = QJsonDocument::fromJson(line).object();
         if (reply[u"verb"] == u"time-steps"_s) {
-            restored.timeStep = reply[u"data"][u"guessed"].toBool() ? 0 : reply[u"data"][u"step"].toInt();
+            if (reply[u"data"][u"step"].isDouble() && !reply[u"data"][u"counted"].toBool()) {
+                restored.timeStep = reply[u"data"][u"step"].toInteger();
+            }
         } else if (reply[u"verb"] != u"focus"_s) {
             lines << reply[u"text"].toVariant().toStringList() << reply[u"error"][u"message"].toString();
         }
@@ -144,9 +146,9 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
         const RankId first = saved.front().events.rank;
         const RestoredRank restored = inspectSavedRank(loaded.path, first);
         report.variables = restored.variables;
-        if (restored.timeStep != 0) {
+        if (restored.timeStep) {
             report.circumstances +=
-                u" Rank %1 was in time step %2."_s.arg(rankText(first)).arg(restored.timeStep);
+                u" Rank %1 was in time step %2."_s.arg(rankText(first)).arg(*restored.timeStep);
         }
     }
     const Status written = replay::writeOutput(html, replay::kHtmlOutput, replay::htmlReport(report));

@@ -3,7 +3,6 @@
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/debugger/session/steps/source_loops.h"
-#include "replay/debugger/session/steps/step_range.h"
 #include "replay/debugger/session/steps/time_steps.h"
 #include "replay/model/describe/words.h"
 
@@ -44,58 +43,57 @@ Task<FileVisits> countOn(const LineCounter& counter, QVector<RankId> ranks,
     co_return visits;
 }
 
-Task<> findTimeSteps(TimeSteps& steps, QVector<RankId> ranks) {
+/// A rank whose search fails has no time loop afterwards, or lacks those steps.
+Task<> findTimeSteps(TimeSteps& steps, QVector<RankId> ranks, StepNeeds needs) {
+    std::vector<Task<>> searches;
     for (const RankId rank : std::as_const(ranks)) {
-        steps.update(rank);
+        searches.push_back(steps.prepare(rank, needs));
     }
-    while (std::ranges::any_of(ranks, [&steps](RankId rank) { return steps.busy(rank); })) {
-        const QObject listener;
-        Future<> change;
-        QObject::connect(
-            &steps, &TimeSteps::changed, &listener, [done = change.handler()] { done(Unit{}); },
-            Qt::SingleShotConnection);
-        co_await change;
-    }
+    co_await allOf(searches);
     co_return Unit{};
 }
 
-/// Empty unless all ranks count the same loop of the source, since only then do their numbers correspond.
-StepSpan sharedStepsOf(const LineCounter& counter, const SavedRankApi& saved, const QVector<RankId>& ranks) {
+/// Empty unless all ranks count the same loop from the run's start, since only then do their numbers
+/// correspond.
+StepSpan sharedStepsOf(const LineCounter& counter, const QVector<RankId>& ranks) {
     const TimeSteps& steps = counter.session.timeSteps();
     const StepLoop* own = steps.chosen(counter.shown);
-    StepSpan shared{.first = 1, .last = UINT32_MAX};
+    StepSpan shared{.first = INT64_MIN, .last = INT64_MAX};
     for (const RankId rank : ranks) {
         const StepLoop* loop = steps.chosen(rank);
-        const std::optional<LoneRank> events = saved.savedEvents(rank);
-        if (own == nullptr || loop == nullptr || !events || loop->isGuess() ||
+        if (own == nullptr || loop == nullptr || loop->countsFromLateStart() ||
             loop->place.file != own->place.file || loop->place.line != own->place.line) {
             return {};
         }
-        const StepSpan span = wholeSavedSteps(counter.session.recording().timeline(), *loop, *events);
-        shared = {.first = std::max(shared.first, span.first), .last = std::min(shared.last, span.last)};
+        shared = {.first = std::max(shared.first, loop->firstWhole()),
+                  .last = std::min(shared.last, loop->last() - (loop->exit ? 0 : 1))};
     }
     return shared;
 }
 
 /// The restored ranks of a recording each have their own part of the run.
-Task<> compareSavedRanks(const LineCounter& counter, const SavedRankApi& saved, QVector<RankId> ranks,
-                         LineCounts& counts) {
+Task<> compareSavedRanks(const LineCounter& counter, QVector<RankId> ranks, LineCounts& counts) {
     if (ranks.size() < 2) {
         counts.visits.doubts << QObject::tr("the ranks are not compared, because only one is restored");
         co_return Unit{};
     }
     TimeSteps& steps = counter.session.timeSteps();
-    co_await findTimeSteps(steps, ranks);
-    const StepSpan shared = sharedStepsOf(counter, saved, ranks);
+    StepNeeds needs;
+    co_await findTimeSteps(steps, ranks, needs);
+    const StepSpan shared = sharedStepsOf(counter, ranks);
     if (shared.last < shared.first) {
         counts.visits.doubts << QObject::tr(
             "the ranks are not compared, because no whole time step is known that they all have saved");
         co_return Unit{};
     }
+    needs.steps.insert(shared.first);
+    needs.steps.insert(shared.last);
+    co_await findTimeSteps(steps, ranks, needs);
     std::map<RankId, seek::ScanRange> ranges;
     QVector<int> numbers;
     for (const RankId rank : std::as_const(ranks)) {
-        limitRange(ranges[rank], counter.session.recording().timeline(), *steps.chosen(rank), shared);
+        const seek::ScanRange whole;
+        ranges[rank] = co_await steps.limit(rank, whole, shared);
         numbers << rank.value();
     }
     std::ranges::sort(numbers);
@@ -142,7 +140,7 @@ Task<LineCounts> LineCounter::run() const {
     if (counts.isPartial) {
         const QVector<RankId> alone(1, shown);
         counts.visits = co_await countOn(*this, alone);
-        co_await compareSavedRanks(*this, *saved, ranks, counts);
+        co_await compareSavedRanks(*this, ranks, counts);
         co_return counts;
     }
     counts.visits = co_await countOn(*this, ranks);

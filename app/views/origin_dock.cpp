@@ -238,12 +238,11 @@ void OriginDock::showSteps() {
     const auto& links = m_session.origin().chain().links;
     bool hasSteps = false;
     for (int row = 0; row < std::min(int(links.size()), m_links->topLevelItemCount()); ++row) {
-        const QString step =
-            m_session.timeSteps().numberText(links[row].rank, links[row].event, links[row].location);
-        const bool isGuess = !step.isEmpty() && m_session.timeSteps().isGuess(links[row].rank);
-        m_links->topLevelItem(row)->setText(kStepColumn, isGuess ? step + u'?' : step);
-        m_links->topLevelItem(row)->setToolTip(kStepColumn,
-                                               isGuess ? tr("A guess from repeating MPI calls") : QString());
+        const OriginLink& link = links[row];
+        const StepMoment moment{.event = link.event,
+                                .mark = link.target ? std::optional(link.moment) : std::nullopt};
+        const QString step = m_session.timeSteps().numberText(link.rank, moment);
+        m_links->topLevelItem(row)->setText(kStepColumn, step);
         hasSteps = hasSteps || !step.isEmpty();
     }
     m_links->setColumnHidden(kStepColumn, !hasSteps);

@@ -16,7 +16,7 @@ using namespace replay;
 void VisitTable::reload() {
     m_hasSteps =
         !m_values.ranks.empty() && std::ranges::all_of(m_values.ranks, [this](const RankVisits& one) {
-            return m_steps.chosen(one.rank) != nullptr && !m_steps.isGuess(one.rank);
+            return m_steps.chosen(one.rank) != nullptr;
         });
     QStringList titles{tr("Rank"), tr("Visit"), m_hasSteps ? tr("Time step") : tr("After event")};
     if (m_values.query.expression != kNoExpression) {
@@ -67,10 +67,8 @@ QVariant VisitTable::data(const QModelIndex& index, int role) const {
     }
     const seek::Visit& visit = rank->visits[number];
     QString time = QString::number(visit.event);
-    if (m_hasSteps) {
-        // A visit precedes its line, which can hold an MPI call.
-        const SourceLocation before{m_values.query.file, m_values.query.line - 1, {}, {}};
-        time = m_steps.numberText(rank->rank, EventIndex(visit.event), before);
+    if (constexpr int kTimeColumn = 2; m_hasSteps && index.column() == kTimeColumn) {
+        time = m_steps.numberText(rank->rank, {.event = EventIndex(visit.event), .mark = visit.moment});
     }
     QStringList cells{rankText(rank->rank), QString::number(visit.number), time, visitValueText(visit.value)};
     std::ranges::transform(visit.further, std::back_inserter(cells), visitValueText);

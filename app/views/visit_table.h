@@ -17,7 +17,7 @@ class VisitTable : public QAbstractTableModel {
     static constexpr QStringView kNoExpression = u"(0)";
 
     /// It keeps the references. Call reload() when either changes.
-    VisitTable(const replay::PastValues& values, const replay::TimeSteps& steps)
+    VisitTable(const replay::PastValues& values, replay::TimeSteps& steps)
         : m_values(values), m_steps(steps) {}
     void reload();
     /// The rank is null if the values have lost the row.
@@ -35,7 +35,7 @@ class VisitTable : public QAbstractTableModel {
 
   private:
     const replay::PastValues& m_values;
-    const replay::TimeSteps& m_steps;
+    replay::TimeSteps& m_steps;
     bool m_hasSteps = false; ///< If it is true, time steps take the place of the event numbers.
     int m_rows = 0;
     QStringList m_titles;

@@ -25,16 +25,21 @@ IterationRuler iterationRuler(const DiagramModel& model, const replay::Iteration
     if (last < first || ruler.loop.right < 0) {
         return ruler;
     }
-    const double room = digitWidth * double(QString::number(last).size() + 1);
+    const double room = digitWidth * double(QString::number(iterations.label(last)).size() + 1);
     const auto step = std::uint64_t(
         niceStep(1.6 * room * (last - first + 1) / std::max(1.0, ruler.loop.right - ruler.loop.left)));
-    for (std::uint64_t number = first == 1 ? 1 : (first + step - 1) / step * step; number <= last;
-         number += step - number % step) {
+    // The ticks stand at round labels.
+    const auto nextRound = [&](std::uint32_t number) {
+        const std::int64_t rest = iterations.label(number) % std::int64_t(step);
+        return number + step - std::uint64_t(rest < 0 ? rest + std::int64_t(step) : rest);
+    };
+    for (std::uint64_t number = first == 1 ? 1 : nextRound(first - 1); number <= last;
+         number = nextRound(std::uint32_t(number))) {
         const double x = spanOf(std::uint32_t(number)).left;
         if (!ruler.ticks.empty() && x - ruler.ticks.back().pixel < room) {
             ruler.ticks.back().label.clear(); // it would stand over this iteration
         }
-        ruler.ticks.push_back({view.unitAt(x), x, QString::number(number)});
+        ruler.ticks.push_back({view.unitAt(x), x, QString::number(iterations.label(std::uint32_t(number)))});
     }
     for (auto number = iterations.nextDiffering(first - 1); number && *number <= last;) {
         IterationRuler::Span span = spanOf(*number);

@@ -91,7 +91,7 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
     const StepLoop* loop = m_session.timeSteps().chosen(line.rank);
     const auto orderOf = [&](int number) {
         return std::pair(loop != nullptr && loop->holds(file, spot.line) && loop->holds(file, number) &&
-                             number <= loop->callLines.first,
+                             number <= loop->firstCallLine,
                          number);
     };
     const auto nameOf = [](const QString& function) {

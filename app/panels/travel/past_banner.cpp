@@ -74,17 +74,14 @@ QString debugBuildText(PastBanner::Access session, QVector<RankId> ranks) {
 }
 
 /// Empty if all ranks in the past may be in the step of the shown one.
-QString otherStepsText(PastBanner::Access session, RankId shown, std::uint32_t step) {
+QString otherStepsText(PastBanner::Access session, RankId shown, replay::StepNumber step) {
     constexpr std::size_t kMostSteps = 2;
     std::map<QString, QVector<RankId>> others;
     for (int number = 0; number < session.ranks().rankCount(); ++number) {
         const replay::RankView view = session.ranks().rank(RankId(number));
-        const replay::TimeSteps& steps = session.timeSteps();
-        const bool isComparable = steps.isGuess(view.rank) == steps.isGuess(shown);
-        const QString own =
-            isComparable ? steps.numberText(view.rank, view.place.event, view.location) : QString();
-        if (view.past && view.rank != shown && !own.split(u'–').contains(QString::number(step))) {
-            others[own] << view.rank;
+        const replay::StepSpan own = session.timeSteps().stepsOf(view);
+        if (view.past && view.rank != shown && (step < own.first || step > own.last)) {
+            others[replay::stepSpanText(own)] << view.rank;
         }
     }
     QString text = others.empty() ? QString() : PastBanner::tr(" on rank %1").arg(rankText(shown));
@@ -136,7 +133,6 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
     connect(&session.timeSteps(), &replay::TimeSteps::changed, due, qOverload<>(&QTimer::start));
     connect(look, &Look::stackChanged, due, qOverload<>(&QTimer::start));
-    connect(look, &Look::mainThreadChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::historyChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
@@ -147,11 +143,13 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
 QString PastBanner::momentText() const {
     const replay::RankView view = m_session.ranks().rank(m_look->rank());
     const replay::TimeSteps& steps = m_session.timeSteps();
-    const QString step = steps.textOf(view, m_look->framesWithMainThread());
+    const std::optional<replay::StepNumber> step = steps.stepOf(view);
     QString text;
-    if (!step.isEmpty() && view.past) {
-        text = (steps.isGuess(view.rank) ? tr(", %1 (a guess)") : tr(", %1")).arg(step) +
-               otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->framesWithMainThread()));
+    if (step && view.past) {
+        const bool isCounted = steps.chosen(view.rank)->countsFromLateStart();
+        text = (isCounted ? tr(", %1 (counted from the start of the history)") : tr(", %1"))
+                   .arg(steps.text(view.rank, step)) +
+               otherStepsText(m_session, view.rank, *step);
     }
     for (const replay::UserBookmark& one : m_session.saving().bookmarks()) {
         if (one.shown == view.rank && one.where == replay::lineText(view.location) &&

@@ -95,25 +95,18 @@ Task<> chooseStep(Context& c, std::uint32_t number) {
         co_return failure(u"no recording with a history is open; record the job with --history"_s);
     }
     const RankId rank = c.session.ranks().shownRank();
-    TimeSteps& steps = c.session.timeSteps();
-    steps.update(rank);
-    c.wakeOn(&steps, &TimeSteps::changed);
-    co_await c.until([&] { return !steps.busy(rank); });
-    const StepLoop* loop = steps.chosen(rank);
-    const std::uint32_t count = loop != nullptr ? loop->steps->count() : 0;
-    if (number == 0 || number > count) {
-        co_return failure(u"rank %1 has %2 time steps"_s.arg(rankText(rank)).arg(count));
-    }
-    const std::uint64_t end = loop->steps->bounds(number).second.value();
-    const PieceSearch search = [rank, end](const PieceFinder& finder) {
-        return finder.upToEvent(rank.value(), end);
+    const LoopChoice choice = c.session.timeSteps().choice();
+    QStringList words{QString::number(number), choice.place, choice.counter};
+    words.removeAll(QString());
+    const PieceSearch search = [rank, step = words.join(u':')](const PieceFinder& finder) {
+        return finder.upToStep(rank.value(), step);
     };
     PieceSequel sequel;
     sequel.line = c.dispatcher.line(u"goto-time-step"_s, QString::number(number));
     Task<QStringList> finding = findPiece(c, *source, search, sequel);
     const QStringList notes = co_await finding;
     if (!offerOf(c).piece()) {
-        co_return failure(notes.value(0, u"the history begins after that time step"_s));
+        co_return failure(notes.value(0, u"the history cannot be read"_s));
     }
     co_return Unit{};
 }

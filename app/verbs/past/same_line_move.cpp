@@ -1,9 +1,9 @@
 #include "app/verbs/past/same_line_move.h"
 
 #include "app/verbs/operations.h"
+#include "app/verbs/past/step_waits.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/state/rank_report.h"
-#include "replay/debugger/session/steps/time_steps.h"
 
 #include <algorithm>
 
@@ -16,30 +16,28 @@ namespace {
 /// The MPI calls that the rank has begun in its time step. Nothing if it is in none, or just at its first
 /// call.
 std::optional<std::uint32_t> callsIntoStep(UsesAll session, const RankView& view) {
-    const TimeSteps& steps = session.timeSteps();
     const Timeline& timeline = session.recording().timeline();
-    const StepLoop* loop = steps.chosen(view.rank);
-    const std::uint32_t step = steps.stepAt(view.rank, view.place.event);
-    const auto call = timeline.callAt(view.rank, view.place.event);
-    if (loop == nullptr || !call || !view.location.known() || step > loop->steps->count()) {
+    const StepLoop* loop = session.timeSteps().chosen(view.rank);
+    const StepSpan steps = session.timeSteps().stepsOf(view);
+    const StepPass* pass = loop != nullptr && steps.first <= steps.last ? loop->find(steps.first) : nullptr;
+    if (pass == nullptr || !view.location.known()) {
         return std::nullopt;
     }
-    const bool isAtCall = timeline.isBegin(view.rank, view.place.event);
-    if (step == 0) { // it may be before the first call of the first step
-        const bool isJustBefore = !isAtCall && call->call.value() + 1 == loop->steps->calls(1).first;
-        return isJustBefore ? std::optional(0U) : std::nullopt;
+    const std::uint32_t begun =
+        callsBefore(timeline, view.rank, EventIndex(view.place.event.value() + 1)) - pass->head.gap;
+    if (timeline.isBegin(view.rank, view.place.event)) {
+        return begun > 1 ? std::optional(begun - 1) : std::nullopt;
     }
-    const std::uint32_t before = call->call.value() - loop->steps->calls(step).first;
-    if (isAtCall) {
-        return before != 0 ? std::optional(before) : std::nullopt;
-    }
-    return before + 1;
+    return begun;
 }
 
 /// `range` is a whole time step. The result begins with the last of so many calls.
-std::optional<seek::ScanRange> rangeAfterCalls(UsesAll session, RankId rank, std::uint32_t step,
+std::optional<seek::ScanRange> rangeAfterCalls(UsesAll session, RankId rank, StepNumber step,
                                                std::uint32_t calls, seek::ScanRange range) {
-    const auto all = session.timeSteps().chosen(rank)->steps->calls(step);
+    const StepLoop* loop = session.timeSteps().chosen(rank);
+    const StepPass* pass = loop != nullptr ? loop->find(step) : nullptr;
+    const auto all =
+        pass != nullptr ? loop->callsOf(*pass, session.recording().timeline()) : RunRange::Calls();
     if (calls < 2 || all.first + calls > all.end) {
         return std::nullopt;
     }
@@ -64,7 +62,7 @@ QVector<RankId> ranksNearShown(UsesAll session) {
     return ranks;
 }
 
-Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::optional<Place>> places) {
+Task<bool> moveToSameLines(Context& c, std::int64_t step, std::vector<std::optional<Place>> places) {
     const RankView shown = c.session.ranks().rank(c.session.ranks().shownRank());
     if (shown.phase != RankPhase::Stopped || !c.session.searches().whyNotSearch().isEmpty() ||
         !callsIntoStep(c.session, shown)) {
@@ -80,34 +78,27 @@ Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::opti
     }
     QVector<RankId> ranks = ranksNearShown(c.session);
     ranks.removeIf([&](RankId rank) { return !destinations.contains(rank); });
-    TimeSteps& steps = c.session.timeSteps();
-    for (const RankId rank : std::as_const(ranks)) {
-        steps.update(rank);
-    }
-    c.wakeOn(&steps, &TimeSteps::changed);
-    c.progress(QStringLiteral("Finding the time steps"));
-    co_await c.until(
-        [&] { return std::ranges::none_of(ranks, [&](RankId rank) { return steps.busy(rank); }); });
-    c.progress({});
+    const TimeSteps& steps = c.session.timeSteps();
+    const StepNeeds needs{.steps = {step}};
+    co_await awaitTimeSteps(c, ranks, needs);
     for (const RankId rank : std::as_const(ranks)) {
         const RankView view = c.session.ranks().rank(rank);
         const std::optional<std::uint32_t> calls = callsIntoStep(c.session, view);
-        if (!calls || step > steps.chosen(rank)->steps->count()) {
+        if (!calls || steps.chosen(rank)->find(step) == nullptr) {
             continue;
         }
-        const QuestionLine question{
-            .subject = {}, .ranks = rankText(rank), .firstStep = step, .lastStep = step, .hasSteps = true};
+        const QuestionLine question{.subject = {}, .ranks = rankText(rank)};
         const RankRanges ranges = co_await rangesOf(c, question);
+        const StepSpan span{.first = step, .last = step};
+        const seek::ScanRange whole = co_await steps.limit(rank, ranges.at(rank), span);
         LineDestination& destination = destinations[rank];
         destination.file = view.location.file;
         destination.line = view.location.line;
-        const seek::ScanRange& whole = ranges.at(rank);
         if (const auto later = rangeAfterCalls(c.session, rank, step, *calls, whole)) {
             destination.ranges.push_back(*later);
         }
         destination.ranges.push_back(whole);
     }
-    c.reply.text.removeDuplicates();
     if (!destinations.contains(shown.rank) || destinations.at(shown.rank).ranges.empty()) {
         co_return false;
     }

@@ -15,7 +15,7 @@ namespace stopline::app {
 /// Takes each of those ranks to its present line in another time step, after as many MPI calls of the step if
 /// possible. A rank that does not pass its line there, and any further rank, goes to its entry of `places`.
 /// It gives false, and moves nothing, if the shown rank has no such line.
-Task<bool> moveToSameLines(Context& c, std::uint32_t step, std::vector<std::optional<replay::Place>> places);
+Task<bool> moveToSameLines(Context& c, std::int64_t step, std::vector<std::optional<replay::Place>> places);
 
 /// Selects the outermost frame of this function on those ranks.
 Task<> selectFunction(Context& c, QString function);

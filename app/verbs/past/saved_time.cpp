@@ -52,25 +52,14 @@ void printSavedTime(Context& c, RankId rank) {
         return;
     }
     const Timeline& timeline = c.session.recording().timeline();
-    const TimeSteps& steps = c.session.timeSteps();
-    const StepLoop* loop = steps.chosen(rank);
-    const bool countsFromStart = timeline.firstEvent(rank).value() <= 1;
+    const StepLoop* loop = c.session.timeSteps().chosen(rank);
     QStringList parts{u"events %1 to %2"_s.arg(saved->first.value()).arg(saved->last.value())};
-    if (loop != nullptr && !loop->isGuess() && countsFromStart) {
-        const auto stepAt = [&](EventIndex event) {
-            return std::clamp(steps.stepAt(rank, event), 1U, loop->steps->count());
-        };
-        parts << u"time steps %1 to %2"_s.arg(stepAt(saved->first)).arg(stepAt(saved->last));
+    if (loop != nullptr) {
+        parts << u"time steps %1 to %2"_s.arg(loop->first()).arg(loop->last());
     }
     parts << savedSecondsText(timeline, *saved);
     parts.removeAll(QString());
     c.print(u"note: the saved time of rank %1 is %2"_s.arg(rankText(rank), parts.join(u", ")));
-    if (loop != nullptr && !countsFromStart) {
-        c.print(u"note: time steps are counted from event %1; open the recording with --history-events 0 to "
-                u"count them from the start"_s.arg(timeline.firstEvent(rank).value()));
-    } else if (loop != nullptr && !loop->isGuess() && steps.stepAt(rank, saved->first) > 1) {
-        c.print(u"note: the earlier time steps are counted by an MPI call that each saved step makes"_s);
-    }
 }
 
 Task<> printSavedTimeOfChain(Context& c, QString expression) {

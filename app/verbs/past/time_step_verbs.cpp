@@ -6,17 +6,16 @@
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/past/same_line_move.h"
 #include "app/verbs/past/saved_time.h"
+#include "app/verbs/past/step_waits.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "replay/debugger/session/steps/time_steps.h"
 #include "replay/model/describe/words.h"
 
 #include <QJsonArray>
 #include <QJsonObject>
-#include <QScopeGuard>
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <vector>
 
 namespace stopline::app {
@@ -25,20 +24,6 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 namespace {
-
-Task<TimeSteps*> awaitSteps(Context& c, RankId rank, TimeSteps::Effort effort) {
-    TimeSteps& steps = c.session.timeSteps();
-    steps.update(rank, effort);
-    const auto stop = qScopeGuard([&steps, rank] { steps.cancel(rank); });
-    c.wakeOn(&steps, &TimeSteps::changed);
-    c.progress(u"Finding the time steps"_s);
-    co_await c.until([&] { return !steps.busy(rank); });
-    c.progress({});
-    if (steps.loops(rank).empty()) {
-        co_return failure(u"rank %1 has no loop with MPI calls so far"_s.arg(rankText(rank)));
-    }
-    co_return &steps;
-}
 
 /// Empty unless the rank is stopped.
 Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
@@ -49,23 +34,16 @@ Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
     co_return frames;
 }
 
-/// A worker's frames are followed by those of the main thread, which runs the time loop.
-Task<QVector<mi::Frame>> framesWithMainThread(Context& c, RankId rank) {
-    const QVector<mi::Frame> own = co_await framesIfStopped(c, rank);
-    const auto outer = co_await c.ask(c.session.inspector().mainThreadStack(rank));
-    co_return own + outer;
-}
-
 /// By its number, or the innermost one around FILE:LINE.
-Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString& name) {
+Result<const StepLoop*> namedLoop(const std::vector<const StepLoop*>& loops, const QString& name) {
     if (const std::size_t number = name.toUInt(); number >= 1 && number <= loops.size()) {
-        return &loops[number - 1];
+        return loops[number - 1];
     }
     const StepLoop* found = nullptr;
-    for (const StepLoop& loop : loops) {
-        if (loop.holds(name.section(u':', 0, -2), name.section(u':', -1).toInt()) && loop.place.known() &&
-            (found == nullptr || (!loop.isGuess() && loop.place.line > found->place.line))) {
-            found = &loop;
+    for (const StepLoop* loop : loops) {
+        if (loop->holds(name.section(u':', 0, -2), name.section(u':', -1).toInt()) &&
+            (found == nullptr || loop->place.line > found->place.line)) {
+            found = loop;
         }
     }
     if (found == nullptr) {
@@ -74,79 +52,139 @@ Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString
     return found;
 }
 
-void noteGuessedSteps(Context& c, const TimeSteps& steps, RankId rank) {
-    if (steps.isGuess(rank)) {
-        c.print(
-            u"note: these time steps are a guess from repeating MPI calls; with sources, `time-steps search` finds the loop"_s);
-        c.reply.set(u"guessed", true);
+/// Follows the arguments of `time-steps`. The former choice stays if the new one fails.
+Task<> chooseTimeLoop(Context& c, RankId rank) {
+    QStringList words = c.line.words;
+    LoopChoice choice;
+    if (const qsizetype clause = words.indexOf(u"counter"); clause >= 0) {
+        choice.counter = words.mid(clause + 1).join(u' ');
+        words.resize(clause);
     }
+    TimeSteps& steps = c.session.timeSteps();
+    const QVector<RankId> ranks(1, rank);
+    if (const QString name = words.value(0); !name.isEmpty() && name != u"search") {
+        const StepNeeds nothing;
+        co_await awaitTimeSteps(c, ranks, nothing);
+        const StepLoop* named = co_await namedLoop(steps.loops(rank), name);
+        choice.place = lineText(named->place);
+    }
+    const LoopChoice former = steps.choice();
+    if (!c.line.words.isEmpty()) {
+        steps.choose(choice);
+    }
+    const StepNeeds needs{.isPatient = true, .otherLoops = true};
+    co_await awaitTimeSteps(c, ranks, needs);
+    if (!steps.problem(rank).isEmpty() || steps.loops(rank).empty()) {
+        const Error problem = choice.counter.isEmpty() || steps.problem(rank).isEmpty()
+                                  ? timeLoopOfRank(c, rank).error()
+                                  : failure(steps.problem(rank));
+        steps.choose(former);
+        co_return problem;
+    }
+    co_return Unit{};
+}
+
+QJsonObject jsonOfLoop(const StepLoop& loop, bool isChosen) {
+    QJsonObject json{{u"file"_s, loop.place.file},
+                     {u"line"_s, loop.place.line},
+                     {u"chosen"_s, isChosen},
+                     {u"steps"_s, QJsonValue()}};
+    if (loop.isMeasured) {
+        json[u"steps"] = qint64(loop.last() - loop.first() + 1);
+        json[u"first"] = qint64(loop.first());
+        json[u"last"] = qint64(loop.last());
+        json[u"counter"] = loop.counter.isEmpty() ? QJsonValue() : loop.counter;
+        json[u"ended"] = loop.exit.has_value();
+    }
+    return json;
 }
 
 Task<> timeStepsVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
-    const QString name = c.line.words.value(0);
-    const auto effort =
-        name == u"search" || name.contains(u':') ? TimeSteps::Effort::Any : TimeSteps::Effort::Little;
-    TimeSteps* steps = co_await awaitSteps(c, rank, effort);
-    if (name == u"search") {
-        steps->choose(nullptr);
-    } else if (!name.isEmpty()) {
-        const StepLoop* named = co_await namedLoop(steps->loops(rank), name);
-        steps->choose(named);
-    }
+    co_await chooseTimeLoop(c, rank);
+    const TimeSteps& steps = c.session.timeSteps();
     QJsonArray& list = c.reply.list(u"loops");
-    for (const StepLoop& loop : steps->loops(rank)) {
-        const bool chosen = &loop == steps->chosen(rank);
-        c.print(u"%1 %2: %3"_s.arg(chosen ? u"*"_s : u" "_s, QString::number(list.size() + 1), loop.text()));
-        list << QJsonObject{{u"steps"_s, qint64(loop.steps->count())},
-                            {u"file"_s, loop.place.file},
-                            {u"line"_s, loop.place.line},
-                            {u"chosen"_s, chosen}};
+    for (const StepLoop* loop : steps.loops(rank)) {
+        const bool chosen = loop == steps.chosen(rank);
+        c.print(u"%1 %2: %3"_s.arg(chosen ? u"*"_s : u" "_s, QString::number(list.size() + 1), loop->text()));
+        list << jsonOfLoop(*loop, chosen);
     }
-    const QVector<mi::Frame> frames = co_await framesWithMainThread(c, rank);
-    const RankView view = c.session.ranks().rank(rank);
-    if (const QString text = steps->textOf(view, frames); !text.isEmpty()) {
-        c.print(rank, u"in "_s + text);
-        c.reply.set(u"step", qint64(steps->stepOf(view, frames)));
+    const StepSpan here = steps.stepsOf(c.session.ranks().rank(rank));
+    if (here.first == here.last) {
+        c.print(rank, u"in "_s + steps.text(rank, here.first));
+        c.reply.set(u"step", qint64(here.first));
+    } else if (here.first < here.last) {
+        c.print(rank, u"in one of the time steps %1; no replay has found its exact place"_s.arg(
+                          stepSpanText(here)));
     }
     printSavedTime(c, rank);
-    noteGuessedSteps(c, *steps, rank);
+    noteCountedSteps(c, rank);
+    co_return Unit{};
+}
+
+/// A rank outside the loop counts as being just before or just after it.
+Result<StepNumber> wantedStep(const Context& c, const StepLoop& loop) {
+    const QString word = c.line.words.first();
+    if (word != u"back" && word != u"next") {
+        bool isNumber = false;
+        const StepNumber number = word.toLongLong(&isNumber);
+        return isNumber ? Result<StepNumber>(number) : noSuchStep(loop);
+    }
+    const RankView view = c.session.ranks().rank(loop.rank);
+    StepSpan here = c.session.timeSteps().stepsOf(view);
+    if (here.last < here.first) {
+        const Timeline& timeline = c.session.recording().timeline();
+        const bool isBefore = callsBefore(timeline, loop.rank, EventIndex(view.place.event.value() + 1)) <=
+                              loop.passes.front().head.gap;
+        here.first = isBefore ? loop.first() - 1 : loop.last() + 1;
+    }
+    return word == u"back" ? here.first - 1 : here.first + 1;
+}
+
+/// Takes the rank to the head of a step in which it makes no MPI call, and leaves the others.
+Task<> goToHeadOfStep(Context& c, RankId rank, seek::Spot head) {
+    const Status begun = c.session.searches().goToSpot(rank, head);
+    co_await awaitSearch(c, begun);
     co_return Unit{};
 }
 
 Task<> gotoTimeStepVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
-    const QString word = c.line.words.first();
-    const QVector<mi::Frame> before = co_await framesWithMainThread(c, rank);
-    const TimeSteps* steps = co_await awaitSteps(c, rank, TimeSteps::Effort::Little);
-    if (steps->chosen(rank) == nullptr) {
-        co_return failure(
-            u"rank %1 has reached no time loop; `time-steps` lists its other loops"_s.arg(rankText(rank)));
+    const TimeSteps& steps = c.session.timeSteps();
+    const QVector<RankId> ranks(1, rank);
+    StepNeeds needs{.isPatient = true};
+    co_await awaitTimeSteps(c, ranks, needs);
+    const StepLoop* loop = co_await timeLoopOfRank(c, rank);
+    const StepNumber number = co_await wantedStep(c, *loop);
+    needs.steps.insert(number);
+    co_await awaitTimeSteps(c, ranks, needs);
+    loop = co_await timeLoopOfRank(c, rank);
+    const StepPass* pass = loop->find(number);
+    if (pass == nullptr || !pass->head.spot) {
+        printSavedTime(c, rank);
+        co_return pass == nullptr ? noSuchStep(*loop)
+                                  : failure(u"time step %1 begins before the history of rank %2"_s.arg(
+                                        QString::number(number), rankText(rank)));
     }
-    const StepLoop loop = *steps->chosen(rank);
-    const std::uint32_t now = steps->stepOf(c.session.ranks().rank(rank), before);
-    std::uint32_t number = word.toUInt();
-    if (word == u"back") {
-        number = now - 1;
-    } else if (word == u"next") {
-        number = now + 1;
+    const StepLoop lines{.place = loop->place, .lastLine = loop->lastLine};
+    const RunRange::Calls calls = loop->callsOf(*pass, c.session.recording().timeline());
+    c.reply.set(u"step", qint64(number));
+    if (calls.first == calls.end) {
+        co_await goToHeadOfStep(c, rank, *pass->head.spot);
+        c.print(rank, u"at the head of %1, in which it makes no MPI call"_s.arg(steps.text(rank, number)));
+        co_return Unit{};
     }
-    if (number > loop.steps->count() && number == steps->countOf(rank)) {
-        co_return failure(
-            u"time step %1 has made no MPI call yet; return to the present to see it"_s.arg(number));
-    }
-    if (number == 0 || number > loop.steps->count()) {
-        co_return failure(u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank))
-                              .arg(loop.steps->count()));
-    }
-    const Point start{{rank, CallIndex{loop.steps->calls(number).first}}, false};
+    const Point start{{rank, CallIndex{calls.first}}, false};
+    c.reply.set(u"event", qint64(beginEvent(c.session.recording().timeline(), start.call).value()));
     const Line line = co_await findNearestCut(c, start);
     std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
     keepToSavedTime(c, rank, places);
-    c.reply.set(u"step", qint64(number));
     const bool wantsSameLine = c.line.words.size() > 1;
+    co_await framesIfStopped(c, rank); // the selected frame is known from then on
     const QString function = selectedFunction(c.session);
-    const QString shownFunction = before.isEmpty() ? QString() : selectedLocation(c.session).function;
+    const QString shownFunction = c.session.ranks().rank(rank).phase == RankPhase::Stopped
+                                      ? selectedLocation(c.session).function
+                                      : QString();
     bool keptLine = false;
     if (wantsSameLine) {
         keptLine = co_await moveToSameLines(c, number, places);
@@ -155,8 +193,8 @@ Task<> gotoTimeStepVerb(Context& c) {
         co_await performMove(c, [&] { c.session.travel().bring(places); });
     }
     const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
-    const auto frame = std::find_if(frames.rbegin(), frames.rend(), [&loop](const mi::Frame& one) {
-        return one.line > 0 && loop.holds(one.file, one.line);
+    const auto frame = std::find_if(frames.rbegin(), frames.rend(), [&lines](const mi::Frame& one) {
+        return one.line > 0 && lines.holds(one.file, one.line);
     });
     const bool isAtCall =
         c.session.recording().timeline().isBegin(rank, c.session.ranks().rank(rank).place.event);
@@ -172,19 +210,20 @@ Task<> gotoTimeStepVerb(Context& c) {
     } else if (frame != frames.rend()) {
         c.session.inspector().selectFrame(rank, *frame);
     }
-    c.print(rank, u"in "_s + steps->text(rank, number));
-    noteGuessedSteps(c, *steps, rank);
+    c.print(rank, u"in "_s + steps.text(rank, number));
+    noteCountedSteps(c, rank);
     co_return Unit{};
 }
 
 } // namespace
 
 void addTimeStepVerbs(Registry& registry) {
-    registry.add({.usage = u"time-steps [N|FILE:LINE|search]",
-                  .help = u"list the loops of the shown rank, or choose the time loop; `search` also replays "
-                          u"a long run to find them; waits",
+    registry.add({.usage = u"time-steps [N|FILE:LINE|search] [counter EXPRESSION]",
+                  .help =
+                      u"list the loops of the shown rank, or choose the time loop or its counter; `search` "
+                      u"returns to the detected ones; waits",
                   .example = u"time-steps solver.c:42",
-                  .arguments = {arg::optional(arg::Word, u"search")},
+                  .arguments = {arg::optional(arg::Word, u"search"), arg::clause(u"counter", arg::Word)},
                   .waits = true,
                   .whyNot = whyNoHistory,
                   .handler = timeStepsVerb});

@@ -3,13 +3,12 @@
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/step_waits.h"
 #include "app/verbs/state/source_library.h"
 #include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
-#include "replay/debugger/session/steps/step_range.h"
-#include "replay/debugger/session/steps/time_steps.h"
 
 namespace stopline::app {
 
@@ -19,35 +18,17 @@ using namespace replay;
 namespace {
 
 Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
-    TimeSteps& steps = c.session.timeSteps();
+    QVector<RankId> ranks;
     for (const auto& one : ranges) {
-        steps.update(one.first);
+        ranks << one.first;
     }
-    c.wakeOn(&steps, &TimeSteps::changed);
-    c.progress(u"Finding the time steps"_s);
-    co_await c.until([&] {
-        return std::ranges::none_of(ranges, [&steps](const auto& one) { return steps.busy(one.first); });
-    });
-    c.progress({});
-    const Timeline& timeline = c.session.recording().timeline();
-    bool hasOnlyCalls = false;
-    for (auto& [rank, range] : ranges) {
-        const StepLoop* loop = steps.chosen(rank);
-        if (loop == nullptr) {
-            co_return failure(u"rank %1 has reached no time loop; `time-steps` lists its other loops"_s.arg(
-                rankText(rank)));
-        }
-        const std::uint32_t count = loop->steps->count();
-        if (line.firstStep == 0 || line.firstStep > std::min(line.lastStep, count)) {
-            co_return failure(
-                u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank)).arg(count));
-        }
-        limitRange(range, timeline, *loop, {.first = line.firstStep, .last = line.lastStep});
-        hasOnlyCalls = hasOnlyCalls || range.loop.file.empty();
-    }
-    if (hasOnlyCalls) {
-        c.print(
-            u"note: here a time step begins at its first MPI call; in compiled code, `time-steps search` finds the loop"_s);
+    const StepSpan span{.first = line.firstStep, .last = line.lastStep};
+    const StepNeeds needs{.isPatient = true, .steps = {span.first, span.last}};
+    co_await awaitTimeSteps(c, ranks, needs);
+    for (const RankId rank : std::as_const(ranks)) {
+        co_await timeLoopOfRank(c, rank);
+        ranges[rank] = co_await c.session.timeSteps().limit(rank, ranges[rank], span);
+        noteCountedSteps(c, rank);
     }
     co_return Unit{};
 }

@@ -1,9 +1,9 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/past/history_pieces.h"
+#include "app/verbs/past/step_waits.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
-#include "replay/debugger/session/steps/time_steps.h"
 
 namespace stopline::app {
 
@@ -122,11 +122,10 @@ class WritesReport {
             co_return failure(problem);
         }
         const std::map<RankId, seek::WriteList> lists = co_await m_question.ask<seek::WriteList>();
-        TimeSteps& steps = m_context.session.timeSteps();
-        m_context.wakeOn(&steps, &TimeSteps::changed);
         for (const auto& one : lists) {
-            steps.update(one.first);
-            co_await m_context.until([&] { return !steps.busy(one.first); });
+            const QVector<RankId> ranks(1, one.first);
+            const StepNeeds needs{.moments = listedMoments(one.second)};
+            co_await awaitTimeSteps(m_context, ranks, needs);
             print(one.first, one.second);
         }
         co_return Unit{};
@@ -143,21 +142,22 @@ class WritesReport {
         return {};
     }
 
-    /// 0 outside the time loop.
-    [[nodiscard]] std::uint32_t stepOf(RankId rank, const seek::Write& write) const {
-        const TimeSteps& steps = m_context.session.timeSteps();
-        const StepLoop* loop = steps.chosen(rank);
-        QVector<SourceLocation> stack;
-        for (const seek::SourceFrame& frame : write.stack) {
-            stack.prepend({QString::fromStdString(frame.file), frame.line, {}, {}});
+    [[nodiscard]] bool isListed(std::size_t row, std::size_t count) const {
+        return m_line.listsAll || row < m_rowsAtEachEnd || row + m_rowsAtEachEnd >= count;
+    }
+
+    [[nodiscard]] static StepMoment momentOf(const seek::Write& write) {
+        return {.event = EventIndex(write.spot.event), .mark = write.spot.moment};
+    }
+
+    [[nodiscard]] std::vector<StepMoment> listedMoments(const seek::WriteList& list) const {
+        std::vector<StepMoment> moments;
+        for (std::size_t i = 0; i < list.writes.size(); ++i) {
+            if (isListed(i, list.writes.size())) {
+                moments.push_back(momentOf(list.writes[i]));
+            }
         }
-        const auto isInLoop = [loop](const SourceLocation& frame) {
-            return loop->holds(frame.file, frame.line);
-        };
-        if (loop == nullptr || loop->isGuess() || std::ranges::none_of(stack, isInLoop)) {
-            return 0;
-        }
-        return steps.stepAt(rank, EventIndex(write.spot.event), stack);
+        return moments;
     }
 
     void print(RankId rank, const seek::WriteList& list) {
@@ -175,7 +175,7 @@ class WritesReport {
             const seek::Write& write = list.writes[i];
             const QString value = m_scalars.at(rank).format(write.bytes);
             const qint64 row = m_question.addRow(rank, write.spot, value);
-            if (!m_line.listsAll && i >= m_rowsAtEachEnd && i + m_rowsAtEachEnd < count) {
+            if (!isListed(i, count)) {
                 if (i == m_rowsAtEachEnd) {
                     m_context.print(
                         u"  and %1 more; add `all` to list them"_s.arg(count - 2 * m_rowsAtEachEnd));
@@ -184,16 +184,17 @@ class WritesReport {
             }
             const SourceLocation location = locationOfSpot(write.spot);
             const QString by = QString::fromStdString(write.by);
-            const std::uint32_t step = stepOf(rank, write);
+            const std::optional<StepNumber> step =
+                m_context.session.timeSteps().stepAt(rank, momentOf(write));
             QString text =
                 u"  visit %1: %2 at %3"_s.arg(QString::number(row), m_context.tidy(value),
                                               location.known() ? lineText(location) : location.function);
             text += by.isEmpty() ? QString() : u" by %1"_s.arg(by);
-            text += step == 0 ? QString() : u", time step %1"_s.arg(step);
+            text += step ? u", time step %1"_s.arg(*step) : QString();
             m_context.print(text);
             rows << QJsonObject{{u"visit"_s, row},
                                 {u"event"_s, qint64(write.spot.event)},
-                                {u"step"_s, step == 0 ? QJsonValue() : qint64(step)},
+                                {u"step"_s, step ? qint64(*step) : QJsonValue()},
                                 {u"location"_s, toJson(location)},
                                 {u"value"_s, value},
                                 {u"by"_s, by}};

@@ -36,12 +36,12 @@ Iterations::Iterations(const Timeline& timeline, RankId rank, const Loop& loop)
 }
 
 Iterations::Iterations(const Timeline& timeline, RankId rank, std::span<const std::uint32_t> starts,
-                       std::uint32_t end)
+                       std::uint32_t end, std::vector<std::int64_t> labels)
     : m_timeline(&timeline), m_rank(rank), m_loop{.firstCall = starts.front(),
                                                   .lastCall = starts.back(),
                                                   .iterations = std::uint32_t(starts.size()),
                                                   .varies = true},
-      m_reader(timeline, rank), m_end(end), m_split(end) {
+      m_reader(timeline, rank), m_end(end), m_split(end), m_labels(std::move(labels)) {
     for (const std::uint32_t call : starts) {
         m_starts.push_back(call);
     }
@@ -133,6 +133,14 @@ void Iterations::compareNext() {
 
 RunRange::Calls Iterations::calls(std::uint32_t number) const {
     return {start(number), number < count() ? start(number + 1) : m_end};
+}
+
+std::int64_t Iterations::label(std::uint32_t number) const {
+    if (m_labels.empty()) {
+        return number;
+    }
+    const std::uint32_t nearest = std::clamp(number, 1U, count());
+    return m_labels[nearest - 1] + number - nearest;
 }
 
 std::pair<EventIndex, EventIndex> Iterations::bounds(std::uint32_t number) const {

@@ -22,10 +22,10 @@ struct IterationDifference {
 class Iterations {
   public:
     Iterations(const Timeline& timeline, RankId rank, const Loop& loop);
-    /// Makes iterations that begin at these calls, of which there must be at least one. They need no
-    /// advance(), and none of them differs.
+    /// Makes iterations that begin at these calls, of which there must be at least one. Each has one of the
+    /// `labels`. They need no advance(), and none of them differs.
     Iterations(const Timeline& timeline, RankId rank, std::span<const std::uint32_t> starts,
-               std::uint32_t end);
+               std::uint32_t end, std::vector<std::int64_t> labels);
 
     /// Computes one slice. It must have returned true before the other functions are used.
     bool advance(Deadline deadline);
@@ -34,6 +34,8 @@ class Iterations {
     [[nodiscard]] const Loop& loop() const { return m_loop; }
     [[nodiscard]] std::uint32_t count() const { return std::uint32_t(m_starts.size()); }
     [[nodiscard]] RunRange::Calls calls(std::uint32_t number) const;
+    /// Returns the number that the user sees, such as that of a time step. It continues beyond both ends.
+    [[nodiscard]] std::int64_t label(std::uint32_t number) const;
     /// Returns the iteration's first event, and the first event of the next iteration or else its own last
     /// one.
     [[nodiscard]] std::pair<EventIndex, EventIndex> bounds(std::uint32_t number) const;
@@ -74,6 +76,7 @@ class Iterations {
     std::uint32_t m_offset = 0;   ///< This is the position of the second pass in the next iteration.
     RunRange::Calls m_current;
     PackedArray<std::uint64_t> m_starts;
+    std::vector<std::int64_t> m_labels; ///< It is empty if the labels are the numbers.
     /// These are the numbers of the differing iterations, in ascending order.
     PackedArray<std::uint64_t> m_differing;
     /// Each entry is offset * aspects + aspect, for the same entry of m_differing.

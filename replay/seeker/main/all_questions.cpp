@@ -24,6 +24,8 @@
 #include "replay/seeker/questions/process_state/memory_digest.h"
 #include "replay/seeker/questions/process_state/verifier.h"
 #include "replay/seeker/questions/registers/last_value_search.h"
+#include "replay/seeker/questions/time_steps/call_samples.h"
+#include "replay/seeker/questions/time_steps/line_passes.h"
 
 #include <memory>
 
@@ -111,6 +113,16 @@ void addScans(QuestionTable& table) {
     addScan<WalkRequest>(table, lines, walkCall);
     addScan<ReadingRequest>(table, lines, readCall);
     addScan<PythonStacksRequest>(table, lines, readPythonStacks);
+}
+
+void addTimeSteps(QuestionTable& table) {
+    addSearch<SampleRequest>(table, sampleCalls);
+    table.add<PassRequest>([](const Asked& asked, const PassRequest& request) {
+        if (const std::string folder = keptSourcesOf(request.visits); !folder.empty()) {
+            source::setKeptSources(folder);
+        }
+        return findPasses(asked.inquiry, asked.search, request, asked.query.mark);
+    });
 }
 
 template <typename Request>
@@ -256,6 +268,7 @@ QuestionTable allQuestions(Inquiry& inquiry, const HistorySearch& search) {
     addMoves(table);
     addValues(table);
     addScans(table);
+    addTimeSteps(table);
     addPaths(table);
     addExperiments(table);
     addInputs(table);

@@ -24,21 +24,24 @@ void nameArray(explain::GrowthPlot& plot, const BlowUp& found) {
 }
 
 QString startText(const BlowUp& found, const explain::GrowthPlot& plot) {
-    return found.outerStep == 0
-               ? u"step %1"_s.arg(plot.start)
+    return !found.outerStep
+               ? u"%1 %2"_s.arg(plot.unit).arg(plot.start)
                : u"iteration %1 of the loop at %2 in step %3"_s.arg(QString::number(plot.start),
                                                                     lineText(found.loop.place),
-                                                                    QString::number(found.outerStep));
+                                                                    QString::number(*found.outerStep));
 }
 
 } // namespace
 
 explain::GrowthPlot plotOf(const BlowUp& found, const growth::Element& element, int shift) {
-    const auto numberOf = [&](std::uint32_t step) { return qint64(step) - found.skipped + shift; };
+    const auto numberOf = [&](std::uint32_t step) {
+        return (found.outerStep ? qint64(step) - found.skipped : qint64(found.loop.steps->label(step))) +
+               shift;
+    };
     explain::GrowthPlot plot{found.array.bytes == 0 ? u"the messages"_s : u"the array"_s,
-                             found.outerStep == 0 ? u"step"_s : u"iteration"_s,
+                             found.loop.isTimeLoop ? u"step"_s : u"iteration"_s,
                              {},
-                             found.isFromFirst && !found.isCut ? 1 : numberOf(found.start),
+                             numberOf(found.isFromFirst && !found.isCut ? found.skipped + 1 : found.start),
                              found.rank};
     for (const auto& [step, sample] : found.samples) {
         plot.points.push_back({numberOf(step), sample.size, sample.change});
@@ -46,7 +49,7 @@ explain::GrowthPlot plotOf(const BlowUp& found, const growth::Element& element, 
     if (found.array.bytes != 0) {
         plot.element = QString::fromStdString(element.name);
         plot.function = QString::fromStdString(element.function);
-        plot.shownStep = (found.outerStep == 0 ? found.clear : found.outerStep) + 1;
+        plot.shownStep = found.outerStep ? *found.outerStep + 1 : found.loop.steps->label(found.clear + 1);
         nameArray(plot, found);
     }
     return plot;

@@ -139,9 +139,10 @@ class GrowthRule {
         m_verdict->reachesSymptom = m_startsAtSymptom;
         m_inquest.hasNamedInputs = true;
         m_verdict->plot = std::make_shared<explain::GrowthPlot>(plot);
-        if (m_inquest.timeline().firstEvent(found.rank).value() > 1) {
-            m_inquest.note(
-                u"The trace lacks the start of the run, so the steps count from its first kept one"_s);
+        const StepLoop* loop = m_inquest.session.timeSteps().chosen(found.rank);
+        if (loop != nullptr ? loop->countsFromLateStart()
+                            : m_inquest.timeline().firstEvent(found.rank).value() > 1) {
+            m_inquest.note(u"The start of the run is missing, so the steps count from its first kept one"_s);
         }
     }
 
@@ -172,17 +173,16 @@ class GrowthRule {
 
     /// As for plotOf().
     Task<int> shiftOf(const BlowUp& found, const OriginLink& store) {
-        if (found.outerStep != 0 || found.isFromFirst || store.kind != seek::Link::Kind::Assigned) {
+        if (!found.loop.isTimeLoop || found.isFromFirst || store.kind != seek::Link::Kind::Assigned) {
             co_return 0;
         }
-        const seek::ExecutedPlace place =
-            co_await m_inquest.ask(store.rank, questions::placeAt(store.moment));
-        QVector<SourceLocation> stack;
-        for (const seek::SourceFrame& frame : place.stack) {
-            stack.prepend(sourceOfPlace(frame));
-        }
-        const TimeSteps& steps = m_inquest.session.timeSteps();
-        co_return steps.stepAt(store.rank, store.event, stack) > found.clear ? 1 : 0;
+        TimeSteps& steps = m_inquest.session.timeSteps();
+        const StepMoment moment{.event = store.event, .mark = store.moment};
+        steps.update(store.rank, {.moments = {moment}});
+        const Inquest::Condition isKnown = [&] { return !steps.busy(store.rank); };
+        co_await Inquest::until(isKnown);
+        const std::optional<StepNumber> step = steps.stepAt(store.rank, moment);
+        co_return step&&* step > found.loop.steps->label(found.clear) ? 1 : 0;
     }
 
     /// States the blow-up, and returns the store to its cell.
@@ -195,8 +195,8 @@ class GrowthRule {
         }
         const int shift = co_await shiftOf(found, store);
         explain::GrowthPlot plot = plotOf(found, element, shift);
-        const StepLoop outer = co_await timeLoopOf(m_inquest, found.rank);
-        plot.shownStep = std::min<qint64>(plot.shownStep, outer.steps->count());
+        const SurveyedLoop outer = co_await timeLoopOf(m_inquest, found.rank);
+        plot.shownStep = std::min<qint64>(plot.shownStep, outer.steps->label(outer.steps->count()));
         const QString name = plot.element.isEmpty() ? u"An array element"_s : u"`%1`"_s.arg(plot.element);
         state(found, plot, u"%1 on rank %2"_s.arg(name, rankText(found.rank)));
         setSteps(trail);

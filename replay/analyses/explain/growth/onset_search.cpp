@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/debugger/queries/rank_sentence.h"
+#include "replay/model/summaries/iteration_search.h"
 
 #include <algorithm>
 #include <utility>
@@ -20,7 +21,7 @@ struct StepRange {
 
 class OnsetSearch {
   public:
-    OnsetSearch(Inquest& inquest, StepLoop loop, const std::vector<growth::Array>& arrays)
+    OnsetSearch(Inquest& inquest, SurveyedLoop loop, const std::vector<growth::Array>& arrays)
         : m_inquest(inquest), m_loop(std::move(loop)), m_arrays(arrays) {}
 
     /// A long run is first sampled with a stride.
@@ -63,7 +64,7 @@ class OnsetSearch {
         while (!kept.empty() && range.first < range.last && eventAfter(range.first) <= kept.front().value()) {
             ++range.first;
         }
-        return range.first != first;
+        return range.first != first || (first == 0 && m_loop.startsLate);
     }
 
     [[nodiscard]] std::uint64_t eventAfter(std::uint32_t step) const {
@@ -164,7 +165,7 @@ class OnsetSearch {
     }
 
     Inquest& m_inquest;
-    StepLoop m_loop;
+    SurveyedLoop m_loop;
     const std::vector<growth::Array>& m_arrays;
     // Of the latest survey.
     std::uint32_t m_stride = 1;
@@ -172,13 +173,51 @@ class OnsetSearch {
     growth::Survey m_survey;
 };
 
+/// The diagram's loop with this number. It has no steps if there is none.
+Task<SurveyedLoop> repeatingCallsOf(Inquest& inquest, RankId rank, std::size_t number) {
+    IterationSearch search(inquest.timeline(), rank, number);
+    while (!search.advance(Deadline::slice())) {
+        co_await nextTurn();
+    }
+    SurveyedLoop loop{.steps = search.iterations()};
+    if (loop.steps) {
+        loop.place = inquest.session.recording.sourceOf({rank, CallIndex{loop.steps->calls(1).first}});
+    }
+    co_return loop;
+}
+
+Task<> awaitSteps(Inquest& inquest, RankId rank, StepNeeds needs) {
+    co_await inquest.beginQueries(); // that would cancel the replays for the steps
+    TimeSteps& steps = inquest.session.timeSteps();
+    steps.update(rank, std::move(needs));
+    const Inquest::Condition isKnown = [&] { return !steps.busy(rank); };
+    co_await Inquest::until(isKnown);
+    co_return Unit{};
+}
+
+/// The other loops of the source, and then the main cycle of calls, which can lie in a library.
+Task<std::vector<SurveyedLoop>> otherLoopsOf(Inquest& inquest, RankId rank) {
+    const StepNeeds needs{.allSteps = true, .otherLoops = true};
+    co_await awaitSteps(inquest, rank, needs);
+    std::vector<SurveyedLoop> loops;
+    for (const StepLoop* loop : inquest.session.timeSteps().loops(rank)) {
+        if (const auto passes = loop->isMeasured ? loop->iterationsAround(0, inquest.timeline()) : nullptr) {
+            loops.push_back({.steps = passes, .place = loop->place});
+        }
+    }
+    const SurveyedLoop repeating = co_await repeatingCallsOf(inquest, rank, 0);
+    if (repeating.steps) {
+        loops.push_back(repeating);
+    }
+    co_return loops;
+}
+
 /// A solver can diverge within one time step.
 Task<BlowUp> findInStep(Inquest& inquest, const Iterations& outer, std::uint32_t step,
                         const std::vector<growth::Array>& arrays) {
     constexpr std::uint32_t kLeastIterations = 12;
-    const std::span<const StepLoop> known = inquest.session.timeSteps().loops(outer.rank());
-    const std::vector<StepLoop> loops(known.begin(), known.end());
-    for (const StepLoop& loop : loops) {
+    const std::vector<SurveyedLoop> loops = co_await otherLoopsOf(inquest, outer.rank());
+    for (const SurveyedLoop& loop : loops) {
         const StepRange range{loop.steps->numberAt(std::max(outer.calls(step).first, 1U) - 1),
                               loop.steps->numberAt(outer.calls(step).end - 1)};
         if (range.last < range.first + kLeastIterations) {
@@ -188,7 +227,7 @@ Task<BlowUp> findInStep(Inquest& inquest, const Iterations& outer, std::uint32_t
         const Result<BlowUp> found = co_await attempt(search.run(range));
         if (found && !found.value().isWild()) {
             BlowUp inner = found.value();
-            inner.outerStep = step;
+            inner.outerStep = outer.label(step);
             inner.skipped = range.first;
             co_return inner;
         }
@@ -198,22 +237,48 @@ Task<BlowUp> findInStep(Inquest& inquest, const Iterations& outer, std::uint32_t
 
 } // namespace
 
-Task<StepLoop> timeLoopOf(Inquest& inquest, RankId rank) {
-    co_await inquest.beginQueries(); // that would cancel the replay for the stacks
-    TimeSteps& steps = inquest.session.timeSteps();
-    steps.update(rank);
-    const Inquest::Condition isKnown = [&] { return !steps.busy(rank); };
-    co_await Inquest::until(isKnown);
-    if (steps.chosen(rank) == nullptr) {
+Task<SurveyedLoop> timeLoopOf(Inquest& inquest, RankId rank) {
+    const StepNeeds needs{.allSteps = true};
+    co_await awaitSteps(inquest, rank, needs);
+    const StepLoop* loop = inquest.session.timeSteps().chosen(rank);
+    if (const auto passes = loop != nullptr ? loop->iterationsAround(0, inquest.timeline()) : nullptr) {
+        co_return SurveyedLoop{
+            .steps = passes, .place = loop->place, .isTimeLoop = true, .startsLate = loop->startsLate};
+    }
+    const SurveyedLoop repeating = co_await repeatingCallsOf(inquest, rank, 0);
+    if (!repeating.steps) {
         co_return failure(rankSentence(rank, "has no loop with MPI calls"));
     }
-    co_return *steps.chosen(rank);
+    co_return repeating;
+}
+
+Task<EventIndex> startOfTimeLoop(Inquest& inquest, RankId rank, bool takesOuter) {
+    const StepNeeds needs{.otherLoops = takesOuter};
+    co_await awaitSteps(inquest, rank, needs);
+    const TimeSteps& steps = inquest.session.timeSteps();
+    const StepLoop* chosen = steps.chosen(rank);
+    if (chosen == nullptr) {
+        const SurveyedLoop repeating = co_await repeatingCallsOf(inquest, rank, 0);
+        if (!repeating.steps) {
+            co_return failure(rankSentence(rank, "has no loop with MPI calls"));
+        }
+        co_return repeating.steps->bounds(1).first;
+    }
+    const auto endOf = [](const StepLoop& loop) { return loop.exit ? loop.exit->gap : UINT32_MAX; };
+    Gap start = chosen->passes.front().head.gap;
+    for (const StepLoop* other : steps.loops(rank)) {
+        if (takesOuter && other->isMeasured && endOf(*other) >= endOf(*chosen)) {
+            start = std::min(start, other->passes.front().head.gap);
+        }
+    }
+    const Timeline& timeline = inquest.timeline();
+    co_return beginEvent(timeline, {rank, CallIndex{std::min(start, timeline.callCount(rank) - 1)}});
 }
 
 Task<BlowUp> findBlowUp(Inquest& inquest, RankId rank, std::vector<growth::Array> arrays, EventIndex end) {
-    const StepLoop loop = co_await timeLoopOf(inquest, rank);
-    const std::uint32_t last =
-        std::clamp(inquest.session.timeSteps().stepAt(rank, end), 1U, loop.steps->count());
+    const SurveyedLoop loop = co_await timeLoopOf(inquest, rank);
+    const std::uint32_t begun = callsBefore(inquest.timeline(), rank, EventIndex(end.value() + 1));
+    const std::uint32_t last = std::max(loop.steps->numberAt(std::max(begun, 1U) - 1), 1U);
     OnsetSearch search(inquest, loop, arrays);
     const StepRange all{0, last};
     const Result<BlowUp> found = co_await attempt(search.run(all));

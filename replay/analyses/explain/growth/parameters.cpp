@@ -29,8 +29,9 @@ class ParameterSearch {
     Task<> run(const Trail& statement, ParameterScope scope) {
         constexpr int kSearchesForUpdate = 32;
         constexpr int kSearchesNearby = 10;
-        const Result<StepLoop> loop = co_await attempt(timeLoopOf(m_inquest, statement.end().rank));
-        m_loopStart = loop ? loop.value().steps->bounds(1).first : EventIndex(0);
+        const Result<EventIndex> start =
+            co_await attempt(startOfTimeLoop(m_inquest, statement.end().rank, false));
+        m_loopStart = start ? start.value() : EventIndex(0);
         visit(statement, {});
         const auto hasUpdate = [this] {
             return std::ranges::any_of(m_found, [](const Parameter& one) { return one.update.has_value(); });

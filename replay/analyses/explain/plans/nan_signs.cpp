@@ -129,15 +129,8 @@ Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
             break;
         }
     }
-    const StepLoop loop = co_await timeLoopOf(inquest, line.rank);
-    const auto endOf = [](const StepLoop& one) { return one.steps->bounds(one.steps->count()).second; };
-    EventIndex start = loop.steps->bounds(1).first;
     // A loop around the time loop, as over the commands of an input, computes results too.
-    for (const StepLoop& other : inquest.session.timeSteps().loops(line.rank)) {
-        if (!other.isGuess() && endOf(other) >= endOf(loop)) {
-            start = std::min(start, other.steps->bounds(1).first);
-        }
-    }
+    const EventIndex start = co_await startOfTimeLoop(inquest, line.rank, true);
     co_return printed.event < start.value();
 }
 

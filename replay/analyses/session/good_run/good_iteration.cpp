@@ -52,7 +52,7 @@ class PassCounter {
 std::optional<seek::SourceFrame> loopOutOfStep(const PassCounter& counter, const seek::CallList& calls) {
     LoopNest nest([](const std::string& file) { return sourceLoops(file, source::readText(file)); });
     for (std::size_t i = 0; i < calls.events.size(); ++i) {
-        nest.add(std::uint32_t(i), calls.stacks.at(calls.stackNumbers.at(i)), 1);
+        nest.add(std::uint32_t(i), calls.stacks.at(calls.stackNumbers.at(i)));
     }
     for (const NestedLoop& loop : nest.hiddenLoops()) {
         // Each iteration passes the call of the inner loop's function, or else the inner loop's head.

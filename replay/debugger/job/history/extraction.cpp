@@ -109,10 +109,15 @@ QString Extraction::chooseRanks() {
 }
 
 QString Extraction::findStep() {
-    if (m_options.step == 0) {
+    if (!m_options.step) {
         return {};
     }
-    const Result<StepTime> step = timeOfStep(m_recording, m_history, m_saved.front(), m_options.step);
+    const Result<StepTime> step =
+        timeOfStep(m_history, {.recording = m_recording,
+                               .rank = m_saved.front(),
+                               .options = m_options,
+                               .folder = m_images->path(),
+                               .say = [this](const QString& text) { emit said(text); }});
     if (!step) {
         return step.error().text;
     }

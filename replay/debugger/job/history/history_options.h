@@ -20,7 +20,8 @@ struct HistoryOptions {
 struct ExtractionOptions {
     /// The part ends at this time since the job's start. Without one, it ends with the job.
     std::optional<std::chrono::milliseconds> at;
-    std::uint32_t step = 0; ///< Unless it is 0, the part ends with this time step and has no `at`.
+    std::optional<std::uint32_t> step; ///< The part ends with this time step, and has no `at`.
+    QString stepLoop;                  ///< These arguments of the verb `time-steps` choose its loop.
     /// Unless it is 0, the part ends with the true images of this set and has no `at`.
     std::uint32_t set = 0;
     bool takesInterval = false; ///< The part begins with the set before that one, whatever `last` says.

@@ -52,7 +52,9 @@ QString unusedPartName(const QString& recording) {
 
 QStringList HistoryPiece::arguments() const {
     QStringList words{u"replay"_s, recording};
-    if (at) {
+    if (!step.isEmpty()) {
+        words << u"--at"_s << u"step:"_s + step;
+    } else if (at) {
         words << u"--at"_s << exactTimeText(*at);
     }
     QStringList numbers;
@@ -114,6 +116,12 @@ std::vector<history::ImageSet> PieceFinder::olderSets() const {
 HistoryPiece PieceFinder::withRank(int rank) const {
     const std::int64_t toNs = std::min(m_source.toNs, m_history.endNs());
     return piece(m_source.hasTime() ? m_source.fromNs : toNs - usualPieceNs(), toNs, {rank});
+}
+
+HistoryPiece PieceFinder::upToStep(int rank, const QString& step) const {
+    HistoryPiece found = piece(m_history.endNs() - usualPieceNs(), m_history.endNs(), {rank});
+    found.step = step;
+    return found;
 }
 
 std::optional<HistoryPiece> PieceFinder::upToEvent(int rank, std::uint64_t event) const {

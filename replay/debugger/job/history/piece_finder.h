@@ -11,6 +11,7 @@ namespace stopline::replay {
 struct HistoryPiece {
     QString recording;                           ///< This is the job's recording.
     std::optional<std::chrono::milliseconds> at; ///< Without a time, the piece ends with the job.
+    QString step; ///< Unless it is empty, it replaces `at`, as the text after `step:`.
     std::chrono::milliseconds last{0};
     QVector<int> ranks;
     bool fitsHost = false;
@@ -28,6 +29,8 @@ class PieceFinder {
 
     /// The open time with another rank. For the job's own recording, the time before its end.
     [[nodiscard]] HistoryPiece withRank(int rank) const;
+    /// The time up to the end of a time step; see HistoryPiece::step.
+    [[nodiscard]] HistoryPiece upToStep(int rank, const QString& step) const;
     /// The time up to an event. Nothing if the history begins later.
     [[nodiscard]] std::optional<HistoryPiece> upToEvent(int rank, std::uint64_t event) const;
     /// The piece that begins with the set before the open time, if there is such a set.

@@ -1,60 +1,214 @@
 #include "replay/debugger/job/history/step_time.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "gdbmi/base/process/host_limits.h"
-#include "replay/model/recording/loaded_recording.h"
-#include "replay/model/summaries/iteration_search.h"
+#include "replay/protocol/agent_protocol.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/history_lookup.h"
+
+#include <QCoreApplication>
+#include <QFile>
+#include <QJsonArray>
+#include <QJsonDocument>
+#include <QJsonObject>
+#include <QProcess>
+
+#include <algorithm>
+#include <csignal>
+#include <sys/prctl.h>
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-Result<StepTime> timeOfStep(const QString& recording, const StoredHistory& history, int rank,
-                            std::uint32_t step) {
-    const auto refused = [](const QString& why) {
-        return Error{ErrorCode::Unavailable, why + u". Give --at a time"_s};
-    };
-    LoadedRecording loaded;
-    const std::uint64_t mostBytes = process::HostMemory::read().available / 2;
-    if (const QString why = loadRecording(recording, loaded, nullptr, 0, Tallied::No, nullptr, mostBytes);
-        !why.isEmpty()) {
-        return refused(why);
+namespace {
+
+/// The time steps that one interval of the history has.
+struct IntervalSteps {
+    std::int64_t first = 0;
+    std::int64_t last = -1;
+    QString counter = {};
+    QString loop = {};
+    bool hasEnded = false;
+    std::uint64_t endEvent =
+        0;                ///< The step after the wanted one begins with it. It is 0 if that is not here.
+    QString problem = {}; ///< It says why there are no steps.
+};
+
+Result<QByteArray> runStopline(const QStringList& arguments, const QString& input) {
+    QProcess stopline;
+    stopline.setChildProcessModifier([] { ::prctl(PR_SET_PDEATHSIG, SIGTERM); });
+    stopline.start(QCoreApplication::applicationFilePath(), arguments);
+    stopline.write(input.toUtf8());
+    stopline.closeWriteChannel();
+    if (!stopline.waitForFinished(-1) || stopline.exitStatus() != QProcess::NormalExit ||
+        stopline.exitCode() != 0) {
+        QString said = QString::fromLocal8Bit(stopline.readAllStandardError()).trimmed().section(u'\n', -1);
+        said.chop(said.endsWith(u'.') ? 1 : 0);
+        return failure(u"the search for the time step has failed (%1)"_s.arg(
+            said.isEmpty() ? stopline.errorString() : said));
     }
-    const Timeline& timeline = loaded.recording->timeline();
-    if (rank >= timeline.rankCount() || timeline.firstEvent(RankId(rank)).value() > 1) {
-        return refused(
-            u"the time steps cannot be counted without the first events of rank %1, which are lost "
-            u"or do not fit into the memory"_s.arg(rank));
+    return stopline.readAllStandardOutput();
+}
+
+IntervalSteps stepsOfReplies(const QByteArray& replies) {
+    IntervalSteps steps;
+    for (const QByteArray& line : replies.split('\n')) {
+        const QJsonObject reply = QJsonDocument::fromJson(line).object();
+        const QJsonObject data = reply[u"data"].toObject();
+        if (reply[u"verb"] == u"goto-time-step"_s) {
+            steps.endEvent = std::uint64_t(data[u"event"].toInteger());
+        } else if (reply[u"verb"] == u"time-steps"_s) {
+            steps.problem = reply[u"error"][u"message"].toString();
+        }
+        for (const auto& entry : data[u"loops"].toArray()) {
+            if (const QJsonObject loop = entry.toObject(); loop[u"chosen"].toBool()) {
+                steps.first = loop[u"first"].toInteger();
+                steps.last = loop[u"last"].toInteger();
+                steps.counter = loop[u"counter"].toString();
+                steps.hasEnded = loop[u"ended"].toBool();
+                steps.loop =
+                    u"%1:%2"_s.arg(loop[u"file"].toString().section(u'/', -1)).arg(loop[u"line"].toInt());
+            }
+        }
     }
-    IterationSearch search(timeline, RankId(rank), 0);
-    while (!search.advance(Deadline())) {
+    return steps;
+}
+
+class StepTimeFinder {
+  public:
+    StepTimeFinder(const StoredHistory& history, const StepTimeSearch& search)
+        : m_history(history), m_search(search), m_step(search.options.step.value_or(0)) {
+        for (const history::ImageSet& set : history.index.completeSets()) {
+            m_borders.push_back(set.timeNs);
+        }
+        // An interval that is much shorter than the others may hold no whole step.
+        const std::size_t sets = m_borders.size();
+        if (sets > 1 &&
+            4 * (history.endNs() - m_borders.back()) < m_borders[sets - 1] - m_borders[sets - 2]) {
+            m_borders.pop_back();
+        }
+        m_borders.push_back(history.endNs());
     }
-    const std::shared_ptr<const Iterations> steps = search.iterations();
-    if (!steps || step > steps->count()) {
-        return refused(
-            u"the MPI calls of rank %1 show %2 time steps"_s.arg(rank).arg(steps ? steps->count() : 0));
+
+    Result<StepTime> run() {
+        std::size_t low = 0;
+        std::size_t high = m_borders.size() - 1;
+        QString limit;
+        for (std::size_t next = (high - 1) / 2; low < high;) {
+            const Result<IntervalSteps> read = stepsOf(next);
+            if (!read) {
+                return read.error();
+            }
+            const IntervalSteps& steps = read.value();
+            const bool isEmpty = steps.last < steps.first;
+            const bool isLastInterval = next + 2 == m_borders.size();
+            if (!isEmpty && steps.counter.isEmpty() &&
+                (next != 0 || (m_step >= steps.last && !isLastInterval))) {
+                return refusal(u"the loop at %1 has no counter that can be read"_s.arg(steps.loop));
+            }
+            const bool endsHere =
+                m_step < steps.last || (m_step == steps.last && (steps.hasEnded || next + 1 == high));
+            // The head of the first step can lie just before the interval.
+            if (!isEmpty && endsHere &&
+                (m_step >= steps.first || (m_step + 1 == steps.first && next == low && low > 0))) {
+                return endOfStep(steps, next);
+            }
+            // An interval without steps belongs to the setup, unless steps have been seen before it.
+            const bool liesEarlier = isEmpty ? m_hasEarlierSteps : m_step < steps.first;
+            (liesEarlier ? high : low) = liesEarlier ? next : next + 1;
+            m_hasEarlierSteps = m_hasEarlierSteps || (!isEmpty && !liesEarlier);
+            if (!isEmpty) {
+                limit = liesEarlier ? u"its first time step is %1"_s.arg(steps.first)
+                                    : u"its last time step is %1"_s.arg(steps.last);
+            } else if (limit.isEmpty() && low == high) {
+                return refusal(steps.problem.isEmpty() ? u"the history has no time loop"_s
+                                                       : steps.problem.section(u';', 0, 0));
+            }
+            next = std::clamp(isEmpty ? (low + high) / 2 : likelyInterval(steps, next), low,
+                              std::max(high, low + 1) - 1);
+        }
+        return refusal(u"the history does not have time step %1; %2"_s.arg(QString::number(m_step), limit));
     }
-    std::optional<std::int64_t> endNs;
-    try {
-        endNs = history::timeOfEvent(history.folder, history.index, rank, steps->bounds(step).second.value());
-    } catch (const history::HistoryError& error) {
-        return refused(fromNative(error.what()));
+
+  private:
+    static Error refusal(const QString& why) {
+        return {ErrorCode::Unavailable, why + u". Give --at a time"_s};
     }
-    if (!endNs && step < steps->count()) {
-        return refused(u"the history does not have time step %1. It reaches from %2"_s.arg(
-            QString::number(step), history.rangeText()));
+
+    /// It assumes that all steps take as long as those of this interval.
+    [[nodiscard]] std::size_t likelyInterval(const IntervalSteps& steps, std::size_t interval) const {
+        const double perStep = double(m_borders[interval + 1] - m_borders[interval]) /
+                               double(std::max<std::int64_t>(steps.last - steps.first, 1));
+        const double time = double(m_borders[interval]) + perStep * double(m_step + 1 - steps.first);
+        const auto next =
+            std::ranges::upper_bound(m_borders, time, {}, [](std::int64_t one) { return double(one); });
+        return std::size_t(std::max<std::ptrdiff_t>(next - m_borders.begin() - 1, 0));
     }
-    const auto end = std::chrono::ceil<std::chrono::milliseconds>(
-        std::chrono::nanoseconds(endNs.value_or(history.endNs())));
-    return StepTime{
-        .end = end,
-        .text = u"Time step %1 of %2 ends at %3. These steps are a guess from the repeating MPI calls "
-                u"of rank %4."_s.arg(step)
-                    .arg(steps->count())
-                    .arg(jobTimeText(std::chrono::nanoseconds(end).count()))
-                    .arg(rank)};
+
+    [[nodiscard]] Result<IntervalSteps> stepsOf(std::size_t interval) const {
+        using std::chrono::milliseconds;
+        using std::chrono::nanoseconds;
+        const ExtractionOptions& options = m_search.options;
+        m_search.say(u"Reading the time steps from %1 to %2."_s.arg(jobTimeText(m_borders[interval]),
+                                                                    jobTimeText(m_borders[interval + 1])));
+        const QString part = m_search.folder + u"/steps.stopline"_s;
+        const milliseconds end = std::chrono::ceil<milliseconds>(nanoseconds(m_borders[interval + 1]));
+        const milliseconds length = std::max(
+            std::chrono::floor<milliseconds>(end - nanoseconds(m_borders[interval])), milliseconds(1));
+        QStringList extraction{u"replay"_s, m_search.recording,
+                               u"--at"_s,   u"%1ms"_s.arg(end.count()),
+                               u"--last"_s, u"%1ms"_s.arg(length.count()),
+                               u"--save"_s, QString::number(m_search.rank),
+                               u"-o"_s,     part};
+        if (!options.logDirectory.isEmpty()) {
+            extraction << u"--log-directory"_s << options.logDirectory;
+        }
+        if (!options.launcher.isEmpty()) {
+            extraction << u"--launcher"_s << agent::joinWords(options.launcher);
+        }
+        QFile::remove(part);
+        if (const Result<QByteArray> extracted = runStopline(extraction, {}); !extracted) {
+            return extracted.error();
+        }
+        const QString script =
+            u"focus %1\n-time-steps %2 within 86400\n-goto-time-step %3 within 86400\n"_s.arg(
+                QString::number(m_search.rank), options.stepLoop, QString::number(m_step + 1));
+        const Result<QByteArray> replies =
+            runStopline({u"--batch"_s, u"-"_s, u"--json"_s, u"open"_s, part}, script);
+        QFile::remove(part);
+        return replies ? Result<IntervalSteps>(stepsOfReplies(replies.value())) : replies.error();
+    }
+
+    [[nodiscard]] Result<StepTime> endOfStep(const IntervalSteps& steps, std::size_t interval) const {
+        std::optional<std::int64_t> endNs;
+        try {
+            if (steps.endEvent != 0) {
+                endNs =
+                    history::timeOfEvent(m_history.folder, m_history.index, m_search.rank, steps.endEvent);
+            }
+        } catch (const history::HistoryError& error) {
+            return refusal(fromNative(error.what()));
+        }
+        const auto end = std::chrono::ceil<std::chrono::milliseconds>(
+            std::chrono::nanoseconds(endNs.value_or(m_borders[interval + 1])));
+        return StepTime{.end = end,
+                        .text = u"Time step %1 of the loop at %2 ends at %3 on rank %4."_s.arg(
+                            QString::number(m_step), steps.loop,
+                            jobTimeText(std::chrono::nanoseconds(end).count()),
+                            QString::number(m_search.rank))};
+    }
+
+    const StoredHistory& m_history;
+    const StepTimeSearch& m_search;
+    std::int64_t m_step;
+    std::vector<std::int64_t> m_borders; ///< These are the times of the sets, and the end of the history.
+    bool m_hasEarlierSteps = false;      ///< Some interval has had only steps before the wanted one.
+};
+
+} // namespace
+
+Result<StepTime> timeOfStep(const StoredHistory& history, const StepTimeSearch& search) {
+    return StepTimeFinder(history, search).run();
 }
 
 } // namespace stopline::replay

@@ -28,6 +28,8 @@ class ScanApi : public Interface {
     [[nodiscard]] virtual seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const = 0;
     /// How much of these parts of the run a scan can reach.
     [[nodiscard]] virtual Coverage coverage(const std::map<RankId, seek::ScanRange>& ranges) const = 0;
+    /// The mark at which a scan of the rank ends. For the present of a rank that has ended, it is empty.
+    virtual Task<seek::Mark> markAt(RankId rank, End end) = 0;
     /// One answer for each job, which can be an error.
     virtual Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) = 0;
     /// Finds an expression's value in the rank's selected frame.

@@ -14,11 +14,6 @@ namespace {
 
 using Counts = SourceLoop::Counts;
 
-bool namesSteps(const QString& code) {
-    static const QRegularExpression kSteps(uR"(\b(?!\w*(?:sub|rk|stage|inner))\w*(?:step|cycle))"_s);
-    return code.contains(kSteps);
-}
-
 Counts countsOfHead(QString code) {
     static const QRegularExpression kStride(uR"([-+*/]=.*|^[^=]*\bdo\b[^=]*=[^,]*,[^,]*\K,.*)"_s);
     static const QRegularExpression kTime(uR"((?<!n|n_|num_)time(?!r|out)|\bt_?(?:end|max|final|stop)\b)"_s);
@@ -49,6 +44,15 @@ Counts countsOfIncrement(QString code, const QString& head) {
 }
 
 } // namespace
+
+bool namesSteps(const QString& code) {
+    static const QRegularExpression kSteps(uR"(\b(?!\w*(?:sub|rk|stage|inner))\w*(?:step|cycle))"_s);
+    return code.contains(kSteps);
+}
+
+SourceLoop::Counts countsOfPythonHead(const QString& code) {
+    return countsOfHead(code.toLower());
+}
 
 void readCounters(const source::SourceFile& file, std::span<SourceLoop> loops) {
     static const QRegularExpression kHead(uR"(^[\d\s]*(?:\w+\s*:\s*)?(?:for|while|do)\b)"_s);

@@ -114,7 +114,7 @@ std::vector<SourceLoop> loopsOfPython(std::string_view text) {
     std::vector<SourceLoop> loops;
     for (const PythonStatement& one : pythonOutline(QString::fromStdString(std::string(text)))) {
         if (one.isLoop()) {
-            loops.push_back({one.first, one.blockEnd});
+            loops.push_back({one.first, one.blockEnd, countsOfPythonHead(one.masked)});
         }
     }
     return loops;

@@ -1,7 +1,9 @@
 #include "replay/debugger/session/steps/time_steps.h"
 
+#include "replay/model/describe/words.h"
+#include "replay/protocol/wire.h"
+
 #include <algorithm>
-#include <compare>
 #include <utility>
 
 namespace stopline::replay {
@@ -10,69 +12,42 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-using Stack = QVector<SourceLocation>;
-
-Stack stackOf(const QVector<mi::Frame>& frames) {
-    Stack stack;
-    for (const mi::Frame& frame : frames) {
-        stack.append({frame.file, frame.line, {}, {}});
+Task<seek::ScanBorder> scanBorderOf(RankPast past, SourceLocation head, LoopBorder border) {
+    if (!border.spot) {
+        co_return past.entryOf(border.gap);
     }
-    return stack;
-}
-
-/// The order of a stack and of a call in the loop's body. They are equivalent if the innermost line leads to
-/// the call.
-std::partial_ordering orderInBody(const StepLoop& loop, const Stack& stack,
-                                  std::span<const seek::SourceFrame> call) {
-    auto frame = std::find_if(stack.rbegin(), stack.rend(), [&loop](const SourceLocation& one) {
-        return one.line > loop.place.line && loop.holds(one.file, one.line);
-    });
-    for (const seek::SourceFrame& own : call) {
-        if (frame == stack.rend() ||
-            frame->file.section(u'/', -1) != QString::fromStdString(own.file).section(u'/', -1)) {
-            break;
-        }
-        if (frame->line != own.line) {
-            return frame->line <=> own.line;
-        }
-        if (++frame == stack.rend()) {
-            return std::partial_ordering::equivalent;
-        }
+    seek::ScanBorder found{
+        .after = border.spot->event, .before = border.spot->event + 1, .moment = border.spot->moment};
+    if (const int build = past.session().ranks().rank(past.rank()).build; build != 0) {
+        found.moment = co_await past.momentInBuild(head, border, build);
     }
-    return std::partial_ordering::unordered;
-}
-
-/// A rank whose innermost line leads to the first call of an iteration must be at the start of the line.
-bool precedesFirstCall(const StepLoop& loop, const QVector<mi::Frame>& frames) {
-    return std::is_lteq(orderInBody(loop, stackOf(frames), loop.opening));
-}
-
-/// Before the first step, all of the loop's body lies ahead.
-std::partial_ordering orderToLastCall(const StepLoop& loop, std::uint32_t step, const Stack& stack) {
-    if (step == 0) {
-        return std::partial_ordering::less;
-    }
-    if (step > loop.closings.size() || !loop.closings[step - 1]) {
-        return std::partial_ordering::unordered;
-    }
-    const seek::SourceStack& call = *loop.closings[step - 1];
-    const auto inLoop = std::ranges::find_if(call, [&loop](const seek::SourceFrame& one) {
-        return loop.holds(QString::fromStdString(one.file), one.line);
-    });
-    return orderInBody(loop, stack, {inLoop, call.end()});
+    co_return found;
 }
 
 } // namespace
+
+QString stepSpanText(StepSpan steps) {
+    if (steps.last < steps.first) {
+        return {};
+    }
+    return steps.first == steps.last ? QString::number(steps.first)
+                                     : u"%1–%2"_s.arg(steps.first).arg(steps.last);
+}
+
+Error noSuchStep(const StepLoop& loop) {
+    return failure(u"there is no such step; rank %1 has the steps %2 to %3"_s.arg(
+        rankText(loop.rank), QString::number(loop.first()), QString::number(loop.last())));
+}
 
 TimeSteps::TimeSteps(StepSearch::Access session) : m_session(session) {
     connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
         m_ranks.clear();
         emit changed();
     });
-    // A search cancels the replays for stacks, so those that are missing get another try.
-    connect(session.events(), &SessionEvents::operationFinished, this, [this] {
-        for (auto& [rank, state] : m_ranks) {
-            state.triedStacks = false;
+    connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
+        const bool moves = find(rank) != nullptr && m_session.ranks().rank(rank).phase != RankPhase::Stopped;
+        if (moves) {
+            m_ranks.at(rank).search.forgetPlace();
         }
     });
 }
@@ -83,7 +58,7 @@ const TimeSteps::OfRank* TimeSteps::find(RankId rank) const {
                                                                                      : nullptr;
 }
 
-void TimeSteps::update(RankId rank, Effort effort) {
+void TimeSteps::update(RankId rank, StepNeeds needs) {
     const Timeline& timeline = m_session.recording().timeline();
     if (std::exchange(m_timeline, &timeline) != &timeline) {
         m_ranks.clear();
@@ -92,35 +67,47 @@ void TimeSteps::update(RankId rank, Effort effort) {
         return;
     }
     OfRank& state = m_ranks.try_emplace(rank, m_session, rank).first->second;
-    const bool readsStacks =
-        state.search.canReadStacks() && (effort == Effort::Any || state.search.isCheap());
-    const bool isCurrent = state.calls == timeline.callCount(rank) && (state.triedStacks || !readsStacks);
-    // A rank that runs on keeps its loops, or the steps would change their meaning until it stops.
-    const bool runsOn =
-        m_session.ranks().rank(rank).phase == RankPhase::Running && (state.search.hasStacks() || state.busy);
-    if ((isCurrent && effort == Effort::Little) || runsOn) {
+    if (state.busy) {
+        needs.merge(std::exchange(state.next, std::nullopt).value_or(StepNeeds()));
+        state.next = std::move(needs);
+    } else {
+        start(state, rank, std::move(needs));
+    }
+}
+
+void TimeSteps::start(OfRank& state, RankId rank, StepNeeds needs) {
+    if (m_session.ranks().rank(rank).phase == RankPhase::Running) {
+        state.problem = u"rank %1 is running; pause it"_s.arg(rankText(rank));
         return;
     }
-    if (state.busy && state.triedStacks) { // its replay would go on anyway, so they must not pile up
-        state.next = std::max(effort, state.next.value_or(effort));
-        return;
-    }
-    state.tasks.cancel();
-    state.calls = timeline.callCount(rank);
-    state.triedStacks = readsStacks;
     state.busy = true;
-    state.tasks.start(state.search.run(readsStacks),
-                      [this, &state, rank](const Result<std::vector<StepLoop>>& loops) {
-                          state.loops = loops ? loops.value() : state.loops;
-                          state.busy = false;
-                          if (const std::optional<Effort> next = std::exchange(state.next, std::nullopt)) {
-                              update(rank, *next);
-                          }
-                          emit changed();
-                      });
-    if (state.search.awaitsStacks()) {
+    state.tasks.start(state.search.run(m_choice, std::move(needs)), [this, &state, rank](const Status& done) {
+        state.problem = done ? QString() : done.error().text;
+        state.busy = false;
+        if (!done && done.error().code == ErrorCode::Cancelled) {
+            state.askedMoments.clear();
+        }
+        if (std::optional<StepNeeds> next = std::exchange(state.next, std::nullopt)) {
+            start(state, rank, std::move(*next));
+        }
         emit changed();
+    });
+}
+
+Task<> TimeSteps::prepare(RankId rank, StepNeeds needs) {
+    update(rank, std::move(needs));
+    while (busy(rank)) {
+        const QObject listener;
+        Future<> change;
+        connect(
+            this, &TimeSteps::changed, &listener, [done = change.handler()] { done(Unit{}); },
+            Qt::QueuedConnection);
+        co_await change;
     }
+    if (const QString why = problem(rank); !why.isEmpty()) {
+        co_return failure(why);
+    }
+    co_return Unit{};
 }
 
 bool TimeSteps::busy(RankId rank) const {
@@ -132,155 +119,118 @@ void TimeSteps::cancel(RankId rank) {
         OfRank& state = m_ranks.at(rank);
         state.tasks.cancel();
         state.busy = false;
-        state.calls = 0;
+        state.next.reset();
+        state.problem = u"the search for the time steps was cancelled"_s;
         emit changed();
     }
 }
 
-std::span<const StepLoop> TimeSteps::loops(RankId rank) const {
-    return find(rank) != nullptr ? std::span(find(rank)->loops) : std::span<const StepLoop>();
+QString TimeSteps::problem(RankId rank) const {
+    return find(rank) != nullptr ? find(rank)->problem : QString();
+}
+
+std::vector<const StepLoop*> TimeSteps::loops(RankId rank) const {
+    return find(rank) != nullptr ? find(rank)->search.loops() : std::vector<const StepLoop*>();
 }
 
 const StepLoop* TimeSteps::chosen(RankId rank) const {
-    const auto likeness = [this](const StepLoop& loop) {
-        if (!m_choice) {
-            return 0;
-        }
-        const bool samePlace = lineText(loop.place) == lineText(m_choice->place) &&
-                               loop.place.function == m_choice->place.function;
-        return (samePlace ? 2 : 0) + (loop.steps->count() == m_choice->count ? 1 : 0);
-    };
-    const std::span<const StepLoop> all = loops(rank);
-    const auto best = std::ranges::max_element(all, {}, likeness);
-    if (best == all.end()) {
-        return nullptr;
+    const LoopScanner* scanner = find(rank) != nullptr ? find(rank)->search.chosen() : nullptr;
+    return scanner != nullptr ? &scanner->loop() : nullptr;
+}
+
+bool TimeSteps::needsPatience(RankId rank) const {
+    return find(rank) != nullptr && find(rank)->search.needsPatience();
+}
+
+void TimeSteps::choose(LoopChoice choice) {
+    m_choice = std::move(choice);
+    for (auto& [rank, state] : m_ranks) {
+        state.askedMoments.clear();
     }
-    const bool isProvisional = best->isGuess() && find(rank)->search.awaitsStacks();
-    return (best->isSetup || isProvisional) && likeness(*best) == 0 ? nullptr : &*best;
 }
 
-bool TimeSteps::isGuess(RankId rank) const {
-    const StepLoop* loop = chosen(rank);
-    return loop != nullptr && loop->isGuess();
-}
-
-void TimeSteps::choose(const StepLoop* loop) {
-    m_choice = loop != nullptr ? std::optional(Choice{loop->place, loop->steps->count()}) : std::nullopt;
-    emit changed();
-}
-
-std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event) const {
-    const StepLoop* loop = chosen(rank);
-    const std::uint32_t begun =
-        loop != nullptr ? callsBefore(*m_timeline, rank, EventIndex(event.value() + 1)) : 0;
-    if (begun == 0) {
-        return 0;
-    }
-    const Iterations& steps = *loop->steps;
-    return begun > steps.calls(steps.count()).end ? steps.count() + 1 : steps.numberAt(begun - 1);
-}
-
-std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<SourceLocation>& stack) const {
-    const std::uint32_t step = stepAt(rank, event);
+StepSpan TimeSteps::stepsAt(RankId rank, const StepMoment& moment) const {
     const StepLoop* loop = chosen(rank);
     if (loop == nullptr) {
-        return step;
-    }
-    const auto isInLoop = [loop](const SourceLocation& frame) { return loop->holds(frame.file, frame.line); };
-    // A last call that no replay reaches, such as MPI_Abort, is not among the calls of the loop.
-    if (step > loop->steps->count() && m_timeline->isBegin(rank, event) &&
-        std::ranges::any_of(stack, isInLoop)) {
-        return stepAt(rank, EventIndex(event.value() - 1), stack);
-    }
-    if (!isBetweenSteps(rank, event)) {
-        return step;
-    }
-    const std::partial_ordering toFirst = orderInBody(*loop, stack, loop->opening);
-    const std::partial_ordering toLast = orderToLastCall(*loop, step, stack);
-    if (std::is_gt(toLast)) {
-        return step;
-    }
-    if (std::is_lt(toFirst) || (std::is_eq(toFirst) && std::is_lt(toLast))) {
-        return step + 1;
-    }
-    const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
-    const bool isAtTop = std::ranges::any_of(stack, [loop](const SourceLocation& frame) {
-        return loop->holds(frame.file, frame.line) && frame.line <= loop->callLines.first &&
-               frame.line < loop->callLines.last;
-    });
-    // The last step may be unfinished, and a rank at its first call is still in it.
-    const bool isUnfinished = begun == m_timeline->callCount(rank) &&
-                              std::ranges::count(stack, loop->callLines.first, &SourceLocation::line) != 0;
-    return isAtTop && !isUnfinished ? step + 1 : step;
-}
-
-std::uint32_t TimeSteps::stepOf(const RankView& view, const QVector<mi::Frame>& frames) const {
-    const Stack stack = frames.isEmpty() ? Stack{view.location} : stackOf(frames);
-    if (isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*chosen(view.rank), frames)) {
-        return stepAt(view.rank, view.place.event) + 1;
-    }
-    return stepAt(view.rank, view.place.event, stack);
-}
-
-bool TimeSteps::isBetweenSteps(RankId rank, EventIndex event) const {
-    const std::uint32_t step = stepAt(rank, event);
-    const StepLoop* loop = chosen(rank);
-    if (loop == nullptr || step > loop->steps->count() || event.value() == 0 ||
-        event > m_timeline->lastEvent(rank)) {
-        return false;
-    }
-    const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
-    return begun == (step == 0 ? loop->steps->calls(1).first : loop->steps->calls(step).end) &&
-           !m_timeline->isBegin(rank, event);
-}
-
-std::uint32_t TimeSteps::countOf(const RankView& view, const QVector<mi::Frame>& frames) const {
-    const StepLoop* loop = chosen(view.rank);
-    if (loop == nullptr) {
-        return 0;
-    }
-    const bool begins = isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*loop, frames);
-    if (begins && stepOf(view, frames) > loop->steps->count()) {
-        find(view.rank)->begun = {lineText(loop->place), stepOf(view, frames)};
-    }
-    return countOf(view.rank);
-}
-
-std::uint32_t TimeSteps::countOf(RankId rank) const {
-    const StepLoop* loop = chosen(rank);
-    if (loop == nullptr) {
-        return 0;
-    }
-    const auto& [head, begun] = find(rank)->begun;
-    return head == lineText(loop->place) ? std::max(begun, loop->steps->count()) : loop->steps->count();
-}
-
-QString TimeSteps::textOf(const RankView& view, const QVector<mi::Frame>& frames) const {
-    const std::uint32_t step = stepOf(view, frames);
-    const std::uint32_t count = countOf(view, frames);
-    return step == 0 || step > count ? QString() : u"time step %1 of %2"_s.arg(step).arg(count);
-}
-
-QString TimeSteps::numberText(RankId rank, EventIndex event, const SourceLocation& place) const {
-    const std::uint32_t step = stepAt(rank, event, {place});
-    if (text(rank, step).isEmpty()) {
         return {};
     }
-    const StepLoop& loop = *chosen(rank);
-    const bool isAtEnd =
-        loop.holds(place.file, place.line) && place.line > loop.callLines.last && !loop.isGuess();
-    const bool isOpen =
-        isBetweenSteps(rank, event) && step == stepAt(rank, event) && !isAtEnd &&
-        lineText(place) !=
-            lineText(m_session.recording().sourceOf({rank, CallIndex{loop.steps->calls(step).end - 1}}));
-    return isOpen ? u"%1–%2"_s.arg(step).arg(step + 1) : QString::number(step);
+    std::optional<LoopPosition> earliest = find(rank)->search.chosen()->positionOf(moment);
+    std::optional<LoopPosition> latest = earliest;
+    if (!earliest) {
+        earliest = LoopPosition{.gap = RankPast(m_session, rank).gapAfter(moment.event.value())};
+        latest = LoopPosition::inCall(earliest->gap);
+    }
+    const std::optional<StepNumber> first = loop->stepAt(*earliest);
+    const std::optional<StepNumber> last = loop->stepAt(latest.value());
+    return first && last ? StepSpan{.first = *first, .last = *last} : StepSpan();
 }
 
-QString TimeSteps::text(RankId rank, std::uint32_t step) const {
+StepSpan TimeSteps::stepsOf(const RankView& view) const {
+    const bool stands = find(view.rank) != nullptr && view.phase != RankPhase::Running;
+    return stands ? stepsAt(view.rank, find(view.rank)->search.momentOf(view)) : StepSpan();
+}
+
+std::optional<StepNumber> TimeSteps::stepAt(RankId rank, const StepMoment& moment) const {
+    const StepSpan steps = stepsAt(rank, moment);
+    return steps.first == steps.last ? std::optional(steps.first) : std::nullopt;
+}
+
+std::optional<StepNumber> TimeSteps::stepOf(const RankView& view) const {
+    const StepSpan steps = stepsOf(view);
+    return steps.first == steps.last ? std::optional(steps.first) : std::nullopt;
+}
+
+std::optional<StepNumber> TimeSteps::stepAtPresent(RankId rank) const {
     const StepLoop* loop = chosen(rank);
-    return loop == nullptr || step == 0 || step > loop->steps->count()
-               ? QString()
-               : u"time step %1 of %2"_s.arg(step).arg(countOf(rank));
+    if (loop == nullptr) {
+        return std::nullopt;
+    }
+    const EventIndex last = m_timeline->lastEvent(rank);
+    const Gap gap = RankPast(m_session, rank).gapAfter(last.value());
+    return loop->stepAt(LoopPosition::inCall(m_timeline->isBegin(rank, last) ? gap - 1 : gap));
+}
+
+QString TimeSteps::numberText(RankId rank, const StepMoment& moment) {
+    const StepSpan steps = stepsAt(rank, moment);
+    if (steps.first != steps.last && chosen(rank) != nullptr) {
+        const std::string mark = moment.mark ? wire::encode(*moment.mark) : std::string();
+        if (m_ranks.at(rank).askedMoments.emplace(moment.event, mark).second) {
+            // A view calls this while it paints, and an update can announce a change at once.
+            QMetaObject::invokeMethod(
+                this, [this, rank, moment] { update(rank, {.moments = {moment}}); }, Qt::QueuedConnection);
+        }
+    }
+    return stepSpanText(steps);
+}
+
+QString TimeSteps::text(RankId rank, std::optional<StepNumber> step) const {
+    const StepLoop* loop = chosen(rank);
+    return loop != nullptr && step ? u"time step %1 of %2"_s.arg(*step).arg(loop->last()) : QString();
+}
+
+Task<seek::ScanRange> TimeSteps::limit(RankId rank, seek::ScanRange range, StepSpan steps) const {
+    const StepLoop* loop = chosen(rank);
+    if (loop == nullptr) {
+        co_return failure(
+            u"rank %1 has reached no time loop; `time-steps` lists its loops"_s.arg(rankText(rank)));
+    }
+    const StepPass* first = loop->find(steps.first);
+    const StepPass* last = loop->find(std::min(steps.last, loop->last()));
+    if (first == nullptr || last == nullptr || steps.last < steps.first) {
+        co_return noSuchStep(*loop);
+    }
+    const LoopBorder* end = loop->endOf(*last);
+    const std::optional<LoopBorder> to = end != nullptr ? std::optional(*end) : std::nullopt;
+    const LoopBorder from = first->head;
+    const SourceLocation head = loop->place;
+    const RankPast past(m_session, rank);
+    if (from.spot) {
+        range.from = co_await scanBorderOf(past, head, from);
+    }
+    if (to) {
+        range.to = co_await scanBorderOf(past, head, *to);
+    }
+    co_return range;
 }
 
 } // namespace stopline::replay

@@ -10,52 +10,60 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <span>
 #include <vector>
 
 namespace stopline::replay {
 
-/// The loop that counts as the time loop, and its steps on each rank. The window, the verbs and `explain`
-/// share it. The Debugger owns it, and the others get it from Uses::timeSteps().
+/// A range of time steps. It is empty if `last` is below `first`.
+struct StepSpan {
+    StepNumber first = 1;
+    StepNumber last = 0;
+};
+
+/// The time loop, and its steps on each rank. The window, the verbs and `explain` share it. Replays fill it
+/// on demand: a caller states its needs, and reads the answers once the rank is no longer busy. The Debugger
+/// owns it, and the others get it from Uses::timeSteps().
 class TimeSteps : public QObject {
     Q_OBJECT
 
   public:
-    enum class Effort { Little, Any };
-
     explicit TimeSteps(StepSearch::Access session);
 
-    /// Brings the loops of a rank up to date in the background. With little effort, a long run is not
-    /// replayed.
-    void update(RankId rank, Effort effort = Effort::Little);
+    /// Brings the time loop of a rank and the rank's own step up to date, in the background.
+    void update(RankId rank, StepNeeds needs = {});
+    /// Works like update(), and waits. It fails with problem().
+    Task<> prepare(RankId rank, StepNeeds needs = {});
     [[nodiscard]] bool busy(RankId rank) const;
     void cancel(RankId rank);
+    /// Says why the last update has failed. It is empty otherwise.
+    [[nodiscard]] QString problem(RankId rank) const;
 
-    /// The loops as of the last update.
-    [[nodiscard]] std::span<const StepLoop> loops(RankId rank) const;
-    /// Null if the rank has no loop, only those of its setup, or only some that its stacks may still replace.
+    /// The pointers to loops are valid until control returns to the event loop.
+    [[nodiscard]] std::vector<const StepLoop*> loops(RankId rank) const;
+    /// Returns null unless the rank has a time loop that is measured.
     [[nodiscard]] const StepLoop* chosen(RankId rank) const;
-    /// See StepLoop::isGuess(), for the chosen loop.
-    [[nodiscard]] bool isGuess(RankId rank) const;
-    /// The choice holds for all ranks and later runs that have this loop. Null returns to the default.
-    void choose(const StepLoop* loop);
+    /// Returns true if the time loop has no counter, and counting its passes needs StepNeeds::isPatient.
+    [[nodiscard]] bool needsPatience(RankId rank) const;
+    /// The choice holds for all ranks and later runs that have this loop, from their next update on.
+    void choose(LoopChoice choice);
+    [[nodiscard]] const LoopChoice& choice() const { return m_choice; }
 
-    /// Steps count from 1. The result is 0 before the loop, and one more than the last step after it.
-    [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event) const;
-    /// This overload serves a rank that may be between two calls. `stack`, innermost first, tells whether the
-    /// next step has begun.
-    [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event,
-                                       const QVector<SourceLocation>& stack) const;
-    [[nodiscard]] std::uint32_t stepOf(const RankView& view, const QVector<mi::Frame>& frames) const;
-    /// Includes a step that the rank has begun, but in which it has made no call yet.
-    [[nodiscard]] std::uint32_t countOf(RankId rank) const;
-    /// This overload first looks at the rank's place.
-    [[nodiscard]] std::uint32_t countOf(const RankView& view, const QVector<mi::Frame>& frames) const;
-    [[nodiscard]] QString textOf(const RankView& view, const QVector<mi::Frame>& frames) const;
-    /// "5", or "5–6" for a place between the calls of two steps that only its stack could tell apart.
-    [[nodiscard]] QString numberText(RankId rank, EventIndex event, const SourceLocation& place) const;
-    /// "time step 5 of 12"; empty outside the loop.
-    [[nodiscard]] QString text(RankId rank, std::uint32_t step) const;
+    /// Returns nothing outside the loop, and for a moment that no update has located.
+    [[nodiscard]] std::optional<StepNumber> stepAt(RankId rank, const StepMoment& moment) const;
+    [[nodiscard]] std::optional<StepNumber> stepOf(const RankView& view) const;
+    /// Returns the step at the end of the rank's past, wherever the rank is shown.
+    [[nodiscard]] std::optional<StepNumber> stepAtPresent(RankId rank) const;
+    /// Returns the steps in which the moment may lie. Unlike stepAt(), it needs no replay of the moment.
+    [[nodiscard]] StepSpan stepsAt(RankId rank, const StepMoment& moment) const;
+    [[nodiscard]] StepSpan stepsOf(const RankView& view) const;
+    /// Returns "5", or "5–6" until the moment is located, which it asks for. It is empty outside the loop.
+    [[nodiscard]] QString numberText(RankId rank, const StepMoment& moment);
+    /// Returns "time step 5 of 12", where 12 is the last number so far. It is empty without a step.
+    [[nodiscard]] QString text(RankId rank, std::optional<StepNumber> step) const;
+
+    /// Sets the borders of `range` to the head of the first step and the end of the last one. An update must
+    /// have had both among its needs. It fails if the first step does not exist.
+    Task<seek::ScanRange> limit(RankId rank, seek::ScanRange range, StepSpan steps) const;
 
   signals:
     void changed();
@@ -65,28 +73,25 @@ class TimeSteps : public QObject {
         OfRank(StepSearch::Access session, RankId rank) : search(session, rank) {}
 
         StepSearch search;
-        std::vector<StepLoop> loops;
-        std::uint32_t calls = 0;  ///< The rank had this many calls at the last update.
-        bool triedStacks = false; ///< That update has tried to read the stacks.
         bool busy = false;
-        std::optional<Effort> next; ///< This update has to wait.
-        /// The head and the number of a step that the rank was seen to begin before its first call.
-        mutable std::pair<QString, std::uint32_t> begun;
+        QString problem;
+        std::optional<StepNeeds> next; ///< This update has to wait.
+        std::set<std::pair<EventIndex, std::string>> askedMoments;
         TaskGroup tasks;
-    };
-    struct Choice {
-        SourceLocation place;
-        std::uint32_t count = 0;
     };
 
     [[nodiscard]] const OfRank* find(RankId rank) const;
-    /// The rank has ended the last call of a step, or that before the first step.
-    [[nodiscard]] bool isBetweenSteps(RankId rank, EventIndex event) const;
+    void start(OfRank& state, RankId rank, StepNeeds needs);
 
     StepSearch::Access m_session;
     const Timeline* m_timeline = nullptr; ///< `m_ranks` refers to this timeline.
     std::map<RankId, OfRank> m_ranks;
-    std::optional<Choice> m_choice;
+    LoopChoice m_choice;
 };
+
+/// Returns "5" or "5–6", and an empty text for an empty span.
+[[nodiscard]] QString stepSpanText(StepSpan steps);
+/// Returns the error for a number that the loop lacks.
+[[nodiscard]] Error noSuchStep(const StepLoop& loop);
 
 } // namespace stopline::replay

@@ -4,8 +4,6 @@
 #include "replay/seeker/mechanisms/search/call_log.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 
-#include <filesystem>
-
 namespace stopline::scan {
 
 using seek::Mark;
@@ -26,10 +24,10 @@ class RangeResolver {
         if (m_range.to.before != 0 && m_range.to.before <= m_oldest.info.event) {
             throw m_search.nothingFound("such time");
         }
+        whole.to = m_range.to.before != 0 ? momentOf(m_range.to) : end();
         if (m_range.from.before > m_oldest.info.event) {
-            whole.from = positionOf(m_range.from);
+            whole.from = positionBefore(momentOf(m_range.from), whole.to);
         }
-        whole.to = m_range.to.before != 0 ? positionOf(m_range.to).at : end();
         return whole;
     }
 
@@ -46,54 +44,41 @@ class RangeResolver {
         return *m_end;
     }
 
-    /// The rows of some lines of the loop, in the functions of a stack.
-    [[nodiscard]] seek::Wanted rowsIn(const seek::Stack& stack, int first, int last) const {
-        const std::filesystem::path name = std::filesystem::path(m_range.loop.file).filename();
-        const auto isWanted = [&](const seek::Row& row) {
-            return row.line >= first && row.line <= last &&
-                   std::filesystem::path(*row.file).filename() == name;
-        };
-        std::set<seek::Address> rows;
-        for (const seek::StackFrame& frame : stack) {
-            if (frame.function != nullptr) {
-                std::ranges::copy(frame.function->addresses(isWanted), std::inserter(rows, rows.end()));
-            }
+    Mark momentOf(const seek::ScanBorder& border) {
+        if (border.moment && border.moment->build != seek::searchedBuild) {
+            throw seek::SearchError("knows the borders of that time only in another build of the program");
         }
-        return {{{rows.begin(), rows.end()}}};
-    }
-
-    Position positionOf(const seek::ScanBorder& border) {
+        if (border.moment) {
+            return *border.moment;
+        }
         const std::uint64_t lastOfPast =
             std::min(m_range.exited ? UINT64_MAX : m_stop.calls, m_inquiry.context.end.calls);
         const std::uint64_t last = m_log.callOfEvent(border.before) - 1;
-        const Mark call = last < lastOfPast ? Mark::endOf(last) : end();
-        const std::uint64_t first =
-            border.after > m_oldest.info.event ? m_log.callOfEvent(border.after) : m_oldest.firstSegment;
-        const seek::TimeLoop& loop = m_range.loop;
-        if (loop.file.empty() || first > call.calls) {
-            return Position::on(call);
+        return last < lastOfPast ? Mark::endOf(last) : end();
+    }
+
+    /// An interval follows the hops of its end, so a start in the same segment must lead there.
+    [[nodiscard]] Position positionBefore(const Mark& start, const Mark& goal) const {
+        if (start.calls != goal.calls || start.leadsTo(goal)) {
+            return Position::on(start);
         }
-        const std::vector<Window> gap =
-            intervalsOf(m_inquiry, m_search.replays(), {Position::on({first}), call});
-        // One of the two calls lies in the loop.
-        seek::Stack stack = m_search.at({first}).stack;
-        if (rowsIn(stack, loop.head, loop.firstCallLine).observed.code.empty()) {
-            stack = m_search.at(call).stack;
+        if (start.hops.empty() || goal == Mark::endOf(goal.calls)) {
+            return {.at = start, .passed = {start.calls}};
         }
-        const seek::Wanted head = rowsIn(stack, loop.head, loop.head);
-        for (auto part = gap.rbegin(); part != gap.rend() && !head.observed.code.empty(); ++part) {
-            if (const auto found = m_search.lastIn(*part, head)) {
-                return found->hit.position;
+        if (start.hops.size() > 1) { // a Python line, whose last hop the goal lacks
+            const Mark shorter = start.back(start.hops.back().count);
+            return {.at = start, .passed = shorter.leadsTo(goal) ? shorter : Mark{start.calls}};
+        }
+        const seek::Hop& hop = start.hops.front();
+        const auto probe = m_search.replays().reach({start.calls});
+        seek::Walk walk(*probe, Position::on({start.calls}), goal, {.code = {hop.trigger.address}});
+        std::uint64_t passed = 0;
+        while (const std::optional<seek::Hit> hit = walk.next()) {
+            if (++passed == hop.count) {
+                return hit->position;
             }
         }
-        // The head of an endless loop has no code.
-        const seek::Wanted top = rowsIn(stack, loop.head + 1, loop.firstCallLine);
-        for (auto part = gap.begin(); part != gap.end() && !top.observed.code.empty(); ++part) {
-            if (const auto found = m_search.firstIn(*part, top)) {
-                return found->hit.position;
-            }
-        }
-        return Position::on(call);
+        return Position::on(goal);
     }
 
     seek::Inquiry& m_inquiry;

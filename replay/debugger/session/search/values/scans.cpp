@@ -81,13 +81,28 @@ Task<> Scans::supervise(Task<> work) {
     co_return status;
 }
 
+Task<Mark> Scans::knownMarkAt(RankId rank, End end) const {
+    RankProcess* live = m_ranks.live(rank);
+    if (end == End::ShownPlace) {
+        co_return co_await m_search.currentMark(rank);
+    }
+    if (live == nullptr || live->ended()) {
+        co_return Mark();
+    }
+    const Result<Mark> mark = co_await m_search.markOf(live);
+    co_return mark;
+}
+
+Task<Mark> Scans::markAt(RankId rank, End end) {
+    Future<> located;
+    m_targets.refresh(located.handler());
+    co_await located;
+    co_return co_await knownMarkAt(rank, end);
+}
+
 Task<> Scans::ask(Job job, seek::Answer& answer) const {
-    RankProcess* live = m_ranks.live(job.rank);
-    if (job.end == End::ShownPlace) {
-        job.query.mark = co_await m_search.currentMark(job.rank);
-    } else if (job.end == End::Present && live != nullptr && !live->ended()) {
-        const Result<Mark> mark = co_await m_search.markOf(live);
-        job.query.mark = co_await mark;
+    if (job.end != End::MarkOfQuery) {
+        job.query.mark = co_await knownMarkAt(job.rank, job.end);
     }
     answer = co_await m_search.ask(job.rank, job.query);
     co_return Unit{};

@@ -17,6 +17,7 @@ class Scans final : public ScanApi {
 
     [[nodiscard]] seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const override;
     [[nodiscard]] Coverage coverage(const std::map<RankId, seek::ScanRange>& ranges) const override;
+    Task<seek::Mark> markAt(RankId rank, End end) override;
     Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) override;
     Task<OriginChoice> locate(RankId rank, QString expression) override;
     [[nodiscard]] QString progress() const override { return m_progress; }
@@ -28,6 +29,7 @@ class Scans final : public ScanApi {
     Task<> supervise(Task<> work);
 
   private:
+    Task<seek::Mark> knownMarkAt(RankId rank, End end) const;
     Task<> ask(Job job, seek::Answer& answer) const;
     void setProgress(const QString& text);
     void cancelQueries() const;

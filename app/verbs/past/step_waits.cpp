@@ -1,0 +1,62 @@
+#include "app/verbs/past/step_waits.h"
+
+#include "replay/model/describe/words.h"
+
+#include <QScopeGuard>
+
+#include <algorithm>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, StepNeeds needs) {
+    TimeSteps& steps = c.session.timeSteps();
+    for (const RankId rank : std::as_const(ranks)) {
+        steps.update(rank, needs);
+    }
+    const auto stop = qScopeGuard([&steps, ranks] {
+        for (const RankId rank : ranks) {
+            steps.cancel(rank);
+        }
+    });
+    c.wakeOn(&steps, &TimeSteps::changed);
+    c.progress(u"Finding the time steps"_s);
+    const Context::Condition isOver = [&] {
+        return std::ranges::none_of(ranks, [&steps](RankId rank) { return steps.busy(rank); });
+    };
+    co_await c.until(isOver);
+    c.progress({});
+    co_return Unit{};
+}
+
+Result<const StepLoop*> timeLoopOfRank(const Context& c, RankId rank) {
+    const TimeSteps& steps = c.session.timeSteps();
+    const QString problem = steps.problem(rank);
+    if (!problem.isEmpty()) {
+        return failure(
+            u"the time steps are unknown, because %1; `iterations` lists the repeating MPI calls"_s.arg(
+                problem));
+    }
+    if (steps.loops(rank).empty()) {
+        return failure(u"rank %1 has no loop with MPI calls in its sources so far; `iterations` lists the "
+                       u"repeating MPI calls"_s.arg(rankText(rank)));
+    }
+    if (steps.chosen(rank) == nullptr) {
+        return failure(
+            u"rank %1 has reached no time loop; `time-steps` lists its other loops"_s.arg(rankText(rank)));
+    }
+    return steps.chosen(rank);
+}
+
+void noteCountedSteps(Context& c, RankId rank) {
+    const StepLoop* loop = c.session.timeSteps().chosen(rank);
+    if (loop != nullptr && loop->countsFromLateStart()) {
+        c.print(u"note: the loop has no counter that can be read, so its passes count from the start of the "
+                u"history of rank %1; `time-steps counter` names one"_s.arg(rankText(rank)));
+        c.reply.set(u"counted", true);
+    }
+}
+
+} // namespace stopline::app

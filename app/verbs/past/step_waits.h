@@ -1,0 +1,17 @@
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "replay/debugger/session/steps/time_steps.h"
+
+namespace stopline::app {
+
+/// Updates the time steps of these ranks, and shows the progress. A cancel ends the replays.
+Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, replay::StepNeeds needs);
+
+/// Returns the rank's time loop after such an update, or says why it has none.
+[[nodiscard]] Result<const replay::StepLoop*> timeLoopOfRank(const Context& c, RankId rank);
+
+/// Says so if the rank's steps are counted from a late start, and so are not the program's own numbers.
+void noteCountedSteps(Context& c, RankId rank);
+
+} // namespace stopline::app

@@ -1,0 +1,69 @@
+#include "replay/seeker/questions/time_steps/line_passes.h"
+
+#include "replay/seeker/mechanisms/scan/intervals.h"
+#include "replay/seeker/questions/lines/python_visits.h"
+#include "replay/seeker/questions/lines/visit_replay.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+using WindowScan = std::function<void(const Window&, const VisitReplay::Visitor&)>;
+
+/// If the time loop lies in a parallel region, only the visits of the main thread count.
+RangeVisits visitsIn(const std::vector<Window>& intervals, std::uint64_t most, const WindowScan& scan) {
+    std::map<Address, RangeVisits> byThread;
+    bool hasEnough = false;
+    const VisitReplay::Visitor collect = [&](ThreadVisit found) {
+        std::vector<Visit>& visits = byThread[found.thread].visits;
+        visits.push_back(std::move(found.visit));
+        hasEnough = hasEnough || visits.size() >= most;
+        return !hasEnough;
+    };
+    for (auto interval = intervals.begin(); interval != intervals.end() && !hasEnough; ++interval) {
+        scan(*interval, collect);
+    }
+    return byThread.empty() ? RangeVisits() : std::move(byThread.begin()->second);
+}
+
+} // namespace
+
+LineVisits findPasses(Inquiry& inquiry, const HistorySearch& search, const PassRequest& request,
+                      const Mark& stop) {
+    const VisitRequest& asked = request.visits;
+    LineVisits found;
+    const auto scanAll = [&](const WindowScan& scanWindow) {
+        for (const ScanRange& range : request.ranges) {
+            const Window whole = scan::windowOf(inquiry, search, range, stop);
+            found.ranges.push_back(
+                visitsIn(scan::intervalsOf(inquiry, search.replays(), whole), asked.mostVisits, scanWindow));
+        }
+    };
+    if (asked.file.ends_with(".py")) {
+        const PythonSearch python(search);
+        PythonVisits visits(python, asked);
+        found.line = asked.line;
+        scanAll([&](const Window& window, const VisitReplay::Visitor& visitor) {
+            visits.run(search.replays(), window, visitor);
+        });
+        return found;
+    }
+    VisitedLine line(search, asked);
+    if (line.columns.empty()) {
+        found.ranges.resize(request.ranges.size());
+        return found;
+    }
+    for (LineCode& column : line.columns) {
+        column.whyGdb.clear();
+    }
+    found.line = line.columns.front().line;
+    found.function = line.columns.front().function;
+    scanAll([&](const Window& window, const VisitReplay::Visitor& visitor) {
+        VisitReplay(inquiry, search.replays(), line, asked, nullptr, nullptr).run(window, visitor, nullptr);
+    });
+    return found;
+}
+
+} // namespace stopline::seek
