@@ -44,8 +44,8 @@ class Tests(Case):
             f"time-steps {at('trade(field)')}; goto-time-step 69; expect print sweep rank 0 = 1; "
             "whole-array field[0:10][0:16]; print step rank 1; -print AT(1,4); -time-steps nested.c:1", *JOB)
         for text in ("loop 2: 12 iterations of about 157 calls, from MPI_Bcast",
-                     f"* 1: 12 steps of the loop at {at('for (int step')} in main\n",
-                     f"* 2: 606 steps of the loop at {at('for (int sweep')} in main\n",
+                     f"* 1: 12 steps of the loop at {at('for (int step')} in main: `step` from 1 to 12\n",
+                     f"* 2: 606 steps of the loop at {at('for (int sweep')} in main: its passes 1 to 606\n",
                      "[0] in time step 4 of 12\n", "rank 0 has the steps 1 to 12", "give `ghost WIDTH`",
                      "select its frame with `up`", "compile with -g3", "`nested.c:1` names no loop"):
             self.assertIn(text, output)
@@ -77,7 +77,7 @@ class Tests(Case):
         self.assertEqual(output.count("The length is unknown"), 3, output)
 
     def test_step_of_a_failure(self) -> None:
-        for code, condition, facts in (("trade(field);", "step == 4", ["4 of 4"]), ("double load", "step == 4", ["4"]),
+        for code, condition, facts in (("trade(field);", "step == 4", ["4 of 4"]), ("double load", "step == 4", ["4 of 4"]),
                                        ("free(field)", "1", [])):
             self.build(TEXT.replace(code, f"if (rank == 0 && {condition}) abort();\n{code}"))
             output = self.script("run; wait; explain", *JOB)
@@ -86,8 +86,9 @@ class Tests(Case):
     def test_steps_without_stacks(self) -> None:
         self.build()
         self.stopline("record", "-o", "plain.stopline", *JOB)
-        self.assertIn(f"* 1: 12 steps from the call at {at('MPI_Bcast')} in main\n",
-                      self.script("time-steps", "open", "plain.stopline"))
+        output = self.script("-time-steps; iterations 0", "open", "plain.stopline")
+        self.assertIn("the time steps are unknown, because rank 0 has no MPI call that a replay can reach", output)
+        self.assertIn("loop 2: 12 iterations", output)
 
     def test_saved_run_as_reference(self) -> None:
         self.build()

@@ -289,7 +289,7 @@ class DailyWindowTest : public LaptopWindow {
         const QObject listener;
         connect(&steps, &replay::TimeSteps::changed, &listener, [&] {
             if (const replay::StepLoop* loop = steps.chosen(other)) {
-                counts.insert(loop->steps->count());
+                counts.insert(quint32(loop->last()));
             }
         });
         steps.update(other);
@@ -300,16 +300,11 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(counts, QSet<quint32>{400});
     }
 
-    void guessedStepsAreMarked() {
+    void aLongRunHasItsOwnNumbers() {
         run(u"rare_output.c"_s, u"mpicc -DSTEPS=10000"_s);
-        SOON(api().ranks().retired() && button(u"of 2,000 (guess)"_s) != nullptr);
+        SOON(api().ranks().retired() && button(u"of 10,000"_s) != nullptr);
         named<QSlider>(u"timeStep"_s)->setValue(9);
-        SOON(idle() && in<QLabel>(u"pastBanner"_s)->text().contains(u"time step 9 of 2000 (a guess)"));
-        shoot(u"guessed"_s);
-        start(u"time-steps search"_s);
-        SOON(button(u"of 10,000"_s) != nullptr);
-        SOON(in<QLabel>(u"pastBanner"_s)->text().contains(u" of 10000"));
-        QVERIFY(!in<QLabel>(u"pastBanner"_s)->text().contains(u"guess"));
+        SOON(idle() && in<QLabel>(u"pastBanner"_s)->text().contains(u"time step 9 of 10000"));
     }
 
     void stepsThroughTime() {

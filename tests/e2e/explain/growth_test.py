@@ -48,7 +48,7 @@ class Tests(ExplainCase):
     def test_without_debug_information(self):
         self.explain(*self.room(options="-O2 -g0"))
         self.assertRegex(self.expect_observation()["text"],
-                         "^The data sent by MPI_Allreduce on rank 1 grows from step 503 on")
+                         "^The data sent by MPI_Allreduce on rank 1 grows from iteration 503 on")
 
     def test_flight_recording(self):
         self.stopline("record", "--last", "3600s", "-o", "run.stopline", *self.room(), code=1)

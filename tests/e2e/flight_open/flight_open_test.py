@@ -116,7 +116,7 @@ class Tests(Case):
             f"expect print step rank 0 = 40; first-nan; expect where 0 {line('ROOT', 'late_abort.c')}; findings; "
             f"goto-finding 2; expect where {sender} {line('SUM', 'late_abort.c')}; "
             f"expect print step rank {sender} = 40; time-steps", "--from-save", 1, *OPEN)
-        self.assertIn("in time step 40 of 1500", output)
+        self.assertIn("in time step 40 of 40", output)
         self.assertNotIn("save 1 has", output)
         self.assertIn("The recording has no images of a save 3.", self.script("ranks", "--from-save", 3, *OPEN, code=1))
         self.assertIn("--from-save needs the number of a save", self.stopline("--from-save", "x", *OPEN, code=2))
@@ -142,7 +142,7 @@ class Tests(Case):
         self.record("--last", "100ms", "--program-size", 0, *job(self.build("steps.c")))
         output = self.script("time-steps search; origin gain rank 0; -goto-time-step 5; goto-time-step 1499; "
                              "expect print step rank 0 = 1499", *OPEN)
-        self.assertIn(f"* 1: 1501 steps of the loop at {line('LOOP', 'steps.c')} in main", output)
+        self.assertRegex(output, rf"\* 1: \d+ steps of the loop at {line('LOOP', 'steps.c')} in main: `step` from \d+ to 1501")
         self.assertIn("[0] in time step 1501 of 1501", output)
         self.assertIn(f"the sources assign to the name `gain` at {line('GAIN', 'steps.c')};", output)
         notes = re.findall(r"saved time of rank 0 is events \d+ to \d+, time steps (\d+) to 1501, [\d.]+ s to [\d.]+ s",

@@ -370,7 +370,7 @@ class Tests(HistoryCase):
                 (["record", "--longest-pause", "1m", "./app"], "--longest-pause needs --history."),
                 (["record", "--history", "1G", "--checkpoint-interval", "9", "./app"], "needs a time such as"),
                 (["replay", "run.stopline", "--at", "soon", "-o", "x"], "--at needs a time such as"),
-                (["replay", "run.stopline", "--at", "step:0", "-o", "x"], "a time step such as step:1200"),
+                (["replay", "run.stopline", "--at", "step:-1", "-o", "x"], "a time step such as step:1200"),
                 (["replay", "run.stopline", "--launcher-args", "-n 2", "-o", "x"], "needs --launcher"),
                 (["replay", "run.stopline", "--at", "3h10m"], "give -o FILE"),
                 (["replay", "run.stopline", "--at", "1s", "--rank", "0"], "give -o FILE")]:

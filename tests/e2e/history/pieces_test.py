@@ -82,17 +82,17 @@ class Tests(HistoryCase):
     def test_time_steps(self):
         self.record(*OFTEN, *job(STEPS, "steps=200"))
         output = self.extract("--at", "step:60", "--last", "500ms", "--save", "0")
-        self.assertIn("Time step 60 of 200 ends at ", output)
-        self.script("goto-time-step 60; expect print step rank 0 = 59", *OPEN)
+        self.assertIn("Time step 60 of the loop at steps.c:", output)
+        self.script("goto-time-step 60; expect print step rank 0 = 60", *OPEN)
         self.assertLess(int(value(self.script("print step rank 0", *OPEN), 0, "step")), 100)
-        self.script("extract step 150; expect print step rank 0 = 149", *OPEN)
-        self.assertIn("show 200 time steps", self.extract("--at", "step:201", "--save", "0", code=1))
+        self.script("extract step 150; expect print step rank 0 = 150", *OPEN)
+        self.assertIn("its last time step is 199", self.extract("--at", "step:200", "--save", "0", code=1))
 
     def test_steps_of_a_short_part(self):
-        """The part has no complete time step, so its stacks cannot number them."""
+        """The part has no complete time step, but the counter gives its number."""
         self.record("--checkpoint-interval", "1h", *job(STEPS, "cause=2", "crash=9", "ms=300", ranks=3), code=None)
         self.extract("--last", "1ms", "--save", "1")
-        self.assertRegex(self.script("focus 1; time-steps", *OPEN), r"in time step 10 of 10(?s:.*)are a guess")
+        self.assertRegex(self.script("focus 1; time-steps", *OPEN), r"in time step 9 of 9\n")
 
     def test_slow_sender(self):
         """Rank 1 waits 12 s for a message, while its sender logs other calls."""

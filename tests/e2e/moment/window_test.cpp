@@ -467,12 +467,12 @@ class MomentWindowTest : public LaptopWindow {
                  qPrintable(section(u"Merged stacks"_s)));
         QVERIFY2(section(u"Variables"_s).contains(u"year = -68"), qPrintable(section(u"Variables"_s)));
         QVERIFY(
-            page.contains(QRegularExpression(uR"(started on 20\d\d-.* ran for \d.* in time step 819\.)"_s)));
+            page.contains(QRegularExpression(uR"(started on 20\d\d-.* ran for \d.* in time step 818\.)"_s)));
 
         openWindow();
         api().job().openRecording(recording);
         const auto* slider = named<QSlider>(u"timeStep"_s);
-        SOON(idle() && editor() != nullptr && slider->maximum() == 819);
+        SOON(idle() && editor() != nullptr && slider->maximum() == 818);
         const int first = slider->minimum();
         QVERIFY(first > 1);
         clickInMenu(named<QAction>(u"showCounts"_s));
@@ -498,7 +498,7 @@ class MomentWindowTest : public LaptopWindow {
         auto* number = slider->parentWidget()->findChild<QSpinBox*>();
         number->setValue(first - 1);
         SOON(
-            m_window->messageBar()->text().contains(u"only the time steps %1 to 819 of rank 2"_s.arg(first)));
+            m_window->messageBar()->text().contains(u"only the time steps %1 to 818 of rank 2"_s.arg(first)));
         number->setValue(first);
         SOON(isInStep(first) && !m_window->messageBar()->text().contains(u"only the time steps"));
 

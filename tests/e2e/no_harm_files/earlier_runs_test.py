@@ -100,7 +100,7 @@ class Tests(FilesCase):
         self.assertEqual(self.read("crash.2.stopline"), crash)
         self.assertRegex(self.stopline("record", *HISTORY, *app(steps=5, ranks=2)),
                          moved("run.stopline", "run.2.stopline"))
-        output = self.script("extract step 10; expect print step rank 0 = 9", "open", "part.stopline")
+        output = self.script("extract step 10; expect print step rank 0 = 10", "open", "part.stopline")
         self.assertIn(f"The recording with that history is now {self.folder}/run.2.stopline.", output)
         self.assertEqual(self.names("*-part*"), ["run.2-part1.stopline"])
 

@@ -106,7 +106,7 @@ class Tests(QuestionCase):
         output = self.script(
             "break sums.py:15 if step >= 3; run; wait; time-steps; continue; wait; time-steps; goto-time-step back; "
             "expect print step = 3", *NO_RERUN, *job(PYTHON, SOURCES.parents[1] / "daily/programs/sums.py"))
-        self.assertRegex(output, r"(?s)2 steps of the loop at sums.py:28 in main.*time step 3 of 3.*time step 4 of 4")
+        self.assertRegex(output, r"(?s)3 steps of the loop at sums.py:28 in main.*time step 3 of 3.*time step 4 of 4")
 
     def test_edited_source(self):
         (self.folder / "app.py").write_text(

@@ -7,10 +7,10 @@
 #include "app/widgets/panel_group.h"
 #include "app/widgets/short_numbers.h"
 #include "app/window/command_palette.h"
+#include "app/window/diagram_tools.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/palette_entries.h"
 #include "app/window/window_script.h"
-#include "replay/debugger/session/steps/time_steps.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
 #include "viewer/geometry/geometry.h"
@@ -90,9 +90,7 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, lines);
         QFETCH(int, rowHeight);
         stopEightRanks(size);
-        auto& steps = m_window->session().timeSteps(); // their ruler needs room too
-        QTRY_VERIFY(!steps.loops(RankId(0)).empty());
-        steps.choose(&steps.loops(RankId(0)).front());
+        QTRY_VERIFY(!m_window->diagramTools()->busy()); // the ruler of the iterations needs room too
         settle();
         QCOMPARE(m_window->fontMetrics().height(), 14); // the figures are those of DejaVu Sans
         QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN),

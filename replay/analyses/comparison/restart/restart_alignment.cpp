@@ -69,7 +69,11 @@ class RestartAligner {
         }
     }
 
-    void adopt(const SequencePair& runs, const SequenceMatch& match) {
+    void adopt(const SequencePair& runs, SequenceMatch match) {
+        const auto isOfSetup = [&match](CallPair pair) { return pair.bad < match.endOfSetup; };
+        if (!isOfSetup(match.pairs.back())) {
+            std::erase_if(match.pairs, isOfSetup);
+        }
         const auto index = std::size_t(runs.rank.value());
         const bool open = match.end == SequenceMatch::End::Open;
         RankAlignment& rank = m_result.ranks[index];
@@ -87,6 +91,10 @@ class RestartAligner {
             if (bad.comm->id != good.comm->id) {
                 rank.goodComms[bad.comm->id] = good.comm->id;
             }
+        }
+        // If the match breaks off within the loop, the remaining iterations have no counterpart.
+        if (open && std::ranges::max(runs.tokenCounts(runs.bad, match.rest.bad)) > 1) {
+            rank.loopEnd = UINT64_MAX;
         }
         addHints(runs, match);
         const auto spots = [&runs](CallPair pair) {

@@ -75,7 +75,7 @@ class SequenceMatcher {
             const std::uint32_t token = m_bad[m_at.bad].token;
             if (token == m_good[m_at.good].token || (anyOrder && m_good.advance(token, m_at.good))) {
                 m_match.pairs.push_back({m_at.bad++, m_good.indexAt(m_at.good++)});
-            } else if (!passGap()) {
+            } else if (!passSetup(firstGood) && !passGap()) {
                 break;
             }
         }
@@ -86,13 +86,39 @@ class SequenceMatcher {
                                                                          : m_bad[m_at.bad].token);
             std::ranges::reverse(m_match.pairs);
         }
-        if (firstGood > 0) {
+        if (firstGood > 0 && m_match.endOfSetup == 0) {
             dropLookalikes(m_good[firstGood - 1].token);
         }
         return std::move(m_match);
     }
 
   private:
+    /// The set-up of a restart can repeat an exchange of the last saved step. It is known by a call that
+    /// follows: the good run has made that before `firstGood` only. Both runs then go on with their next
+    /// such exchange. False if this is not the case.
+    bool passSetup(std::size_t firstGood) {
+        if (m_match.pairs.empty() || m_match.endOfSetup != 0) {
+            return false;
+        }
+        const CallPair first = m_match.pairs.front();
+        const std::uint32_t token = m_bad[first.bad].token;
+        const CallPair next{m_bad.find(token, m_at.bad), m_good.find(token, m_at.good)};
+        if (next.bad == m_bad.size() || next.good == m_good.size() ||
+            m_bad.find(token, first.bad + 1) < m_at.bad) {
+            return false;
+        }
+        for (std::size_t at = m_at.bad; at < next.bad; ++at) {
+            const std::uint32_t own = m_bad[at].token;
+            if (m_good.find(own, 0) < firstGood && m_good.find(own, firstGood) == m_good.size() &&
+                m_bad.find(own, next.bad) == m_bad.size()) {
+                m_at = next;
+                m_match.endOfSetup = next.bad;
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// At a mismatch. False if the match ends here.
     bool passGap() {
         const bool badLeaves = m_bad.find(m_beat, m_at.bad) == m_bad.size();

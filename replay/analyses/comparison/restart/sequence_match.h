@@ -22,6 +22,9 @@ struct SequenceMatch {
     std::vector<CallPair> pairs; ///< The pairs are in the order of the bad run. The list is never empty.
     CallPair rest;               ///< The first calls after all pairs.
     End end = End::Open;
+    /// The pairs before this call of the bad run lie in its set-up. They can support an anchor, but are no
+    /// iteration.
+    std::size_t endOfSetup = 0;
 };
 
 /// Extends a pair with equal tokens in both directions. Going forwards, it passes over calls that only one

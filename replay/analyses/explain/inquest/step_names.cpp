@@ -27,9 +27,9 @@ Task<> addStepFact(Inquest& inquest, QString subject, RankId rank, std::optional
     const Inquest::Condition isOver = [&] { return !steps.busy(rank) || patience.hasExpired(); };
     co_await Inquest::until(isOver);
     const StepLoop* loop = steps.chosen(rank);
-    const bool isNested =
-        !steps.busy(rank) && loop != nullptr && loop->hasInner && loop->last() > loop->first();
-    if (!isNested || loop->countsFromLateStart()) {
+    const bool isNoteworthy = !steps.busy(rank) && loop != nullptr && (loop->hasInner || loop->first() > 1) &&
+                              loop->last() > loop->first();
+    if (!isNoteworthy || loop->countsFromLateStart()) {
         co_return Unit{};
     }
     const QString text = steps.text(rank, moment ? steps.stepAt(rank, *moment) : steps.stepAtPresent(rank));

@@ -369,8 +369,8 @@ Task<> explainSentNan(Inquest& inquest, const Finding& sent) {
     if (const MaybeCall call = sent.sides.front().call;
         call && inquest.ending.kind == explain::Symptom::None && !output.lines().empty()) {
         const RankId rank = (*call).rank;
-        const Result<StepLoop> loop = co_await attempt(timeLoopOf(inquest, rank));
-        if (loop && inquest.timeline().call(*call).begin < loop.value().steps->bounds(1).first) {
+        const Result<EventIndex> start = co_await attempt(startOfTimeLoop(inquest, rank, false));
+        if (start && inquest.timeline().call(*call).begin < start.value()) {
             inquest.addFact({explain::Fact::Kind::Nan,
                              sent.text + u" That was before the time loop, and no result shows a NaN."_s,
                              {},

@@ -1,7 +1,8 @@
 #include "replay/debugger/job/history/step_time.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/protocol/agent_protocol.h"
+#include "gdbmi/base/tasks/task.h"
+#include "replay/debugger/launcher/launcher.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/history_lookup.h"
 

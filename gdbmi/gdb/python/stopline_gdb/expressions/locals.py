@@ -93,18 +93,29 @@ class Locals:
             host = host.host()
 
     def names(self) -> List[Tuple[str, bool]]:
-        """Each with whether it is an argument. Those come first."""
-        found: Dict[str, bool] = {}
+        """Each with whether it is an argument. Those come first, and named constants last."""
+        symbols = self._symbols()
+        found = {name: bool(symbol.is_argument) for name, symbol in symbols.items()}
+        for _, entry in reversed(list(self._shared())):
+            found.setdefault(entry["name"], entry["argument"])
+        written = (one for one in found.items() if re.fullmatch(r"[A-Za-z]\w*", one[0]))
+        return sorted(written, key=lambda one: (not one[1], one[0] in symbols and symbols[one[0]].is_constant))
+
+    def has_early_constant(self) -> bool:
+        """gdb would list a named constant before a variable."""
+        constants = [bool(symbol.is_constant) for symbol in self._symbols().values() if not symbol.is_argument]
+        return constants != sorted(constants)
+
+    def _symbols(self) -> Dict[str, Any]:
+        """The frame's own names, in the order of gdb."""
+        found: Dict[str, Any] = {}
         block = self._block
         while block is not None and not block.is_static:
             for symbol in block:
                 if symbol.is_variable or symbol.is_constant or _is_local(symbol):
-                    found.setdefault(symbol.name, symbol.is_argument)
+                    found.setdefault(symbol.name, symbol)
             block = None if block.function else block.superblock
-        for _, entry in reversed(list(self._shared())):
-            found.setdefault(entry["name"], entry["argument"])
-        written = (one for one in found.items() if re.fullmatch(r"[A-Za-z]\w*", one[0]))
-        return sorted(written, key=lambda one: not one[1])
+        return found
 
     def _find(self, name: str) -> Iterator[Tuple[Activation, Description, Any]]:
         """The variable in this call, or else in those around its region."""

@@ -46,4 +46,5 @@ def variables(always: bool) -> Optional[List[Dict[str, Any]]]:
     """The rows of the selected frame, arguments first. None if gdb can list them."""
     with remembering():
         own = frame_locals()
-        return [own.row(*one) for one in own.names()] if own.replaces_gdb or always or own.lacks_array() else None
+        lists_itself = own.replaces_gdb or always or own.lacks_array() or own.has_early_constant()
+        return [own.row(*one) for one in own.names()] if lists_itself else None

@@ -20,33 +20,6 @@ std::string loopLines(std::string_view path, std::string_view text) {
     return all;
 }
 
-/// Each digit is a call at that line. The result has "HEADxCOUNT" for each loop.
-std::string nestOf(const std::vector<SourceLoop>& loops, std::string_view lines, std::uint64_t site = 1,
-                   bool isOver = true) {
-    LoopNest nest([&loops](const std::string& /*file*/) { return loops; });
-    for (std::uint32_t call = 0; call < lines.size(); ++call) {
-        nest.add(call, {{"a.c", 50, "main"}, {"a.c", lines[call] - '0', "advance"}}, site);
-    }
-    std::string all;
-    for (const NestedLoop& loop : nest.loops(isOver)) {
-        all += std::to_string(loop.head.line) + 'x' + std::to_string(loop.starts.size()) + ' ';
-    }
-    return all;
-}
-
-TEST(LoopNest, FindsTheOpeningAfterAPartialIteration) {
-    const auto openingLine = [](std::uint32_t firstCall, std::string_view lines) {
-        LoopNest nest([](const std::string& /*file*/) { return std::vector<SourceLoop>{{1, 9}, {4, 6}}; });
-        for (std::uint32_t i = 0; i < lines.size(); ++i) {
-            nest.add(firstCall + i, {{"a.c", lines[i] - '0', "main"}}, 1);
-        }
-        return nest.loops().front().opening.front().line;
-    };
-    EXPECT_EQ(openingLine(100, "82828"), 2);
-    EXPECT_EQ(openingLine(100, "8558558"), 3); // before the inner loop
-    EXPECT_EQ(openingLine(1, "82828"), 8);     // the whole run is known
-}
-
 TEST(SourceLoops, OfC) {
     EXPECT_EQ(loopLines("a.c", "for (;;) {\n while (a)\n if (b) c();\n else d(\"}\");\n e();\n}"),
               "1-6 2-4 ");
@@ -91,57 +64,17 @@ TEST(SourceLoops, SurviveRandomText) {
     }
 }
 
-TEST(LoopNest, TellsAnInnerLoopFromARareCall) {
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "245454524545245"), "1x3 3x6 ");
-    EXPECT_EQ(nestOf({{1, 9}}, "245454524545245"), "1x6 ");
-}
-
-TEST(LoopNest, FindsTheLoopInACaller) {
-    EXPECT_EQ(nestOf({{3, 6}, {40, 60}}, "44484848"), "40x3 3x5 ");
-}
-
-TEST(LoopNest, DoesNotCountTheCallsOfALibrary) {
-    EXPECT_EQ(nestOf({{1, 9}}, "4448844484488", 0), "1x3 ");
-}
-
-TEST(LoopNest, CountsRoundsOverTheNeighbours) {
-    LoopNest nest([](const std::string& /*file*/) { return std::vector<SourceLoop>{{1, 9}, {3, 6}}; });
-    std::uint32_t call = 0;
-    for (int step = 0; step < 22; ++step) {
-        for (const std::uint64_t peer : {7U, 7U, 2U, 5U}) {
-            nest.add(call++, {{"a.c", 4}}, 1, peer);
+TEST(LoopNest, FindsALoopWhoseIterationsTheStacksHide) {
+    const auto hiddenOf = [](std::string_view lines) {
+        LoopNest nest([](const std::string& /*file*/) { return std::vector<SourceLoop>{{1, 9}, {3, 6}}; });
+        for (std::uint32_t call = 0; call < lines.size(); ++call) {
+            nest.add(call, {{"a.c", lines[call] - '0', "main"}});
         }
-        if (step % 10 == 0) {
-            nest.add(call++, {{"a.c", 8}}, 1);
-        }
-    }
-    EXPECT_EQ(nest.loops().front().starts.size(), 22U);
-}
-
-TEST(LoopNest, TellsBlocksOfStepsFromStagesAndSolvers) {
-    const std::string block = "244444444";
-    EXPECT_EQ(nestOf({{1, 9, Blocks}, {3, 6, Steps}}, "24442444"), "3x6 1x2 ");
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, block + block + "244"), "3x18 1x3 ");
-    EXPECT_EQ(nestOf({{1, 9, Steps}, {3, 6, Steps}}, block + block), "1x2 3x16 ");
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, "24442444"), "1x2 3x6 ");
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, block + "244" + block), "1x3 3x18 ");
-}
-
-TEST(LoopNest, PrefersAFirstStepToTheSetup) {
-    const std::string calls = std::string(50, '2') + '6';
-    EXPECT_EQ(nestOf({{1, 3}, {5, 9, Steps}}, calls, 1, false), "5x1 1x50 ");
-    EXPECT_EQ(nestOf({{1, 3}, {5, 9, Steps}}, calls, 1, true), "1x50 ");
-    EXPECT_EQ(nestOf({{1, 3, Steps}, {5, 9, Steps}}, calls, 1, false), "1x50 ");
-    EXPECT_EQ(nestOf({{1, 3}, {5, 9}}, calls, 1, false), "1x50 ");
-}
-
-TEST(LoopNest, PutsALoopOverCommandsLast) {
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "222" + std::string(50, '4') + "2"), "3x50 1x4 ");
-    const std::string setup(20, '2');
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, setup + "444442"), "3x5 1x21 ");
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6, Steps}}, setup + "444422244442"), "3x8 1x24 ");
-    EXPECT_EQ(nestOf({{1, 9, Steps}, {3, 6, Steps}}, setup + "444442"), "1x21 3x5 ");
-    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, setup + "444442"), "1x21 3x5 ");
+        return nest.hiddenLoops();
+    };
+    ASSERT_EQ(hiddenOf("454545").size(), 1U);
+    EXPECT_EQ(hiddenOf("454545").front().head.line, 1);
+    EXPECT_TRUE(hiddenOf("245245").empty());
 }
 
 } // namespace
