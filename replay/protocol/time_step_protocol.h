@@ -48,7 +48,8 @@ struct PassRequest {
     using Result = LineVisits;
     VisitRequest visits = {}; ///< Its range is ignored, and its limit applies to each of `ranges`.
     std::vector<ScanRange> ranges = {};
-    auto fields() { return std::tie(visits, ranges); }
+    bool beginsPass = false; ///< The line is the first one in the body of a loop.
+    auto fields() { return std::tie(visits, ranges, beginsPass); }
 };
 
 struct RangeVisits {

@@ -37,17 +37,21 @@ std::size_t steadyReadings(std::span<const TrialPass> passes, Readings readings,
 
 class CounterSearch {
   public:
-    CounterSearch(const RankPast& past, const PastReach& reach, const SampledLoop& loop)
-        : m_past(past), m_reach(reach), m_loop(loop) {}
+    CounterSearch(const RankPast& past, const PastReach& reach, const SampledLoop& loop,
+                  const std::set<int>& badLines)
+        : m_past(past), m_reach(reach), m_loop(loop), m_badLines(badLines) {}
 
     Task<PassRule> run(QStringList candidates) {
         std::optional<PassRule> counted;
         for (const PassRule& place : placesOfHead()) {
+            if (m_badLines.contains(place.line)) {
+                continue;
+            }
             // Python's interpreter evaluates one expression at a time.
             const qsizetype atOnce = m_past.runsPython() ? 1 : std::max<qsizetype>(candidates.size(), 1);
             for (qsizetype next = 0; next == 0 || next < candidates.size(); next += atOnce) {
                 const QStringList tried = candidates.mid(next, atOnce);
-                const std::vector<TrialPass> passes = co_await replayPasses(place, tried);
+                const std::vector<TrialPass> passes = co_await replayEnoughPasses(place, tried);
                 for (const QString& counter : tried) {
                     if (const std::optional<PassRule> rule = ruleWith(place, counter, passes)) {
                         co_return *rule;
@@ -55,7 +59,7 @@ class CounterSearch {
                 }
                 if (!counted && !passes.empty()) {
                     counted = place;
-                    counted->isSettled = passes.size() == kTrialPasses;
+                    counted->isSettled = passes.size() >= kTrialPasses;
                 }
             }
             if (counted && candidates.isEmpty()) {
@@ -68,7 +72,8 @@ class CounterSearch {
   private:
     static constexpr std::size_t kTrialPasses = 4;
 
-    /// An optimiser can move or copy the first statement, so the next ones are tried too.
+    /// An optimiser can move or copy the first statement, so the test of the loop and the next statements
+    /// are tried too.
     [[nodiscard]] std::vector<PassRule> placesOfHead() const {
         std::vector<PassRule> places;
         for (const int line : m_loop.text.bodyLines) {
@@ -76,8 +81,9 @@ class CounterSearch {
                 places.push_back({.line = line});
             }
         }
-        if (places.empty()) {
-            places.push_back({.line = m_loop.source.first, .isLoopHead = true});
+        if (places.empty() || !m_past.runsPython()) {
+            places.insert(places.begin() + (places.empty() ? 0 : 1),
+                          {.line = m_loop.source.first, .isLoopHead = true});
         }
         return places;
     }
@@ -90,8 +96,23 @@ class CounterSearch {
         return m_past.rangeOf({.first = isFirst ? 0 : *std::prev(next) + 1, .end = m_loop.lastCall + 1});
     }
 
-    Task<std::vector<TrialPass>> replayPasses(PassRule place, QStringList candidates) const {
-        LineQuestion question = place.question(QString::fromStdString(m_loop.head.file), kTrialPasses);
+    /// The number of a step needs a pass with a call, and some loops make one only now and then.
+    Task<std::vector<TrialPass>> replayEnoughPasses(PassRule place, QStringList candidates) const {
+        constexpr std::size_t kMostPasses = 4096;
+        constexpr std::size_t kGrowth = 32;
+        for (std::size_t most = kTrialPasses;; most *= kGrowth) {
+            const std::vector<TrialPass> passes = co_await replayPasses(place, candidates, most);
+            const auto hasCall = [](const TrialPass& one) { return one.lastCall.has_value(); };
+            if (passes.size() < most || most >= kMostPasses || candidates.isEmpty() ||
+                std::ranges::any_of(passes, hasCall)) {
+                co_return passes;
+            }
+        }
+    }
+
+    Task<std::vector<TrialPass>> replayPasses(PassRule place, QStringList candidates,
+                                              std::size_t most) const {
+        LineQuestion question = place.question(QString::fromStdString(m_loop.head.file), most);
         question.expressions = candidates;
         const std::vector<seek::ScanRange> ranges(1, trialRange());
         const seek::LineVisits found = co_await m_past.visit(question, ranges);
@@ -111,7 +132,7 @@ class CounterSearch {
             }
             pass.isComplete = i + 1 < visits.size();
             const Gap end = pass.isComplete ? m_past.gapAfter(visits[i + 1].event) : m_loop.lastCall + 1;
-            if (m_past.gapAfter(visits[i].event) < end && (pass.isComplete || visits.size() < kTrialPasses)) {
+            if (m_past.gapAfter(visits[i].event) < end && (pass.isComplete || visits.size() < most)) {
                 pass.lastCall = end - 1;
             }
         }
@@ -183,7 +204,7 @@ class CounterSearch {
             passes.back().atHead.contains(counter) &&
             passes.back().atHead.at(counter) - passes.front().atHead.at(counter) < std::ssize(passes);
         rule.counter = counter;
-        rule.isSettled = passes.size() == kTrialPasses;
+        rule.isSettled = passes.size() >= kTrialPasses;
         if (repeatsVisits || (isPlausible && !passes.empty() && atHeads == passes.size())) {
             rule.reading = PassRule::Reading::AtHead;
             rule.offset = offsetOf(counter, passes);
@@ -202,16 +223,8 @@ class CounterSearch {
     const RankPast& m_past;
     const PastReach& m_reach;
     const SampledLoop& m_loop;
+    const std::set<int>& m_badLines;
 };
-
-QStringList candidatesInPython(const LoopText& text) {
-    QStringList candidates = text.variables;
-    for (const auto& [name, line] : text.increments) {
-        candidates << name;
-    }
-    std::ranges::stable_sort(candidates, {}, [](const QString& one) { return !namesSteps(one.toLower()); });
-    return candidates;
-}
 
 } // namespace
 
@@ -219,18 +232,20 @@ LineQuestion PassRule::question(const QString& file, std::uint64_t mostVisits) c
     return {.file = file,
             .line = line,
             .isLoopHead = isLoopHead,
+            .beginsPass = true,
             .expressions = reading == Reading::AtHead ? QStringList(counter) : QStringList(),
             .mostVisits = mostVisits};
 }
 
-Task<PassRule> findPassRule(RankPast past, PastReach reach, SampledLoop loop, QString counter) {
+Task<PassRule> findPassRule(RankPast past, PastReach reach, SampledLoop loop, QString counter,
+                            std::set<int> badLines) {
     constexpr qsizetype kMostCandidates = 12;
-    QStringList candidates = past.runsPython() ? candidatesInPython(loop.text) : loop.candidates();
+    QStringList candidates = loop.candidates();
     if (!counter.isEmpty()) {
         candidates = QStringList(counter);
     }
     candidates = candidates.mid(0, kMostCandidates);
-    CounterSearch search(past, reach, loop);
+    CounterSearch search(past, reach, loop, badLines);
     const PassRule rule = co_await search.run(candidates);
     if (!counter.isEmpty() && rule.counter != counter) {
         co_return failure(

@@ -23,7 +23,9 @@ struct PassRule {
     [[nodiscard]] LineQuestion question(const QString& file, std::uint64_t mostVisits) const;
 };
 
-/// Replays a few passes. If `counter` is not empty, it fails unless that expression counts them.
-Task<PassRule> findPassRule(RankPast past, PastReach reach, SampledLoop loop, QString counter);
+/// Replays a few passes. If `counter` is not empty, it fails unless that expression counts them. The
+/// `badLines` are known to miss some passes.
+Task<PassRule> findPassRule(RankPast past, PastReach reach, SampledLoop loop, QString counter,
+                            std::set<int> badLines);
 
 } // namespace stopline::replay

@@ -77,12 +77,19 @@ Likelihood likelihoodOf(const SampledLoop& loop, std::span<const SampledLoop> al
 } // namespace
 
 QStringList SampledLoop::candidates() const {
+    // The frames at the calls can lack a counter that the head has.
+    std::map<QString, IntegerSeries> all = integers;
+    for (const QString& name : text.variables) {
+        all.try_emplace(name);
+    }
+    for (const auto& [name, line] : text.increments) {
+        all.try_emplace(name);
+    }
     QStringList found;
-    for (const auto& [expression, series] : integers) {
+    for (const auto& [expression, series] : all) {
         const bool startsAgain =
             isInBlocks && text.variables.contains(expression) && !namesSteps(expression.toLower());
-        if (!series.empty() && !startsAgain && neverDecreases(series) &&
-            (spanOf(series) > 0 || text.counts(expression))) {
+        if (!startsAgain && neverDecreases(series) && (spanOf(series) > 0 || text.counts(expression))) {
             found << expression;
         }
     }

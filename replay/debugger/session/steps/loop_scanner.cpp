@@ -80,25 +80,27 @@ Task<> LoopScanner::measure(PastReach reach, QString counter, bool isPatient) {
     }
     m_isCurrent = false;
     if (!m_rule) {
-        m_rule = co_await findPassRule(m_past, reach, m_sampled, counter);
+        m_rule = co_await findPassRule(m_past, reach, m_sampled, counter, m_badLines);
     }
     if (m_reach.endsOpen && m_reach.lastGap > m_reach.firstCall) {
         m_loop.scanned.eraseFrom(m_reach.lastGap);
     } else if (m_reach.endsOpen) {
         forgetFrom(0);
     }
+    if (const std::optional<Gap> gap = std::exchange(m_lastTestGap, std::nullopt)) {
+        m_loop.scanned.eraseFrom(*gap);
+    }
     m_reach = reach;
     m_present = present;
     m_loop.startsLate = reach.startsLate;
     m_loop.counter = m_rule->counter;
-    const Status found = co_await attempt(findEnds(isPatient));
-    if (!found && !m_counterStartsAgain) {
-        co_return found;
+    while (true) {
+        const int corrections = m_corrections;
+        const Status found = co_await attempt(findEnds(isPatient));
+        if (m_corrections == corrections) {
+            co_return found;
+        }
     }
-    if (std::exchange(m_counterStartsAgain, false)) {
-        co_await findEnds(isPatient);
-    }
-    co_return Unit{};
 }
 
 Task<> LoopScanner::findEnds(bool isPatient) {
@@ -124,15 +126,11 @@ Task<> LoopScanner::findEnds(bool isPatient) {
         }
     }
     if (!m_loop.exit && m_reach.endsOpen) {
+        const int corrections = m_corrections;
         const Status scanned = co_await attempt(scanOpenGap());
-        if (!scanned && (m_counterStartsAgain || scanned.error().code == ErrorCode::Cancelled)) {
+        if (!scanned && (m_corrections != corrections || scanned.error().code == ErrorCode::Cancelled)) {
             co_return scanned;
         }
-    }
-    const bool endsWithTest = m_rule.value().isLoopHead && m_loop.exit && !m_loop.passes.empty() &&
-                              m_loop.passes.back().head.gap == m_loop.exit->gap;
-    if (endsWithTest) {
-        m_loop.passes.pop_back();
     }
     addUnsavedStart();
     m_loop.isMeasured = !m_loop.passes.empty();
@@ -141,6 +139,12 @@ Task<> LoopScanner::findEnds(bool isPatient) {
         if (!left && left.error().code == ErrorCode::Cancelled) {
             co_return left;
         }
+    }
+    const bool endsWithTest = m_rule.value().isLoopHead && m_loop.exit && m_loop.passes.size() > 1 &&
+                              m_loop.passes.back().head.gap == m_loop.exit->gap;
+    if (endsWithTest) {
+        m_loop.passes.pop_back();
+        m_lastTestGap = m_loop.exit->gap;
     }
     m_isCurrent = true;
     co_return Unit{};
@@ -275,15 +279,42 @@ Task<> LoopScanner::scan(GapSet::Range gaps, seek::ScanRange range, seek::Mark e
     }
     std::optional<std::vector<StepPass>> passes =
         co_await numbered(std::move(found.ranges.at(0).visits), gaps);
+    const auto skips = [](const StepPass& one, const StepPass& next) { return next.number > one.number + 1; };
+    if (passes && !m_counterSkips && std::ranges::adjacent_find(*passes, skips) != passes->end()) {
+        const bool isReplaced = co_await replaceHead();
+        if (isReplaced) {
+            co_return failure(u"the optimiser has moved the head of the time loop"_s);
+        }
+    }
     if (passes && insert(std::move(*passes), gaps)) {
         co_return Unit{};
     }
-    const QString counter = std::exchange(m_loop.counter, {});
-    m_rule = PassRule{.line = question.line, .isLoopHead = question.isLoopHead, .isSettled = true};
-    m_counterStartsAgain = true;
+    const QString counter = m_loop.counter;
+    correctRule({.line = question.line, .isLoopHead = question.isLoopHead, .isSettled = true});
+    co_return failure(u"`%1` starts again"_s.arg(counter));
+}
+
+Task<bool> LoopScanner::replaceHead() {
+    m_badLines.insert(m_rule.value().line);
+    const Result<PassRule> other =
+        co_await attempt(findPassRule(m_past, m_reach, m_sampled, m_loop.counter, m_badLines));
+    if (other) {
+        correctRule(other.value());
+    } else if (other.error().code == ErrorCode::Cancelled) {
+        co_return other.error();
+    } else {
+        m_counterSkips = true;
+    }
+    co_return other.ok();
+}
+
+void LoopScanner::correctRule(PassRule rule) {
+    m_loop.counter = rule.counter;
+    m_rule = std::move(rule);
+    ++m_corrections;
     m_isCurrent = false;
+    m_positions.clear();
     forgetFrom(0);
-    co_return failure(u"`%1` starts again, so the passes of its loop are counted from now on"_s.arg(counter));
 }
 
 Task<std::optional<std::vector<StepPass>>> LoopScanner::numbered(std::vector<seek::Visit> visits,
@@ -312,7 +343,7 @@ Task<std::optional<std::vector<StepPass>>> LoopScanner::numbered(std::vector<see
     if (rule.reading == PassRule::Reading::AtCall) {
         read = co_await readAtCalls(passes, gaps.end);
         fillNumbers(passes, read.empty() ? std::map<std::size_t, StepNumber>{{0, 0}} : read);
-        if (!read.empty() && passes.back().number - passes.front().number != std::ssize(passes) - 1) {
+        if (!read.empty() && passes.back().number - passes.front().number < std::ssize(passes) - 1) {
             co_return Passes();
         }
     }

@@ -20,6 +20,9 @@ class LoopScanner {
     [[nodiscard]] const StepLoop& loop() const { return m_loop; }
     [[nodiscard]] const SampledLoop& sampled() const { return m_sampled; }
     [[nodiscard]] bool isSettled() const { return m_rule && m_rule->isSettled; }
+    /// A scan that has refuted the head or the counter fails, and the loop must be measured again. It counts
+    /// those scans, of which there can be only a few.
+    [[nodiscard]] int corrections() const { return m_corrections; }
     /// Takes newer samples of the same loop.
     void setSamples(SampledLoop sampled);
 
@@ -51,6 +54,9 @@ class LoopScanner {
     Task<> scanBackFrom(Gap gap);
     Task<> scanAround(Gap gap);
     Task<> scan(GapSet::Range gaps, seek::ScanRange range, seek::Mark end);
+    /// Returns true if it has found another head after the counter has skipped a number.
+    Task<bool> replaceHead();
+    void correctRule(PassRule rule);
     /// Gives each visit the number of its pass, or returns nothing if the counter contradicts itself.
     Task<std::optional<std::vector<StepPass>>> numbered(std::vector<seek::Visit> visits, GapSet::Range gaps);
     Task<std::map<std::size_t, StepNumber>> readAtCalls(const std::vector<StepPass>& passes, Gap end) const;
@@ -63,8 +69,11 @@ class LoopScanner {
     SampledLoop m_sampled;
     StepLoop m_loop;
     std::optional<PassRule> m_rule;
-    bool m_counterStartsAgain = false;
-    std::string m_function; ///< It has the head.
+    int m_corrections = 0;
+    std::set<int> m_badLines;         ///< The counter has skipped a number between two of their visits.
+    bool m_counterSkips = false;      ///< It does so at every line, so the program itself skips numbers.
+    std::optional<Gap> m_lastTestGap; ///< The last visit in this gap was the test that has ended the loop.
+    std::string m_function;           ///< It has the head.
     PastReach m_reach;
     std::optional<seek::Mark> m_present; ///< The open gap ends here, unless the rank has ended.
     bool m_isCurrent = false;            ///< The ends are those of `m_reach` and `m_present`.

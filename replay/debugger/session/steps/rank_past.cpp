@@ -162,7 +162,8 @@ Task<seek::LineVisits> RankPast::visit(LineQuestion question, std::vector<seek::
                                          .range = {.keptSources = source::keptSources()},
                                          .mostVisits = question.mostVisits,
                                          .entersLoop = !question.isLoopHead},
-                              .ranges = std::move(ranges)};
+                              .ranges = std::move(ranges),
+                              .beginsPass = question.beginsPass};
     for (const QString& expression :
          question.expressions.isEmpty() ? QStringList(u"0.0"_s) : question.expressions) {
         request.visits.expressions.push_back(expression.toStdString());

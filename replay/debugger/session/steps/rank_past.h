@@ -24,6 +24,7 @@ struct LineQuestion {
     QString file;
     int line = 0;
     bool isLoopHead = false; ///< Each test of the line's loop is a visit. Otherwise only its entry is one.
+    bool beginsPass = false; ///< See seek::PassRequest.
     QStringList expressions = {};
     std::uint64_t mostVisits = 0;
     /// A range without a border at its end reaches up to this mark. Its build is the one that is replayed.

@@ -109,6 +109,18 @@ Task<> StepSearch::locateRank() {
 }
 
 Task<> StepSearch::run(LoopChoice choice, StepNeeds needs) {
+    while (true) {
+        const std::shared_ptr<LoopScanner> before = m_chosen;
+        const int corrections = before ? before->corrections() : 0;
+        const Status done = co_await attempt(runOnce(choice, needs));
+        const bool isCorrected = m_chosen && m_chosen->corrections() > (m_chosen == before ? corrections : 0);
+        if (done || !isCorrected) {
+            co_return done;
+        }
+    }
+}
+
+Task<> StepSearch::runOnce(LoopChoice choice, StepNeeds needs) {
     const std::optional<PastReach> reach = m_past.reach();
     if (!reach) {
         co_return failure(rankSentence(m_past.rank(), "has no MPI call that a replay can reach"));

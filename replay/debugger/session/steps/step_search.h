@@ -61,6 +61,7 @@ class StepSearch {
     Task<std::shared_ptr<LoopScanner>> choose(Scanners scanners, PastReach reach, LoopChoice choice,
                                               bool isPatient);
     Task<> locateRank();
+    Task<> runOnce(LoopChoice choice, StepNeeds needs);
 
     RankPast m_past;
     std::int64_t m_buildTime = 0;

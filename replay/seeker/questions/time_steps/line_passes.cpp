@@ -1,5 +1,7 @@
 #include "replay/seeker/questions/time_steps/line_passes.h"
 
+#include "replay/seeker/mechanisms/expression/derived_counters.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/questions/lines/python_visits.h"
 #include "replay/seeker/questions/lines/visit_replay.h"
@@ -26,6 +28,40 @@ RangeVisits visitsIn(const std::vector<Window>& intervals, std::uint64_t most, c
         scan(*interval, collect);
     }
     return byThread.empty() ? RangeVisits() : std::move(byThread.begin()->second);
+}
+
+/// An optimiser can give the first instructions of a pass another line. So a line's only stop moves to the
+/// start of its machine loop, if the two always run together.
+void moveToStartOfLoop(const HistorySearch& search, const VisitRequest& request, VisitedLine& line) {
+    if (!line.columns.front().optimised || !request.entersLoop || line.addresses().size() != 1) {
+        return;
+    }
+    const Address stop = line.addresses().front();
+    const LineResolver lines(search.image(), {.file = request.file}, [] {});
+    const ResolvedLine resolved = lines.resolve(request.file, request.line, HeadVisits::Entries);
+    const auto copy = std::ranges::find_if(
+        resolved.copies, [stop](const FunctionCopy& one) { return one.stops().contains(stop); });
+    if (copy == resolved.copies.end()) {
+        return;
+    }
+    const expression::FlowGraph& graph = copy->graph();
+    const expression::FlowGraph::Loop* loop = graph.loopAround(graph.instructionAt(stop));
+    if (loop == nullptr || loop->header == stop || graph.blockOf(graph.instructionAt(stop)) != loop->header) {
+        return;
+    }
+    for (std::size_t i = 0; i < line.columns.size(); ++i) {
+        expression::Scope scope = line.columns[i].scopes.at(stop);
+        scope.point.address = loop->header;
+        scope.point.view = 0;
+        scope.given.clear();
+        expression::Term term;
+        try {
+            term = expression::compile(line.texts[i], expression::withDerivedCounters(scope));
+        } catch (const expression::Unsupported& reason) {
+            term = expression::Term::missing(reason.what());
+        }
+        line.columns[i].evaluators = {{loop->header, term}};
+    }
 }
 
 } // namespace
@@ -57,6 +93,9 @@ LineVisits findPasses(Inquiry& inquiry, const HistorySearch& search, const PassR
     }
     for (LineCode& column : line.columns) {
         column.whyGdb.clear();
+    }
+    if (request.beginsPass) {
+        moveToStartOfLoop(search, asked, line);
     }
     found.line = line.columns.front().line;
     found.function = line.columns.front().function;
