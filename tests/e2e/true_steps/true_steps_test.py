@@ -90,11 +90,11 @@ class Tests(ClaimsCase):
         self.assertEqual(steps_in(output), [107, 48], output)
 
     def test_counted_passes(self):
-        self.build("uncounted.c")
+        self.build("uncounted.c", "-O2")
         output = self.script("run; wait; time-steps; goto-time-step 17; expect print now = 17", *ALONE)
-        self.assertIn("in main: its passes 1 to 60", output)
+        self.assertIn("in main: its passes 1 to 1500", output)
         self.assertNotIn("note:", output.split("> time-steps")[1])
-        self.stopline("record", "--last", "500ms", "--checkpoint-interval", "500ms", "-o", "run.stopline",
+        self.stopline("record", "--last", "500ms", "-o", "run.stopline",
                       *job("./app", "slowly", ranks=1), code=None)
         self.assertIn("its passes count from the start of the history of rank 0",
                       self.script("time-steps", "open", "run.stopline"))
@@ -115,7 +115,7 @@ class Tests(ClaimsCase):
         self.assertRegex(output, r"First difference: rank \d, restart.c:\d+, iteration 2: MPI_Sendrecv")
         self.assertNotIn("all iterations agree", output)
         output = self.stopline("explain", "--reference", "good.stopline", *job("./app", "restart"), code=1)
-        self.assertIn("the restart has not restored top", output)
+        self.assertIn("Lead: The restart has not restored top;", output)
         self.assertNotIn("MPI_Barrier", output)
         output = self.script("run; wait exited; time-steps; diff; diff-origin; time-steps", "--reference", "good.stopline",
                              *job("./app", "restart"))

@@ -13,6 +13,7 @@ namespace {
 
 /// A visit of a line near the top of the loop, and the calls up to the next one.
 struct TrialPass {
+    Gap gap = 0;
     std::map<QString, StepNumber> atHead = {};
     std::map<QString, StepNumber> atLastCall = {};
     std::optional<std::uint32_t> lastCall = {}; ///< It is missing if the pass has no call.
@@ -35,6 +36,23 @@ std::size_t steadyReadings(std::span<const TrialPass> passes, Readings readings,
     return starts.size() == 1 ? count : 0;
 }
 
+std::vector<Gap> gapsOf(std::span<const TrialPass> passes) {
+    std::vector<Gap> gaps;
+    std::ranges::transform(passes, std::back_inserter(gaps), &TrialPass::gap);
+    return gaps;
+}
+
+bool sharesGaps(const std::vector<Gap>& gaps) {
+    return std::ranges::adjacent_find(gaps) != gaps.end();
+}
+
+/// One line is visited once in each of the gaps in which the other has several visits, as a macro can have.
+bool mergesVisits(const std::vector<Gap>& single, std::vector<Gap> repeated) {
+    repeated.erase(std::ranges::unique(repeated).begin(), repeated.end());
+    return !sharesGaps(single) && single.size() >= repeated.size() &&
+           std::ranges::equal(repeated, std::span(single).first(repeated.size()));
+}
+
 class CounterSearch {
   public:
     CounterSearch(const RankPast& past, const PastReach& reach, const SampledLoop& loop,
@@ -43,6 +61,7 @@ class CounterSearch {
 
     Task<PassRule> run(QStringList candidates) {
         std::optional<PassRule> counted;
+        std::vector<Gap> countedGaps;
         for (const PassRule& place : placesOfHead()) {
             if (m_badLines.contains(place.line)) {
                 continue;
@@ -57,12 +76,15 @@ class CounterSearch {
                         co_return *rule;
                     }
                 }
-                if (!counted && !passes.empty()) {
+                const bool isBetter =
+                    sharesGaps(countedGaps) && !place.isLoopHead && mergesVisits(gapsOf(passes), countedGaps);
+                if (!passes.empty() && (!counted || isBetter)) {
+                    countedGaps = gapsOf(passes);
                     counted = place;
                     counted->isSettled = passes.size() >= kTrialPasses;
                 }
             }
-            if (counted && candidates.isEmpty()) {
+            if (counted && candidates.isEmpty() && !sharesGaps(countedGaps)) {
                 break;
             }
         }
@@ -123,6 +145,7 @@ class CounterSearch {
         const std::vector<seek::Visit>& visits = found.ranges.at(0).visits;
         for (std::size_t i = 0; i < visits.size(); ++i) {
             TrialPass& pass = passes.emplace_back();
+            pass.gap = m_past.gapAfter(visits[i].event);
             for (qsizetype column = 0; column < candidates.size(); ++column) {
                 const seek::VisitValue& value =
                     column == 0 ? visits[i].value : visits[i].further.at(std::size_t(column - 1));
@@ -190,6 +213,29 @@ class CounterSearch {
         return least.value_or(0);
     }
 
+    /// A line can have several visits in one pass, as the head of an inner loop does. The loop's variable
+    /// then tells the passes apart. Optimised code can keep it stale, so the calls must confirm its values.
+    [[nodiscard]] bool tellsVisitsApart(const QString& variable, std::span<const TrialPass> passes) const {
+        const auto series = m_loop.integers.find(variable);
+        const bool grows = series != m_loop.integers.end() && !series->second.empty() &&
+                           series->second.begin()->second < series->second.rbegin()->second;
+        bool isConfirmed = false;
+        for (std::size_t i = 0; i < passes.size(); ++i) {
+            if (!passes[i].atHead.contains(variable)) {
+                return false;
+            }
+            const StepNumber value = passes[i].atHead.at(variable);
+            const StepNumber growth = i == 0 ? 0 : value - passes[i - 1].atHead.at(variable);
+            const auto atCall = passes[i].atLastCall.find(variable);
+            if (growth < 0 || growth > 1 ||
+                (atCall != passes[i].atLastCall.end() && atCall->second != value)) {
+                return false;
+            }
+            isConfirmed = isConfirmed || (grows && atCall != passes[i].atLastCall.end());
+        }
+        return isConfirmed || (m_past.runsPython() && !passes.empty());
+    }
+
     [[nodiscard]] std::optional<PassRule> ruleWith(PassRule rule, const QString& counter,
                                                    std::span<const TrialPass> passes) const {
         const bool isVariable = m_loop.text.variables.contains(counter);
@@ -198,11 +244,7 @@ class CounterSearch {
         // Before the second pass, only the source or the name can tell a counter.
         const bool isPlausible =
             passes.size() > 1 || m_loop.text.counts(counter) || namesSteps(counter.toLower());
-        // Python visits the head of an inner loop in each of its passes, and the variable tells these apart.
-        const bool repeatsVisits =
-            m_past.runsPython() && isVariable && !passes.empty() && passes.front().atHead.contains(counter) &&
-            passes.back().atHead.contains(counter) &&
-            passes.back().atHead.at(counter) - passes.front().atHead.at(counter) < std::ssize(passes);
+        const bool repeatsVisits = isVariable && tellsVisitsApart(counter, passes);
         rule.counter = counter;
         rule.isSettled = passes.size() >= kTrialPasses;
         if (repeatsVisits || (isPlausible && !passes.empty() && atHeads == passes.size())) {

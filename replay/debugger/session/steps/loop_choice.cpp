@@ -89,7 +89,9 @@ QStringList SampledLoop::candidates() const {
     for (const auto& [expression, series] : all) {
         const bool startsAgain =
             isInBlocks && text.variables.contains(expression) && !namesSteps(expression.toLower());
-        if (!startsAgain && neverDecreases(series) && (spanOf(series) > 0 || text.counts(expression))) {
+        const bool isElement = expression.startsWith(u'*') && !namesSteps(expression.toLower());
+        if (!startsAgain && !isElement && neverDecreases(series) &&
+            (spanOf(series) > 0 || text.counts(expression))) {
             found << expression;
         }
     }

@@ -136,7 +136,9 @@ Task<std::vector<SampledLoop>> surveyLoops(RankPast past, PastReach reach, std::
             }
         }
     }
+    constexpr std::size_t kMostLoops = 8;
     sortByLikelihood(loops, reach.isOver);
+    loops.resize(std::min(loops.size(), kMostLoops));
     co_return loops;
 }
 

@@ -26,7 +26,7 @@ class RangeResolver {
         }
         whole.to = m_range.to.before != 0 ? momentOf(m_range.to) : end();
         if (m_range.from.before > m_oldest.info.event) {
-            whole.from = positionBefore(momentOf(m_range.from), whole.to);
+            whole.from = positionBefore(startOf(m_range.from), whole.to);
         }
         return whole;
     }
@@ -54,7 +54,19 @@ class RangeResolver {
         const std::uint64_t lastOfPast =
             std::min(m_range.exited ? UINT64_MAX : m_stop.calls, m_inquiry.context.end.calls);
         const std::uint64_t last = m_log.callOfEvent(border.before) - 1;
+        if (last < m_oldest.firstSegment) { // that checkpoint was taken inside the call
+            return {m_oldest.firstSegment};
+        }
         return last < lastOfPast ? Mark::endOf(last) : end();
+    }
+
+    /// If a checkpoint was taken inside the border's call, starting there saves the interval before it.
+    Mark startOf(const seek::ScanBorder& border) {
+        const Mark moment = momentOf(border);
+        const seek::Root& next = m_search.replays().rootOf(moment.calls + 1);
+        const bool isInCall =
+            !border.moment && next.firstSegment == moment.calls + 1 && next.info.event < border.before;
+        return isInCall && moment == Mark::endOf(moment.calls) ? Mark{next.firstSegment} : moment;
     }
 
     /// An interval follows the hops of its end, so a start in the same segment must lead there.

@@ -19,7 +19,7 @@ class CallSampler {
 
     CallSamples run() {
         for (const std::uint64_t call : m_request.calls) {
-            Probe& probe = probeAtEndOf(m_log.callOfEvent(call) - 1);
+            Probe& probe = probeInCall(call);
             m_samples.stacks.push_back(m_places.framesOf(m_search.image().unwind(probe.tracee())));
             if (!m_request.loops.empty()) {
                 readIntegers(probe);
@@ -31,14 +31,19 @@ class CallSampler {
   private:
     using Terms = std::map<std::string, expression::Term>;
 
-    Probe& probeAtEndOf(std::uint64_t segment) {
+    /// A checkpoint can have been taken inside the call. Its replays begin there, at the end of the call.
+    Probe& probeInCall(std::uint64_t event) {
         Replays& replays = m_search.replays();
-        if (!m_probe || replays.rootOf(segment).firstSegment > m_segment) {
-            m_probe = replays.reach(Mark::endOf(segment));
-        } else if (segment > m_segment) {
-            Walk(*m_probe, Position::on(Mark::endOf(m_segment)), Mark::endOf(segment)).next();
+        const std::uint64_t serial = m_log.callOfEvent(event);
+        const Root& root = replays.rootOf(serial);
+        const Mark goal =
+            root.firstSegment == serial && root.info.event < event ? Mark{serial} : Mark::endOf(serial - 1);
+        if (!m_probe || replays.rootOf(goal.calls).firstSegment > m_moment.calls) {
+            m_probe = replays.reach(goal);
+        } else if (goal != m_moment) {
+            Walk(*m_probe, Position::on(m_moment), goal).next();
         }
-        m_segment = segment;
+        m_moment = goal;
         return *m_probe;
     }
 
@@ -106,7 +111,7 @@ class CallSampler {
     CallLog m_log;
     path::SourcePlaces m_places;
     std::unique_ptr<Probe> m_probe;
-    std::uint64_t m_segment = 0; ///< The probe stands at its end.
+    Mark m_moment; ///< The probe stands here.
     std::map<std::pair<Address, std::size_t>, Terms> m_terms;
     std::map<std::pair<std::size_t, std::string>, std::size_t> m_indices; ///< of CallSamples::integers
     CallSamples m_samples;

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/time_steps/line_passes.h"
 
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/mechanisms/expression/derived_counters.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
@@ -30,10 +31,21 @@ RangeVisits visitsIn(const std::vector<Window>& intervals, std::uint64_t most, c
     return byThread.empty() ? RangeVisits() : std::move(byThread.begin()->second);
 }
 
-/// An optimiser can give the first instructions of a pass another line. So a line's only stop moves to the
-/// start of its machine loop, if the two always run together.
+/// A replay reports no visit at its destination. So if a range ends at the line, this adds that visit.
+void addVisitAt(const Mark& end, const WindowScan& scan, RangeVisits& found) {
+    const Window rest{.from = Position::on(end), .to = end.then({.kind = Trigger::Kind::End})};
+    scan(rest, [&found](ThreadVisit visit) {
+        found.visits.push_back(std::move(visit.visit));
+        return false;
+    });
+}
+
+/// A compiler can give the first instructions of a pass another line. So a line's only stop moves to the
+/// start of its basic block. In optimised code, that block must begin its machine loop.
 void moveToStartOfLoop(const HistorySearch& search, const VisitRequest& request, VisitedLine& line) {
-    if (!line.columns.front().optimised || !request.entersLoop || line.addresses().size() != 1) {
+    const bool isOptimised = line.columns.front().optimised;
+    const bool hasOwnCode = line.columns.front().line == request.line;
+    if ((!isOptimised && hasOwnCode) || !request.entersLoop || line.addresses().size() != 1) {
         return;
     }
     const Address stop = line.addresses().front();
@@ -46,12 +58,14 @@ void moveToStartOfLoop(const HistorySearch& search, const VisitRequest& request,
     }
     const expression::FlowGraph& graph = copy->graph();
     const expression::FlowGraph::Loop* loop = graph.loopAround(graph.instructionAt(stop));
-    if (loop == nullptr || loop->header == stop || graph.blockOf(graph.instructionAt(stop)) != loop->header) {
+    const Address start = graph.blockOf(graph.instructionAt(stop));
+    if (loop == nullptr || start == stop || (isOptimised && start != loop->header)) {
         return;
     }
+    STOPLINE_LOG("a pass begins ", stop - start, " bytes before its first line");
     for (std::size_t i = 0; i < line.columns.size(); ++i) {
         expression::Scope scope = line.columns[i].scopes.at(stop);
-        scope.point.address = loop->header;
+        scope.point.address = start;
         scope.point.view = 0;
         scope.given.clear();
         expression::Term term;
@@ -60,7 +74,7 @@ void moveToStartOfLoop(const HistorySearch& search, const VisitRequest& request,
         } catch (const expression::Unsupported& reason) {
             term = expression::Term::missing(reason.what());
         }
-        line.columns[i].evaluators = {{loop->header, term}};
+        line.columns[i].evaluators = {{start, term}};
     }
 }
 
@@ -70,20 +84,35 @@ LineVisits findPasses(Inquiry& inquiry, const HistorySearch& search, const PassR
                       const Mark& stop) {
     const VisitRequest& asked = request.visits;
     LineVisits found;
-    const auto scanAll = [&](const WindowScan& scanWindow) {
+    const auto scanAll = [&](const WindowScan& scanWindow, const std::function<bool(const Mark&)>& isAtLine) {
         for (const ScanRange& range : request.ranges) {
             const Window whole = scan::windowOf(inquiry, search, range, stop);
             found.ranges.push_back(
                 visitsIn(scan::intervalsOf(inquiry, search.replays(), whole), asked.mostVisits, scanWindow));
+            if (found.ranges.back().visits.size() < asked.mostVisits &&
+                whole.to.endsWith(Trigger::Kind::Code) && isAtLine(whole.to)) {
+                addVisitAt(whole.to, scanWindow, found.ranges.back());
+            }
         }
     };
     if (asked.file.ends_with(".py")) {
         const PythonSearch python(search);
         PythonVisits visits(python, asked);
         found.line = asked.line;
-        scanAll([&](const Window& window, const VisitReplay::Visitor& visitor) {
-            visits.run(search.replays(), window, visitor);
-        });
+        const auto isAtLine = [&](const Mark& moment) {
+            const auto placeOf = [](Probe& probe) {
+                Spot place;
+                PythonSearch::addPlace(probe, place);
+                return place;
+            };
+            const Spot place = python.isLine(moment.hops.back().trigger.address)
+                                   ? search.replays().look(moment, placeOf)
+                                   : Spot();
+            return place.line == asked.line && pathEndsWith(place.file, asked.file);
+        };
+        scanAll([&](const Window& window,
+                    const VisitReplay::Visitor& visitor) { visits.run(search.replays(), window, visitor); },
+                isAtLine);
         return found;
     }
     VisitedLine line(search, asked);
@@ -99,9 +128,14 @@ LineVisits findPasses(Inquiry& inquiry, const HistorySearch& search, const PassR
     }
     found.line = line.columns.front().line;
     found.function = line.columns.front().function;
-    scanAll([&](const Window& window, const VisitReplay::Visitor& visitor) {
-        VisitReplay(inquiry, search.replays(), line, asked, nullptr, nullptr).run(window, visitor, nullptr);
-    });
+    scanAll(
+        [&](const Window& window, const VisitReplay::Visitor& visitor) {
+            VisitReplay(inquiry, search.replays(), line, asked, nullptr, nullptr)
+                .run(window, visitor, nullptr);
+        },
+        [&line](const Mark& moment) {
+            return line.columns.front().evaluators.contains(moment.hops.back().trigger.address);
+        });
     return found;
 }
 
