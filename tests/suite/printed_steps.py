@@ -62,7 +62,8 @@ class Session:
 
 def printed_steps(session: Session, pattern: str, rank: int) -> list[Printed]:
     """The first line of each step."""
-    lines = "\n".join(one["text"].rstrip("\n") for one in session.require(f"output {rank}")["data"]["output"]).split("\n")
+    output = session.require(f"output {rank}")["data"]["output"]
+    lines = "\n".join(one["text"].rstrip("\n") for one in output).split("\n")
     found: dict[int, Printed] = {}
     for number, line in enumerate(lines):
         if match := re.search(pattern, line):

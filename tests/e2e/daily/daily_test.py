@@ -77,8 +77,8 @@ class Tests(Case):
         self.assertEqual(output.count("The length is unknown"), 3, output)
 
     def test_step_of_a_failure(self) -> None:
-        for code, condition, facts in (("trade(field);", "step == 4", ["4 of 4"]), ("double load", "step == 4", ["4 of 4"]),
-                                       ("free(field)", "1", [])):
+        for code, condition, facts in (("trade(field);", "step == 4", ["4 of 4"]),
+                                       ("double load", "step == 4", ["4 of 4"]), ("free(field)", "1", [])):
             self.build(TEXT.replace(code, f"if (rank == 0 && {condition}) abort();\n{code}"))
             output = self.script("run; wait; explain", *JOB)
             self.assertEqual(re.findall(r"Fact: Rank 0 has failed in time step (.*)\.", output), facts, output)

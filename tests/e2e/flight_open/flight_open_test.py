@@ -142,7 +142,8 @@ class Tests(Case):
         self.record("--last", "100ms", "--program-size", 0, *job(self.build("steps.c")))
         output = self.script("time-steps search; origin gain rank 0; -goto-time-step 5; goto-time-step 1499; "
                              "expect print step rank 0 = 1499", *OPEN)
-        self.assertRegex(output, rf"\* 1: \d+ steps of the loop at {line('LOOP', 'steps.c')} in main: `step` from \d+ to 1501")
+        self.assertRegex(output, rf"\* 1: \d+ steps of the loop at {line('LOOP', 'steps.c')} in main: "
+                                 r"`step` from \d+ to 1501")
         self.assertIn("[0] in time step 1501 of 1501", output)
         self.assertIn(f"the sources assign to the name `gain` at {line('GAIN', 'steps.c')};", output)
         notes = re.findall(r"saved time of rank 0 is events \d+ to \d+, time steps (\d+) to 1501, [\d.]+ s to [\d.]+ s",

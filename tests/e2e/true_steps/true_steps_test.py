@@ -72,8 +72,9 @@ class Tests(ClaimsCase):
     def test_counter_in_a_structure(self):
         for options in (["-O2"], []):
             self.build("counters.c", *options)
-            output = self.script("catch MPI_Finalize; run; wait; time-steps; writes touched; writes touched steps 42-43; "
-                                 "writes touched steps 56; goto-time-step 46; time-steps; goto-time-step 48", *ALONE)
+            output = self.script("catch MPI_Finalize; run; wait; time-steps; writes touched; "
+                                 "writes touched steps 42-43; writes touched steps 56; "
+                                 "goto-time-step 46; time-steps; goto-time-step 48", *ALONE)
             self.assertIn("`state.cycle` from 41 to 56", output)
             self.assertEqual(re.findall(r"visit \d+: (-?\d+) at counters.c:\d+(?:, time step (\d+))?", output),
                              [(str(step), str(step)) for step in range(41, 57)] + [("-1", "")] +
@@ -86,7 +87,8 @@ class Tests(ClaimsCase):
         output = self.script("run; wait exited; -time-steps counter state.cells; time-steps counter frames; "
                              "goto-time-step 107; expect print state.cycle = 48; time-steps search", *ALONE)
         self.assertIn("`state.cells` is no integer that grows by one in each pass", output)
-        self.assertEqual(re.findall(r"\* 1: .*: (.*)", output), ["`frames` from 100 to 115", "`state.cycle` from 41 to 56"])
+        self.assertEqual(re.findall(r"\* 1: .*: (.*)", output),
+                         ["`frames` from 100 to 115", "`state.cycle` from 41 to 56"])
         self.assertEqual(steps_in(output), [107, 48], output)
 
     def test_counted_passes(self):
@@ -117,8 +119,8 @@ class Tests(ClaimsCase):
         output = self.stopline("explain", "--reference", "good.stopline", *job("./app", "restart"), code=1)
         self.assertIn("Lead: The restart has not restored top;", output)
         self.assertNotIn("MPI_Barrier", output)
-        output = self.script("run; wait exited; time-steps; diff; diff-origin; time-steps", "--reference", "good.stopline",
-                             *job("./app", "restart"))
+        output = self.script("run; wait exited; time-steps; diff; diff-origin; time-steps",
+                             "--reference", "good.stopline", *job("./app", "restart"))
         self.assertIn("`step` from 4 to 10", output)
         self.assertEqual(re.findall(r"in time step (\d+) of", output), ["4"], output)
 
