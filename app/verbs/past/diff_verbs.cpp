@@ -3,6 +3,7 @@
 #include "app/verbs/past/good_verb.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/past/search_coverage.h"
+#include "app/verbs/past/step_waits.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/analyses/session/api/comparison_api.h"
@@ -80,14 +81,38 @@ Task<> updateComparison(Context& c) {
     co_return Unit{};
 }
 
+/// The iterations of a restarted run count its own calls, so the user needs the program's number too.
+Task<> printTimeStep(Context& c, compare::CallSpot call, QString subject, QString key) {
+    const StepMoment moment{.event = call.event};
+    const QVector<RankId> ranks{call.rank};
+    StepNeeds needs;
+    needs.moments.push_back(moment);
+    co_await awaitTimeSteps(c, ranks, needs);
+    if (const std::optional<StepNumber> step = c.session.timeSteps().stepAt(call.rank, moment)) {
+        c.print(u"%1 time step %2."_s.arg(subject).arg(*step));
+        c.reply.set(key, qint64(*step));
+    }
+    co_return Unit{};
+}
+
 Task<> diffVerb(Context& c) {
     const Status applied = applyDiffOptions(c, splitWords(c.line.rest));
     co_await applied;
     c.showPanel(u"comparison"_s);
     co_await updateComparison(c);
-    const compare::Report& report = *c.session.comparison().report();
+    const compare::Report report = *c.session.comparison().report();
     c.reply.text << report.lines();
     addToData(c, report.toJson());
+    if (report.restart) { // A run without time steps has only the iterations.
+        Task<> start =
+            printTimeStep(c, report.restart->start().bad, u"The restart sets in at"_s, u"restartStep"_s);
+        co_await attempt(std::move(start));
+    }
+    if (report.restart && !report.differences.empty()) {
+        Task<> first = printTimeStep(c, report.differences.front().call, u"The first difference lies in"_s,
+                                     u"differenceStep"_s);
+        co_await attempt(std::move(first));
+    }
     co_return Unit{};
 }
 

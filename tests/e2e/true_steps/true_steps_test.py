@@ -122,6 +122,7 @@ class Tests(ClaimsCase):
         output = self.script("run; wait exited; time-steps; diff; diff-origin; time-steps",
                              "--reference", "good.stopline", *job("./app", "restart"))
         self.assertIn("`step` from 4 to 10", output)
+        self.assertIn("The restart sets in at time step 4.\nThe first difference lies in time step 4.", output)
         self.assertEqual(re.findall(r"in time step (\d+) of", output), ["4"], output)
 
     def test_driver(self):
