@@ -10,8 +10,8 @@ foreach(sample IN LISTS samples)
         add_test(NAME ${name}.replay COMMAND Python3::Interpreter replay_test.py $<TARGET_FILE:stopline> ${STOPLINE_MPICC}
             ${CMAKE_CURRENT_SOURCE_DIR}/${sample} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
         set_tests_properties(${name}.replay PROPERTIES LABELS recording TIMEOUT 120 SKIP_RETURN_CODE 77)
-    elseif(sample MATCHES "-sent[0-9]+/")
-        add_test(NAME ${name}.replay COMMAND Python3::Interpreter sent_test.py $<TARGET_FILE:stopline> ${STOPLINE_MPICC}
+    elseif(sample MATCHES "-(sent|values)[0-9]+/")
+        add_test(NAME ${name}.replay COMMAND Python3::Interpreter ${CMAKE_MATCH_1}_test.py $<TARGET_FILE:stopline> ${STOPLINE_MPICC}
             ${CMAKE_CURRENT_SOURCE_DIR}/${sample} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
         set_tests_properties(${name}.replay PROPERTIES LABELS recording TIMEOUT 120)
     endif()

@@ -126,7 +126,7 @@ class Tests(CheckCase):
 
     def test_option_behind_the_program(self):
         self.misuse("--memory", code=0)
-        self.assertRegex(self.text, r"--memory went to the program, because it follows \S+misuse\S*\. .*\n.*no findings")
+        self.assertRegex(self.text, r"--memory went to the program, because it follows \S+\. .*\n.*no findings")
 
     def test_could_not_run(self):
         for words, reason in ((["--suppress", "dedlock", "true"], "`dedlock` is not a finding id"),

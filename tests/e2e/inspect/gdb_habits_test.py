@@ -89,7 +89,8 @@ class Tests(InspectCase):
         self.say("up 9", "[0,1] #1 main @FRAMED", *listed(*[line_of("FRAMED")] * 3))
         self.say("fin", "note: Unlike in gdb, `finish` leaves the innermost frame, not the selected one. "
                  "`finish N` leaves N frames.", *stop("after step", "LOOP", "main"))
-        self.say("c 3", "`3` is not expected here; usage: continue", "note: `ignore ID N` skips the next N hits of a breakpoint.")
+        self.say("c 3", "`3` is not expected here; usage: continue",
+                 "note: `ignore ID N` skips the next N hits of a breakpoint.")
         self.say("show args", "show: `args` is not a set of ranks like 3 or 0-3,7",
                  "note: `show` selects a rank. For a setting of gdb, use `console show args`.")
 

@@ -478,7 +478,8 @@ Task<> LoopScanner::locate(std::vector<StepMoment> moments) {
         const Gap gap = m_past.gapAfter(moment.event.value());
         const std::optional<LoopPosition> position = positionOf(moment);
         if (gap > m_loop.passes.front().head.gap) {
-            co_await scanBackFrom(std::min(position ? position->gap : gap, endOfClosedGaps() - 1));
+            const Gap start = std::min(position ? position->gap : gap, endOfClosedGaps() - 1);
+            co_await scanBackFrom(start);
         }
     }
     std::erase_if(moments, [this](const StepMoment& one) { return !one.mark || positionOf(one); });

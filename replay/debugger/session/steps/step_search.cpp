@@ -131,7 +131,8 @@ Task<> StepSearch::runOnce(LoopChoice choice, StepNeeds needs) {
         scanners = co_await survey(*reach, choice);
     }
     const Scanners offered = surveys || !m_chosen ? scanners : Scanners(1, m_chosen);
-    m_chosen = co_await choose(offered, *reach, choice, needs.isPatient || needs.allSteps);
+    const bool isPatient = needs.isPatient || needs.allSteps;
+    m_chosen = co_await choose(offered, *reach, choice, isPatient);
     m_scanners = scanners;
     m_choice = choice;
     if (surveys) {
