@@ -8,7 +8,8 @@ using namespace stopline::app;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const QString text = QString::fromUtf8(reinterpret_cast<const char*>(data), qsizetype(size));
     if (const auto time = readDuration(text, BareNumber::IsSeconds)) {
-        const auto again = readDuration(QString::number(time.value().count()) + QStringLiteral("ms"), BareNumber::IsRefused);
+        const auto again =
+            readDuration(QString::number(time.value().count()) + QStringLiteral("ms"), BareNumber::IsRefused);
         if (!again || again.value() != time.value()) {
             std::abort();
         }

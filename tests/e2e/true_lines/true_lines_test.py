@@ -159,6 +159,21 @@ class Tests(TrustCase):
         self.build("region.c", "-O2", "-fopenmp")
         self.expect_values_without_doubt("sum", "MPI_Allreduce", [915, 1891])
 
+    def test_later_error_check(self):
+        """The way to a call that never returns does not lead to the code behind that call."""
+        self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")
+        why = self.ask(f"{TO_END}; why {self.at('READ')}", *job("./app", "-t", "1", ranks=1))["why"][0]
+        self.assertLess(max(line for line, *_ in branches(why["data"]["reasons"][0])), self.line("READ"))
+        self.build("freed.f90", "-O2")
+        why = self.ask(f"{TO_END}; why {self.at('rank three')}")["why"][0]
+        self.assertEqual(branches(why["data"]["reasons"][0]), [(self.line("rank == 3"), False, 1)])
+
+    def test_shared_end_of_inlined_call(self):
+        self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")
+        data = self.ask(f"{TO_END}; values cell at {self.at('DOWN')}")["values"][0]["data"]
+        is_marked = any("may give wrong values for cell" in note for note in data["notes"])
+        self.assertEqual([one.get("value") for one in data["visits"][0]["values"]] != ["1", "3", "5"], is_marked, data)
+
 
 if __name__ == "__main__":
     unittest.main()

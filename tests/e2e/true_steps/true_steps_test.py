@@ -101,6 +101,12 @@ class Tests(ClaimsCase):
         self.assertIn("its passes count from the start of the history of rank 0",
                       self.script("time-steps", "open", "run.stopline"))
 
+    def test_removed_counter(self):
+        self.build("unrolled.c", "-O2")
+        output = self.script("catch MPI_Finalize; run; wait; time-steps; values now at unrolled.c:11 steps 0", *ALONE)
+        self.assertIn("its passes 0 to 39", output)
+        self.assertEqual(re.findall(r"visit \d+: (\S+)", output), ["100"], output)
+
     def test_without_debug_information(self):
         self.build("retune.c", "-g0")
         output = self.script("run; wait exited; -time-steps; iterations 0", *ALONE)

@@ -4,6 +4,7 @@ import math
 import random
 import re
 from collections import Counter
+from pathlib import Path
 
 from real_scores import LISTED_VISITS, Place
 from statements import BRANCHING, is_directive, statement_at
@@ -46,6 +47,8 @@ class Draw:
         statement = statement_at(file, line)
         if not statement.acts or is_directive(file, line) or not re.search(self.options.files, file):
             return False
+        if line != statement.lines[0] and not Path(file).suffix.lower().startswith(".f") and not self.is_python:
+            return False  # gcov counts only that part of the statement, such as the second operand of ||
         if verb == "walk":
             return bool(statement.target)
         if verb == "why" and self.is_python and len(statement.lines) > 1:  # its first line can be reported twice

@@ -355,7 +355,10 @@ Task<std::optional<std::vector<StepPass>>> LoopScanner::numbered(std::vector<see
             (isFirst && rule.reading != PassRule::Reading::None)) {
             co_return failure(u"`%1` cannot be read in that part of the run"_s.arg(rule.counter));
         }
-        read[0] = isFirst ? 1 : std::prev(next)->number + 1;
+        // An optimiser can remove the counter of a loop that runs once, but its head still tells the numbers.
+        const bool runsOnce = m_sampled.outerHeads.empty() && !m_reach.startsLate;
+        const StepNumber first = runsOnce ? m_sampled.text.firstNumber.value_or(1) : 1;
+        read[0] = isFirst ? first : std::prev(next)->number + 1;
     }
     fillNumbers(passes, read);
     co_return Passes(passes);

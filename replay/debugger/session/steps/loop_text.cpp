@@ -40,6 +40,15 @@ void addNames(const QString& code, bool isFortran, QStringList& names) {
     }
 }
 
+/// `head` is all code of the head, and `variable` is the one with which it counts.
+std::optional<int> firstNumberOf(const QString& head, const QString& variable, bool isFortran) {
+    const QString end = isFortran ? uR"(,[^,]+(?:,\s*1\s*)?$)"_s : u"[;,]"_s;
+    const QRegularExpression start(
+        uR"((?<![\w.%>])%1\s*=\s*(\d{1,9})\s*)"_s.arg(QRegularExpression::escape(variable)) + end);
+    const QRegularExpressionMatch match = start.match(head);
+    return match.hasMatch() ? std::optional(match.capturedView(1).toInt()) : std::nullopt;
+}
+
 void addBodyStatement(LoopText& facts, const QString& code, int line) {
     for (const QString& name : incrementedIn(code)) {
         facts.increments.try_emplace(name, line);
@@ -76,6 +85,7 @@ LoopText textOfCompiledLoop(const source::SourceFile& file, bool isFortran, cons
     LoopText facts{.nextLine = loop.last + 1};
     Part part = Part::Before;
     int endOfHead = loop.first;
+    QString head;
     for (const source::Statement& statement : file.statements()) {
         if (!loop.holds(statement.firstLine()) || statement.isDirective()) {
             continue;
@@ -86,6 +96,7 @@ LoopText textOfCompiledLoop(const source::SourceFile& file, bool isFortran, cons
         addNames(code, isFortran, facts.names);
         if (isHead) {
             part = Part::Head;
+            head += code;
             endOfHead = statement.lastLine();
             facts.variables << (isFortran ? QStringList(kDoVariable.match(code).captured(1))
                                           : incrementedIn(code));
@@ -101,6 +112,9 @@ LoopText textOfCompiledLoop(const source::SourceFile& file, bool isFortran, cons
         facts.names << u"this"_s;
     }
     facts.variables.removeAll(QString());
+    if (facts.variables.size() == 1 && !facts.increments.contains(facts.variables.front())) {
+        facts.firstNumber = firstNumberOf(head, facts.variables.front(), isFortran);
+    }
     facts.names.removeDuplicates();
     return facts;
 }

@@ -5,6 +5,7 @@
 #include <QStringList>
 
 #include <map>
+#include <optional>
 
 namespace stopline::replay {
 
@@ -16,6 +17,7 @@ struct LoopText {
     /// These are the lines of the body's first statements. It is empty if the body begins on the line of the
     /// head.
     std::vector<int> bodyLines = {};
+    std::optional<int> firstNumber = {}; ///< The head gives its variable this literal, and then adds one.
     int nextLine = 0; ///< The statements after the loop begin here or later. It is 0 if there are none.
 
     [[nodiscard]] bool counts(const QString& expression) const {

@@ -2,6 +2,7 @@
 
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/questions/lines/bypasses.h"
+#include "replay/seeker/questions/lines/dead_ends.h"
 
 #include <climits>
 #include <cstring>
@@ -129,6 +130,16 @@ void DecidingBranches::addStatement(const std::set<Address>& copies, const std::
         part != nullptr && isOptimisedAt(m_image.files(), wanted.front())) {
         dropUnrelated(goal, *part);
     }
+    // The graph lets a call that never returns run on into the code behind it.
+    DeadEnds deadEnds(m_image, m_memory, goal.copies);
+    std::erase_if(m_ways, [&](const Way& way) {
+        const flow::Instruction* jump = m_code.at(m_memory, way.jump);
+        if (way.leadsToLine || jump == nullptr ||
+            (way.kind != Way::Kind::Taken && way.kind != Way::Kind::NotTaken)) {
+            return false;
+        }
+        return deadEnds.beginAt(way.kind == Way::Kind::Taken ? jump->next : jump->target());
+    });
     for (const Address instruction : wanted) {
         if (m_spin) {
             addWaysOfSpin(*m_spin, instruction);

@@ -6,6 +6,7 @@
 #include "replay/seeker/mechanisms/expression/syntax.h"
 
 #include <algorithm>
+#include <dwarf.h>
 
 namespace stopline::seek {
 
@@ -28,6 +29,31 @@ std::set<Address> stopsWithoutName(const std::map<Address, expression::Scope>& s
         }
     }
     return all;
+}
+
+/// An optimiser can let other code jump into the end of an inlined call. GCC marks the entry of each copy of
+/// such a call, so a way to the stop that passes no mark belongs to that other code.
+bool isSharedWithOtherCode(const ResolvedLine& resolved, const FunctionCopy& copy, Address stop,
+                           const expression::Scope& scope) {
+    Dwarf_Die inlined = scope.blocks.back();
+    int head = 0;
+    const auto row = std::ranges::find_if(resolved.rows, [stop](const LineTable::Code& one) {
+        return one.function != nullptr && one.function->begin <= stop && stop < one.function->end;
+    });
+    if (dwarf_tag(&inlined) != DW_TAG_inlined_subroutine || dwarf_decl_line(&inlined, &head) != 0 ||
+        row == resolved.rows.end() || row->function->hotPart != 0 || !copy.graph().isReachable(stop)) {
+        return false;
+    }
+    std::set<Address> entries;
+    for (const Row& one : row->function->rows) {
+        if (one.statement && one.line == head && *one.file == *row->file) {
+            entries.insert(copy.graph().instructionAt(one.address));
+        }
+    }
+    const auto passesNoEntry = [&entries](Address /*from*/, Address to) { return !entries.contains(to); };
+    const Address start = row->function->begin;
+    return !entries.empty() && !entries.contains(start) &&
+           copy.graph().reachedFrom(start, passesNoEntry).contains(stop);
 }
 
 } // namespace
@@ -82,6 +108,10 @@ void LineCode::findDoubt(const ResolvedLine& resolved, const std::string& text) 
             doubt = copy.order().doubtAbout(text, scope);
             if (doubt.empty()) {
                 doubt = expression::doubtAboutCounters(text, scope, copy.order(), copy.unrolled());
+            }
+            if (doubt.empty() && scope.optimised && isSharedWithOtherCode(resolved, copy, address, scope)) {
+                doubt =
+                    "the compiler shares the code of this line with other code, whose visits are included";
             }
         }
     }
