@@ -290,6 +290,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
         if (!parseOptions(parser, arguments)) {
             return only(RunMode::Invalid, optionErrorText(parser, command));
         }
+        if (const QString wrong = swallowedOptionText(parser, command, arguments); !wrong.isEmpty()) {
+            return only(RunMode::Invalid, wrong);
+        }
         CommandLine result = parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
         if (command.takesJob() && !arguments.contains(u"--"_s)) {
             result.notes = misplacedOptionNotes(result.launch, command);

@@ -65,6 +65,21 @@ QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& co
     return {};
 }
 
+QString swallowedOptionText(const QCommandLineParser& parser, const Subcommand& command,
+                            const QStringList& arguments) {
+    const QStringList own = optionNamesOf(command);
+    const auto isOwnOption = [&own](const QString& word) {
+        return word.startsWith(u'-') && own.contains(word.mid(word.startsWith(u"--") ? 2 : 1));
+    };
+    for (const QString& name : parser.optionNames()) {
+        const QString value = name == u"launcher-args" ? QString() : parser.values(name).value(0);
+        if (isOwnOption(value) && arguments.contains(value)) {
+            return u"%1 needs a value, but the option %2 follows it."_s.arg(optionSpelling(name), value);
+        }
+    }
+    return {};
+}
+
 QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command) {
     QStringList words = QStringList{launch.program} + launch.arguments;
     if (!launch.command.isEmpty()) { // The launcher's own options stand before the first program file.

@@ -15,6 +15,10 @@ namespace stopline::app {
 /// own.
 [[nodiscard]] QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& command);
 
+/// Returns an error if an option has taken the next option for its value. Otherwise it returns an empty
+/// string.
+[[nodiscard]] QString swallowedOptionText(const QCommandLineParser& parser, const Subcommand& command,
+                                          const QStringList& arguments);
 /// Returns a sentence for each argument of the program that is also a long option of the subcommand.
 [[nodiscard]] QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command);
 

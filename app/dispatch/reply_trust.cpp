@@ -117,9 +117,12 @@ void ReplyTrust::reportUnsearched(QJsonObject& trust) {
 /// Many results have a place for their own doubts, and the session warns of those of a past process.
 void ReplyTrust::warn() {
     const bool isNew = m_context.dispatcher.state<ShownDoubts>().texts.insert(m_worst->text()).second;
-    const bool isShown =
-        m_worst->isShown || !(m_said + m_context.reply.text).filter(m_worst->reason).isEmpty();
-    if (isNew && !isShown) {
+    const bool isSaid = !(m_said + m_context.reply.text).filter(m_worst->reason).isEmpty();
+    // A replay that has computed other values than the live rank spoils each answer with values anew.
+    const bool hasValues = m_hasSearched || m_context.dispatcher.state<ValueAnswer>().context == &m_context;
+    const bool spoilsValues = hasValues && m_worst->state == trust::State::Different &&
+                              m_worst->report.source == trust::Report::Source::Verifier;
+    if (!isSaid && (spoilsValues || (isNew && !m_worst->isShown))) {
         m_context.session.notices().say(replay::Severity::Warning,
                                         tr("The past may not be exact: %1.").arg(m_worst->text()));
     }

@@ -8,9 +8,12 @@
 #include <map>
 #include <optional>
 
+#include <QPointer>
+
 namespace stopline::app {
 
 class Context;
+class Dispatcher;
 
 /// Adds the field `trust` to a reply that rests on a replay, and warns of a doubt that the user has not seen
 /// yet. It lasts for one command.
@@ -35,6 +38,13 @@ class ReplyTrust : public QObject {
     std::map<RankId, QString> m_unsearched;
     bool m_hasSearched = false;
     QStringList m_said;
+};
+
+/// The command that prints values of the program, if one is under way.
+struct ValueAnswer {
+    explicit ValueAnswer(const Dispatcher& /*dispatcher*/) {}
+
+    QPointer<Context> context;
 };
 
 } // namespace stopline::app

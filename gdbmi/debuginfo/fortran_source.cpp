@@ -116,7 +116,8 @@ std::vector<int> FortranSource::callsBefore(int line, std::string_view name) con
         --one;
     }
     std::vector<int> lines;
-    while (one != m_statements.begin() && !endsProcedure((--one)->text)) {
+    while (one != m_statements.begin() && !endsProcedure(std::prev(one)->text)) {
+        --one;
         if (endOfCall(one->text, name) != std::string::npos) {
             lines.insert(lines.begin(), one->firstLine);
         }

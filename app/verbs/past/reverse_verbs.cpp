@@ -50,6 +50,7 @@ Task<> reverseContinueVerb(Context& c) {
 }
 
 Task<> originVerb(Context& c) {
+    c.dispatcher.frontEnd().refreshSources();
     OriginApi& origin = c.session.origin();
     QString expression = u' ' + c.line.rest;
     RankId rank = c.session.ranks().shownRank();

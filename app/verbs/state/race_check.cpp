@@ -1,5 +1,6 @@
 #include "app/verbs/state/race_check.h"
 
+#include "app/dispatch/reply_trust.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/api/trust.h"
@@ -24,10 +25,9 @@ struct UnsettledPlaces : QObject {
 };
 
 QVector<RankId> ranksThatMayHaveRaced(const Context& c) {
-    const QSet<int>& known = c.dispatcher.state<UnsettledPlaces>().ranks;
     QVector<RankId> ranks;
     for (const RankId rank : allRanks(c.session)) {
-        if (!known.contains(rank.value()) && c.session.trust()->mayHaveRaced(rank)) {
+        if (c.session.trust()->mayHaveRaced(rank)) {
             ranks << rank;
         }
     }
@@ -56,13 +56,15 @@ Task<> checkForRaces(Context& c) {
     if (c.session.trust() == nullptr) {
         co_return Unit{};
     }
-    if (const QVector<RankId> ranks = ranksThatMayHaveRaced(c); !ranks.isEmpty()) {
-        co_await awaitVerdicts(c, ranks);
+    QSet<int>& known = c.dispatcher.state<UnsettledPlaces>().ranks;
+    QVector<RankId> fresh = ranksThatMayHaveRaced(c);
+    fresh.removeIf([&known](RankId rank) { return known.contains(rank.value()); });
+    if (!fresh.isEmpty()) {
+        co_await awaitVerdicts(c, fresh);
     }
-    // ReplyTrust warns of a verdict that has found a difference or a race.
     const QVector<RankId> unsettled = ranksThatMayHaveRaced(c);
     for (const RankId rank : unsettled) {
-        c.dispatcher.state<UnsettledPlaces>().ranks.insert(rank.value());
+        known.insert(rank.value());
     }
     if (!unsettled.isEmpty()) {
         c.session.notices().say(
@@ -71,6 +73,8 @@ Task<> checkForRaces(Context& c) {
                 .arg(rankListText(unsettled)),
             u"`verify` compares it with the live run, or says why it cannot."_s);
     }
+    // ReplyTrust warns of a verdict that has found a difference or a race.
+    c.dispatcher.state<ValueAnswer>().context = &c;
     co_return Unit{};
 }
 

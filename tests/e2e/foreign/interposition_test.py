@@ -70,7 +70,8 @@ class Tests(Case):
 
     def test_all_versions(self):
         for start in (GNU, "libreferences.so"):
-            self.assertEqual(self.expect_bindings((GNU, "libc.so.6"), start), ["sched_getaffinity@GLIBC_2.3.3"])
+            self.assertEqual(self.expect_bindings((GNU, "libc.so.6"), start),
+                             ["sched_getaffinity@GLIBC_2.3.3", "sched_setaffinity@GLIBC_2.3.3"])
 
     def test_all_versions_with_libomp(self):
         self.assertEqual(self.expect_bindings((LLVM,), LLVM), [])

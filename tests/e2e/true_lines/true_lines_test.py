@@ -161,12 +161,10 @@ class Tests(TrustCase):
 
     def test_later_error_check(self):
         """The way to a call that never returns does not lead to the code behind that call."""
-        self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")
-        why = self.ask(f"{TO_END}; why {self.at('READ')}", *job("./app", "-t", "1", ranks=1))["why"][0]
-        self.assertLess(max(line for line, *_ in branches(why["data"]["reasons"][0])), self.line("READ"))
-        self.build("freed.f90", "-O2")
-        why = self.ask(f"{TO_END}; why {self.at('rank three')}")["why"][0]
-        self.assertEqual(branches(why["data"]["reasons"][0]), [(self.line("rank == 3"), False, 1)])
+        self.build("usage.c", "-O2")
+        why = self.ask(f"{TO_END}; why {self.at('READ')}", *job("./app", "-i", "x", "-t", "2", ranks=1))["why"][0]
+        lines = [line for line, *_ in branches(why["data"]["reasons"][0])]
+        self.assertEqual(max(lines), self.line("READ") - 1)
 
     def test_shared_end_of_inlined_call(self):
         self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")

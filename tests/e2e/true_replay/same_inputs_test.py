@@ -32,7 +32,7 @@ class Tests(ReplayCase):
         output = self.replay_to_last()
         self.assertEqual(printed(output, "worked") + printed(output, "worked", 1), ["1", "1"], output)
         self.assertEqual(output.count(OTHER_PID + "."), 1, output)
-        self.assertIn("because the job passes ids to other processes", output)
+        self.assertIn("because the job can pass ids to other processes", output)
         self.assertNotIn("identical", output)
 
     def test_pid_seed(self):

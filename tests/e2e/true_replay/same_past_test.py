@@ -13,6 +13,13 @@ class Tests(ReplayCase):
         output = self.script(TO_PAST + "; echo DONE", *job("./app", ranks=1))
         self.assertRegex(output.split("DONE")[0], "The past may not be exact: rank 0 .*(`?hits|seen)")
 
+    def test_each_answer_after_a_race_is_marked(self):
+        self.build("racing_sum.c", "-fopenmp")
+        later = f"print hits; rollback; print hits; values hits at {self.at('MPI_Barrier')}"
+        output = self.script(f"{TO_PAST}; {later}", *job("./app", ranks=1))
+        answers = [one for one in output.split("> rollback", 1)[1].split("\n> ") if one.startswith(("print", "values"))]
+        self.assertEqual(["may not be exact" in one or "data race" in one for one in answers], [True] * 4, output)
+
     def test_threads_without_a_race_have_no_mark(self):
         self.build("racing_sum.c", "-fopenmp", "-DORDERED")
         output = self.script(TO_PAST, *job("./app", ranks=1))

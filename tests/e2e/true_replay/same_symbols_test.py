@@ -18,6 +18,16 @@ class Tests(ReplayCase):
         self.assertEqual([place["location"]["line"] for place in places],
                          [self.line("LEFT_WAITS"), self.line("RIGHT_WAITS")])
 
+    def test_origin_quotes_the_source_as_built(self):
+        source = self.folder / "edited.c"
+        source.write_text("#include <mpi.h>\nint main(int c, char** v) {\nMPI_Init(&c, &v);\nint b = c * 3;\n"
+                          "return MPI_Finalize() + b - 3;\n}\n")
+        self.build(source)
+        output = self.script("break edited.c:5; run; wait; shell sed -i s/c.\\*.3/c-100/ edited.c; origin b",
+                             *job("./app", ranks=1))
+        self.assertIn("c-100", source.read_text())
+        self.assertIn("assigned to b: int b = c * 3;", output)
+
     def test_rebuilt_library(self):
         self.build_as("libflow.so.1.0", "flow.c", "-shared", "-fPIC", "-Wl,-soname,libflow.so.1")
         (self.folder / "libflow.so.1").symlink_to("libflow.so.1.0")

@@ -141,7 +141,9 @@ class Cell(Line):
         watched = f"*({'int' if size == 4 else 'long'}*){self.address} * 0 + $tick()"
         # A write just before the visit shares its stop, at which gdb calls the older hook first.
         self.hooks = [Hook(watched, self.write, gdb.BP_WATCHPOINT, gdb.WP_WRITE), Hook(location, self.visit)]
-        assert self.hooks[0].type == gdb.BP_HARDWARE_WATCHPOINT, "a software watchpoint would take hours"
+        # A software watchpoint would take hours, so such a place gets no writes and is drawn again.
+        while self.hooks and self.hooks[0].type != gdb.BP_HARDWARE_WATCHPOINT:
+            self.hooks.pop().delete()
 
     def visit(self):
         self.seen += gdb.selected_thread().num == 1

@@ -51,7 +51,7 @@ void ExecutionDoubts::examine(RankId rank, const trace::MappingHeader& header) {
              .event = EventIndex(use.event),
              .reason = u"reads its process id, and gets another one than in the recording"_s},
             m_job->pids == PidChoice::Real
-                ? u"The ranks keep their real ids, because the job passes ids to other processes or to the system."_s
+                ? u"The ranks keep their real ids, because the job can pass ids to other processes or to the system."_s
                 : u"Another process of its host has the recorded id now."_s);
     }
     if ((bits & trace::kRefusedPid) != 0) {

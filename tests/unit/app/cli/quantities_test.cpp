@@ -78,5 +78,11 @@ TEST(MisplacedOptions, AnOptionBehindTheProgramIsReported) {
     EXPECT_EQ(notesOf(u"check --memory ./app --cells 9"_s), "");
 }
 
+TEST(MisplacedOptions, AnOptionIsNoValue) {
+    EXPECT_EQ(parseCommandLine(u"record -o -n 1 ./app"_s.split(u' ')).text.toStdString(),
+              "-o needs a value, but the option -n follows it.");
+    EXPECT_EQ(parseCommandLine(u"record --launcher-args -n ./app"_s.split(u' ')).mode, RunMode::Record);
+}
+
 } // namespace
 } // namespace stopline::app

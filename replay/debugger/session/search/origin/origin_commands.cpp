@@ -1,6 +1,8 @@
 #include "replay/debugger/session/search/origin/origin_commands.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/debugger/chains/operand_choices.h"
 #include "replay/debugger/chains/python_operands.h"
 #include "replay/debugger/job/clients/seek_client.h"
@@ -493,7 +495,8 @@ Task<bool> OriginCommands::completeLastLink() {
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
 Task<> OriginCommands::nameOperands(const seek::Provenance& answer) {
     const OriginLink& link = m_chain.links.last();
-    const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
+    const QString moved = m_findSource ? m_findSource(link.location.file)
+                                       : fromNative(source::keptPathOf(toNative(link.location.file)));
     // In a comparison, both runs keep the line of the line table.
     const bool asksForLine = !m_chain.compares && link.kind == seek::Link::Kind::Assigned;
     QJsonArray rivals;
