@@ -174,6 +174,42 @@ class Tests(TrustCase):
         is_marked = any("may give wrong values for cell" in note for note in data["notes"])
         self.assertEqual([one.get("value") for one in data["visits"][0]["values"]] != ["1", "3", "5"], is_marked, data)
 
+    def test_borrowed_store(self):
+        self.build("borrowed_store.f90", "-O2")
+        got = self.ask(f"{TO_END}; writes dt; why {self.at('code = 22')}; origin dt")
+        first, second = self.line("dt = a"), self.line("dt = b")
+        link = got["origin"][0]["data"]["links"][-1]
+        self.assertIn(sorted([link["location"]["line"], *link.get("otherLines", [])]), ([first], [first, second]))
+        self.assertRegex(str(got["writes"][0]["data"]["notes"]), f"at line {first} may be at line {second} instead")
+        why = got["why"][0]["data"]
+        self.assertEqual(why["reasons"][0]["uncalled"], [])
+        self.assertRegex(str(why["notes"]), "has run an inlined copy of choose .* may have run there")
+
+    def test_updated_operand(self):
+        self.build("updated_operand.c", "-O2", "-Wl,--no-as-needed", "-lm")
+        got = self.ask(f"{TO_END}; goto-time-step 3; origin speed; operand 1")
+        root, update = got["origin"][0]["data"], got["operand"][0]["data"]
+        self.assertEqual([(one["expression"], one["value"]) for one in root["operands"]], [("energy", "7")])
+        self.assertEqual(update["links"][-1]["location"]["line"], self.line("energy -="))
+        self.assertNotIn("a sum of", self.output)
+        explained = self.stopline("explain", *job("./app"), code=None)
+        self.assertIn("-nan assigned to speed, with energy = -0.5", explained)
+        self.assertNotRegex(explained, rf"before the loop|{self.at('printf(')} .* computed")
+
+    def test_merged_branches(self):
+        self.build("merged_branches.c", "-O2")
+        got = self.ask(f"{TO_END}; why {self.at('a + 7')}; counts {self.source.name}; "
+                       f"why {self.at('SECOND')}; walk pick")
+        for verb in "why", "counts":
+            self.assertIn(f"may share the code of {self.at('a + 7')} with other", str(got[verb][0]))
+        self.assertNotIn("may share", str(got["why"][1]))
+        self.assertEqual(re.findall("FIRST|SECOND", "\n".join(got["walk"][0]["text"])), ["SECOND"])
+
+    def test_worker_call(self):
+        self.build("worker_call.c", "-O2", "-fopenmp")
+        got = self.ask(f"{TO_END}; writes total all", "--env", "OMP_WAIT_POLICY=passive", *job("./app", ranks=1))
+        self.assertEqual(re.findall(r"visit \d+: (\d+) at", "\n".join(got["writes"][0]["text"])), list("123456"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -8,6 +8,7 @@
 #include "replay/seeker/questions/lines/argument_values.h"
 #include "replay/seeker/questions/lines/register_values.h"
 #include "replay/seeker/questions/lines/stored_values.h"
+#include "replay/seeker/questions/origins/merged_stores.h"
 
 #include <dwarf.h>
 #include <tuple>
@@ -72,6 +73,12 @@ std::set<Address> lineStartsOf(ProgramImage& image, const Function& function,
         starts.insert(call.begin);
     }
     return starts;
+}
+
+bool beginsStatement(const Function* function, Address code) {
+    return function != nullptr &&
+           std::ranges::any_of(std::ranges::equal_range(function->rows, code, {}, &Row::address),
+                               &Row::statement);
 }
 
 /// Those after the stack pointer.
@@ -409,8 +416,28 @@ std::vector<NamedValue> CallReader::argumentsAt(Address code, const expression::
 
 WalkedCall CallReader::result() const {
     WalkedCall call = m_call;
+    std::set<const WalkedLine*> begun;
+    std::set<const WalkedLine*> marked;
+    for (const Point& point : m_points) {
+        if (m_call.isBlurred && point.role == Role::Row && !point.isStray &&
+            beginsStatement(m_image.functionAt(point.place.pc), point.place.pc)) {
+            marked.insert(point.line);
+            if (point.count != 0) {
+                begun.insert(point.line);
+            }
+        }
+    }
+    // The store of one branch can have the line of another, whose statement has then never begun.
+    const auto isOtherBranch = [&](const std::string& file, int number, const WalkedLine& line) {
+        const auto hasBegun = [&](int other) {
+            const auto found = m_lines.find({file, other});
+            return found != m_lines.end() && begun.contains(&found->second);
+        };
+        return marked.contains(&line) && !begun.contains(&line) && !source::isFortranFile(file) &&
+               std::ranges::any_of(alternativeAssignments(file, number), hasBegun);
+    };
     for (const auto& [place, line] : m_lines) {
-        if (line.count != 0 && place.second != 0) {
+        if (line.count != 0 && place.second != 0 && !isOtherBranch(place.first, place.second, line)) {
             call.lines.push_back(line);
         }
     }

@@ -203,6 +203,9 @@ class WriteSearch {
             m_stores.try_emplace(end, m_image, m_unpatched, m_code, end, m_request.cell.bytes.size())
                 .first->second;
         std::vector<int> lines = store.linesFor(m_watched.front().address, viewOfHit(hit, probe));
+        if (lines.size() != 1 && !store.linesOfVariable().empty()) {
+            lines = store.linesOfVariable();
+        }
         lines = lines.empty() ? store.branches() : lines;
         std::string others;
         for (std::size_t i = 1; i < lines.size(); ++i) {
@@ -244,12 +247,20 @@ class WriteSearch {
         return statement && m_name.field->isSparedBy(*statement);
     }
 
+    /// Another thread's stores have moments of their own, also within one MPI call.
+    [[nodiscard]] static bool continuesCallOfThread(const Write& earlier, const Write& later) {
+        return later.by.starts_with("MPI_") && later.by == earlier.by &&
+               later.spot.event == earlier.spot.event &&
+               later.spot.moment.calls == earlier.spot.moment.calls && later.spot.line == earlier.spot.line;
+    }
+
     /// False if there are too many.
     bool listWrites(const Window& window) {
         std::vector<Write> writes;
         auto probe = m_search.replays().reach(window.from.at);
         std::string known = valueIn(*probe);
         WriteWalk walk(*probe, window, m_watched);
+        Address thread = 0; // of the latest write
         while (const std::optional<WriteWalk::Store> store = walk.next()) {
             const Stack stack = stackOf(store->hit, *probe);
             Write write = describe(store->hit, *probe, stack, store->moment);
@@ -257,7 +268,10 @@ class WriteSearch {
                 continue;
             }
             // A copy can store an element twice, or in parts.
-            if (!writes.empty() && (store->continuesCall || writes.back().spot.moment == store->moment)) {
+            const bool isSameWorker =
+                std::exchange(thread, store->hit.thread) == store->hit.thread && store->hit.threadPc != 0;
+            if (!writes.empty() && (store->continuesCall || writes.back().spot.moment == store->moment ||
+                                    (isSameWorker && continuesCallOfThread(writes.back(), write)))) {
                 writes.pop_back();
             }
             if (writes.size() + m_list.writes.size() == m_mostWrites) {

@@ -1,6 +1,10 @@
 #include "replay/seeker/questions/lines/line_count.h"
 
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
+
 #include <algorithm>
+#include <filesystem>
 #include <ranges>
 
 namespace stopline::seek {
@@ -88,6 +92,58 @@ LineCount countLine(const LineResolver& lines, const LineTable::Rows& rows, cons
         }
     }
     return result;
+}
+
+std::set<int> linesBesideLostBranches(const std::string& file, int first, int last,
+                                      const std::set<int>& withCode) {
+    const std::string text = source::readText(file);
+    const source::SourceFile scanned(text, source::formOf(file, text));
+    const std::vector<source::Statement> statements = scanned.statements();
+    const auto hasCode = [&withCode](const source::Statement& one) {
+        return withCode.lower_bound(one.firstLine()) != withCode.upper_bound(one.lastLine());
+    };
+    std::set<int> lines;
+    for (const source::Statement& lost : statements) {
+        if (lost.firstLine() < first || last < lost.firstLine() || hasCode(lost)) {
+            continue;
+        }
+        const std::vector<expression::AssignedName> targets = expression::assignedBy(lost);
+        if (targets.empty()) {
+            continue;
+        }
+        for (const expression::Construct& choice :
+             expression::constructsAround(statements, lost.firstLine())) {
+            if (choice.kind != expression::Construct::Kind::Choice) {
+                break;
+            }
+            for (const source::Statement& one : statements) {
+                const int line = one.firstLine();
+                if (choice.firstLine < line && line <= choice.lastLine && withCode.contains(line) &&
+                    choice.branchOf(line) != choice.branchOf(lost.firstLine()) &&
+                    std::ranges::count(expression::assignedBy(one), targets.front().text,
+                                       &expression::AssignedName::text) != 0) {
+                    lines.insert(line);
+                }
+            }
+        }
+    }
+    return lines;
+}
+
+bool lacksMarks(const LineTable::Rows& rows) {
+    return !rows.empty() && std::ranges::all_of(rows, [](const LineTable::Code& code) {
+        return !(code.isStatement && code.unit->marksStatements) && code.isOptimised();
+    });
+}
+
+std::string doubtOnMergedLines(const std::string& file, const std::set<int>& lines) {
+    std::string places;
+    for (const int line : lines) {
+        places += (places.empty() ? std::filesystem::path(file).filename().string() + ':' : ", ") +
+                  std::to_string(line);
+    }
+    return "may share the code of " + places +
+           " with other branches, so a count there can include theirs, even if the line never ran";
 }
 
 } // namespace stopline::seek

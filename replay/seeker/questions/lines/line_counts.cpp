@@ -2,6 +2,7 @@
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/questions/lines/library_loads.h"
+#include "replay/seeker/questions/lines/line_count.h"
 #include "replay/seeker/questions/lines/line_questions.h"
 #include "replay/seeker/questions/lines/source_index.h"
 
@@ -67,6 +68,31 @@ std::vector<FileCounts> countPythonLines(const PythonCounts& counts, const std::
     return all;
 }
 
+void doubtMergedLines(const LineInquiry& asked, const LineRange& part, const std::vector<LineCount>& counts) {
+    std::set<int> withCode;
+    std::set<int> passed;
+    for (const LineCount& one : counts) {
+        withCode.insert(one.line);
+        if (one.isBlurred && one.count != 0) {
+            passed.insert(one.line);
+        }
+    }
+    if (passed.empty()) {
+        return;
+    }
+    const auto& [file, first, last] = part;
+    std::set<int> merged = linesBesideLostBranches(file, first, last, withCode);
+    std::erase_if(merged, [&passed](int line) { return !passed.contains(line); });
+    if (merged.empty()) {
+        return;
+    }
+    const LineTable table(asked.search.image(), {.file = file}, asked.inquiry.tick);
+    std::erase_if(merged, [&](int line) { return !lacksMarks(table.firstCode(part.file, line, line)); });
+    if (!merged.empty()) {
+        asked.inquiry.doubts.insert(doubtOnMergedLines(file, merged));
+    }
+}
+
 } // namespace
 
 std::vector<FileCounts> countLines(const LineInquiry& asked, const CountRequest& request) {
@@ -107,6 +133,8 @@ std::vector<FileCounts> countLines(const LineInquiry& asked, const CountRequest&
                         index.countLines(part, library->second ? library->second->code : counts.code)};
         if (request.subject.empty()) {
             std::erase_if(file.lines, [](const LineCount& one) { return one.count == 0; });
+        } else {
+            doubtMergedLines(asked, part, file.lines);
         }
         files.push_back(std::move(file));
         for (const Function* function : functions) {

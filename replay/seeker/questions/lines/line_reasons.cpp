@@ -170,6 +170,43 @@ void addNotesOnExceptions(Inquiry& inquiry, DecidingBranches& branches) {
     }
 }
 
+void doubtMergedLine(Inquiry& inquiry, const LineTable& table, const ResolvedLine& line) {
+    constexpr int kMostLines = 50;
+    const int first = std::max(1, line.line - kMostLines);
+    const int last = line.line + kMostLines;
+    std::set<int> withCode;
+    for (const LineTable::Rows& rows : table.allCode(line.file, first, last)) {
+        withCode.insert(rows.front().line);
+    }
+    if (linesBesideLostBranches(line.file, first, last, withCode).contains(line.line)) {
+        inquiry.doubts.insert(doubtOnMergedLines(line.file, {line.line}));
+    }
+}
+
+/// The machine functions in which an inlined copy of a function has run.
+std::set<const Function*> hostsOf(const Function& function, const LineTable& table,
+                                  const scan::CodeCounts& counts) {
+    debuginfo::ProcessImage& files = table.image().files();
+    const auto head = files.lineAt(function.begin);
+    if (!head || !isOptimisedAt(files, function.begin)) {
+        return {};
+    }
+    std::set<int> lines;
+    for (const Row& row : function.rows) {
+        lines.insert(row.line);
+    }
+    std::set<const Function*> hosts;
+    for (const int line : lines) {
+        for (const LineTable::Code& code : table.firstCode(head->file, line, line)) {
+            const auto place = counts.at(code.begin) != 0 ? files.lineAt(code.begin) : std::nullopt;
+            if (place && !place->callers.empty() && place->function == head->function) {
+                hosts.insert(code.function);
+            }
+        }
+    }
+    return hosts;
+}
+
 } // namespace
 
 LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
@@ -206,7 +243,22 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     }
     branches.addOwnTests(starts);
     addNotesOnExceptions(asked.inquiry, branches);
+    if (runs.count != 0 && lacksMarks(line.rows)) {
+        doubtMergedLine(asked.inquiry, lines.table(), line);
+    }
     for (const Function* function : branches.uncalled()) {
+        if (const std::set<const Function*> hosts = hostsOf(*function, lines.table(), counts.code);
+            !hosts.empty()) {
+            const auto isIn = [&line](const Function* one) {
+                return std::ranges::count(line.rows, one, &LineTable::Code::function) != 0;
+            };
+            if (isIn(function) && !std::ranges::all_of(hosts, isIn)) {
+                asked.inquiry.doubts.insert("has run an inlined copy of " + function->name() +
+                                            " in which line " + std::to_string(line.line) +
+                                            " has no code of its own, so that line may have run there");
+            }
+            continue;
+        }
         reasons.uncalled.push_back(function->name());
         doubtCodeOfOperator(asked.inquiry, asked.search.image(), function->begin);
     }
@@ -230,7 +282,7 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     if (!hasBegun && !runs.isBlurred && leadsOnlyAway) {
         reasons.runs = 0;
     }
-    const bool hasNoReason = outcomes.empty() && reasons.uncalled.empty() && !branches.hasHandler();
+    const bool hasNoReason = outcomes.empty() && branches.uncalled().empty() && !branches.hasHandler();
     reasons.isUnreached = reasons.runs == 0 &&
                           (hasNoReason || std::ranges::any_of(reasons.outcomes, &BranchOutcome::leadsToLine));
     return reasons;

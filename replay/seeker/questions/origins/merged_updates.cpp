@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/origins/merged_updates.h"
 
 #include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
 
 #include <algorithm>
 
@@ -37,6 +38,30 @@ std::set<int> updatesBefore(const std::string& file, int line) {
         }
     }
     return lines;
+}
+
+bool isReadAfterUpdate(const std::string& file, const UpdatedRead& read) {
+    const std::string text = source::readText(file);
+    const source::SourceFile scanned(text, source::formOf(file, text));
+    const std::vector<source::Statement> statements = scanned.statements();
+    const auto hasAt = [&statements](int line, const auto& fits) {
+        return std::ranges::any_of(statements, [&](const source::Statement& one) {
+            return one.firstLine() <= line && line <= one.lastLine() && fits(one);
+        });
+    };
+    const auto updates = [&read](const source::Statement& one) { return updatesOneOf(one, {read.variable}); };
+    // A copy to the stack can have the line of any statement, so a copy must be the whole right side.
+    const auto reads = [&read](const source::Statement& one) {
+        const std::size_t last = one.tokens.size() - (one.tokens.back().text == ";" ? 2 : 1);
+        return read.isCopied ? expression::wordAt(one, last) == read.variable &&
+                                   expression::wordAt(one, last - 1) == "="
+                             : expression::namesIn(one).contains(read.variable);
+    };
+    const auto endsBetween = [&read](const expression::Construct& one) {
+        return one.kind == expression::Construct::Kind::Loop && one.lastLine < read.read;
+    };
+    return hasAt(read.update, updates) && hasAt(read.read, reads) && !hasAt(read.read, updates) &&
+           std::ranges::none_of(expression::constructsAround(statements, read.update), endsBetween);
 }
 
 } // namespace stopline::seek

@@ -266,6 +266,10 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
         if (nameOfStart.empty()) {
             addTerm(first, true, {}, computation);
         }
+    } else if (!endsBad(cycle) && !m_compares && isOnly && sum.count == 1 && !sum.isWhole) {
+        // The earlier updates lie before an MPI call, so this one is an ordinary statement.
+        addTerm(first, true, {}, computation);
+        nameOfStart = "the previous value";
     } else if (!endsBad(cycle)) {
         addFiniteTerms(sum, true, operation == flow::Operation::Multiply, isLast, computation);
         if (chooses) {

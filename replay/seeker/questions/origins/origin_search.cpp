@@ -491,6 +491,14 @@ void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
     const Spot& spot = m_answer.links.back().spot;
     std::vector<int> lines = store.linesFor(cell, viewOfHit({}, probe));
     const bool hasOneTarget = lines.size() == 1;
+    if (const std::vector<int>& assigning = store.linesOfVariable(); !assigning.empty() && !hasOneTarget) {
+        // The instructions that have made the value can have led to one of them already.
+        const int own = m_search.image().files().innermostLineAt(probe.registers().pc() - 1).line;
+        if (spot.line == own || std::ranges::count(assigning, spot.line) == 0) {
+            chooseLine(assigning, assigning.size() == 1);
+        }
+        return;
+    }
     if (!lines.empty()) {
         keepOtherBranches(store, lines);
     }

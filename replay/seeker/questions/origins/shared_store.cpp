@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <dwarf.h>
 #include <functional>
+#include <map>
 #include <span>
 
 namespace stopline::seek {
@@ -164,6 +165,77 @@ std::vector<int> dataAssignmentsNear(const std::vector<source::Statement>& all, 
     return lines;
 }
 
+/// The first and last lines of the source functions that have code in a machine function.
+std::vector<std::pair<int, int>> spansOfCode(debuginfo::ProcessImage& files, const Function& function,
+                                             const std::string& file,
+                                             const std::vector<source::Statement>& all) {
+    std::map<std::string, std::set<int>> lines;
+    for (const Row& row : function.rows) {
+        if (const auto place = files.lineAt(row.address); place && place->file == file) {
+            lines[place->function].insert(place->line);
+        }
+    }
+    // The first and the last branches can be without code of their own.
+    std::vector<std::pair<int, int>> spans;
+    for (const auto& [name, own] : lines) {
+        const auto first = expression::constructsAround(all, *own.begin());
+        const auto last = expression::constructsAround(all, *own.rbegin());
+        spans.emplace_back(first.empty() ? *own.begin() : first.back().firstLine,
+                           last.empty() ? *own.rbegin() : last.back().lastLine);
+    }
+    return spans;
+}
+
+/// The statement may write a variable that it does not name, through a pointer, an argument or a macro.
+bool mayWriteUnnamed(const source::Statement& statement, const expression::Scope& scope) {
+    const std::vector<expression::AssignedName> targets = expression::assignedWithCounters(statement);
+    if (targets.empty()) {
+        return !scope.fortran && statement.tokens.size() > 1 && !statement.tokens.front().inHead &&
+               expression::wordAt(statement, 0) != "if";
+    }
+    return !std::ranges::all_of(targets, [&scope](const expression::AssignedName& one) {
+        return isScalarVariable(one, scope) &&
+               debuginfo::tagOf(names::resolve(scope, one.variable).entry) == DW_TAG_variable;
+    });
+}
+
+/// See SharedStore::linesOfVariable(). The variable is a number at a fixed address.
+std::vector<int> assignmentsTo(Address variable, const std::vector<source::Statement>& all,
+                               const debuginfo::CodeLine& store, const expression::Scope& scope,
+                               const std::function<std::vector<std::pair<int, int>>()>& spans) try {
+    const auto isVariable = [&](const expression::AssignedName& name) {
+        return isScalarVariable(name, scope) &&
+               addressOfTarget(name.text, scope).integer() == std::int64_t(variable);
+    };
+    bool mayBeOwn = false;
+    for (const source::Statement& one : all) {
+        if (one.firstLine() <= store.line && store.line <= one.lastLine()) {
+            if (std::ranges::any_of(expression::assignedWithCounters(one), isVariable)) {
+                return {};
+            }
+            mayBeOwn = mayBeOwn || mayWriteUnnamed(one, scope) ||
+                       (expression::namesIn(one).contains("call") &&
+                        std::ranges::any_of(expression::designatorsIn(one), isVariable));
+        }
+    }
+    std::set<int> found;
+    for (const auto& [first, last] : spans()) {
+        for (const source::Statement& one : all) {
+            if (first <= one.lastLine() && one.firstLine() <= last &&
+                std::ranges::any_of(expression::assignedWithCounters(one), isVariable)) {
+                found.insert(one.firstLine());
+            }
+        }
+    }
+    std::vector<int> lines(found.begin(), found.end());
+    if (mayBeOwn && !lines.empty()) {
+        lines.insert(lines.begin(), store.line);
+    }
+    return lines;
+} catch (const expression::Unsupported&) {
+    return {};
+}
+
 } // namespace
 
 SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memory, CodeMap& code,
@@ -202,6 +274,13 @@ SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memo
         m_branches.insert(m_isMisplaced ? m_branches.end() : m_branches.begin(), line->line);
     }
     m_isWide = m_bytes > cellBytes;
+    if (const flow::Argument& target = *code.at(memory, store)->access();
+        target.base == 0 && target.index == 0 && !target.threadLocal && !m_isWide &&
+        image.files().innermostLineAt(store).line == line->line) {
+        m_linesOfVariable = assignmentsTo(target.constant, statements, *line, *scope, [&] {
+            return spansOfCode(image.files(), *function, line->file, statements);
+        });
+    }
     m_hasFurtherStores = storesOfStatement(statements, line->line, storing) > 1;
     m_withoutStore = dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()));
     std::erase_if(m_withoutStore, hasStore);

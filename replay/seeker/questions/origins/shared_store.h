@@ -23,6 +23,9 @@ class SharedStore {
     [[nodiscard]] const std::vector<int>& branches() const { return m_branches; }
     /// The lines of the successiveAssignments() that share the store. They are among the branches().
     [[nodiscard]] const std::vector<int>& successive() const { return m_successive; }
+    /// The assignments to the variable that the store writes, if its own line is none of them. That line
+    /// comes first if it may write the variable under another name.
+    [[nodiscard]] const std::vector<int>& linesOfVariable() const { return m_linesOfVariable; }
     /// The thread stands just after the store. Empty if nothing speaks against the store's own
     /// line. Several lines are candidates, and the likeliest comes first.
     [[nodiscard]] std::vector<int> linesFor(Address cell, const expression::ThreadView& thread) const;
@@ -50,6 +53,7 @@ class SharedStore {
     bool m_hasFurtherStores = false; ///< in its own statement
     std::vector<int> m_branches;
     std::vector<int> m_successive;
+    std::vector<int> m_linesOfVariable;
     std::vector<int> m_withoutStore; ///< the nearby assignments to elements and members that have none
     std::vector<Target> m_targets;   ///< in the order of the source
     std::uint64_t m_bytes = 0;       ///< of the store

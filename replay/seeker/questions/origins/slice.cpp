@@ -61,6 +61,13 @@ std::string bytesSeen(const Slice::Want& want) {
     return offset < cell.bytes.size() ? cell.bytes.substr(offset, want.part.size) : std::string();
 }
 
+/// DWARF's number of a general or vector register.
+unsigned holderOf(flow::Location at) {
+    return flow::isVector(at)
+               ? processor::kFirstVector + unsigned((at - flow::vectorRegister(0)) / flow::kRegisterBytes)
+               : unsigned((at - flow::kRegisters) / flow::kRegisterBytes);
+}
+
 /// At `statement`, the name belongs to another variable than the one that a register holds at `code`.
 bool meansOtherVariable(debuginfo::ProcessImage& image, Address statement, const std::string& name,
                         Address code, unsigned holder) try {
@@ -87,6 +94,32 @@ bool disagrees(const flow::Flow& flow, const Slice::Want& want) {
     const double difference = std::abs(flow::realOf(made) - flow::realOf(seen));
     return want.leaf.operand.real && !isIndex(want) && want.pc != 0 && flow.to.at == want.part.at &&
            made.size() == seen.size() && difference > 1e-6 * std::abs(flow::realOf(made)) + 1e-37;
+}
+
+/// The step has given a variable in a register the value that the later statement at `statement` reads.
+/// `updates` keeps the result of updatesBefore().
+bool updatesOperand(debuginfo::ProcessImage& files, const Step& step, const Slice::Want& want,
+                    Address statement, std::optional<std::set<int>>& updates) {
+    const flow::Location at = want.leaf.operand.cell.address;
+    if (at % flow::kRegisterBytes != 0 || !(flow::isGeneral(at) || flow::isVector(at))) {
+        return false;
+    }
+    const auto own = files.lineAt(statement);
+    const auto update = files.lineAt(step.frame.code);
+    if (!own || !update || update->file != own->file || update->line >= own->line) {
+        return false;
+    }
+    if (!updates) {
+        updates = updatesBefore(own->file, own->line);
+    }
+    if (!updates->contains(update->line)) {
+        return false;
+    }
+    const std::string name = files.variableInRegister(want.pc, holderOf(at));
+    return !name.empty() &&
+           isReadAfterUpdate(
+               own->file,
+               {.variable = name, .update = update->line, .read = own->line, .isCopied = !want.leaf.path});
 }
 
 std::string hexText(Address address) {
@@ -141,10 +174,8 @@ void Slice::giveUp(const Want& want) {
     Leaf leaf = want.leaf;
     const flow::Location at = leaf.operand.cell.address;
     if (flow::isRegister(at)) {
-        const auto number = unsigned(
-            (at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) / flow::kRegisterBytes);
         if (at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at))) {
-            const unsigned holder = flow::isVector(at) ? processor::kFirstVector + number : number;
+            const unsigned holder = holderOf(at);
             const std::string name = m_image.files().variableInRegister(want.pc, holder);
             const bool misleads =
                 !name.empty() && !isIndex(want) && !m_frames.empty() &&
@@ -280,6 +311,12 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         noteGap(instruction() + " gives another value than the one that is followed");
         return;
     }
+    if (!bytewise && !m_compares && m_ends.empty() && m_arguments && !isIndex(want) &&
+        step.frame.cfa == m_argumentFrame &&
+        updatesOperand(m_image.files(), step, want, m_statementCode, m_updates)) {
+        giveUp(want);
+        return;
+    }
     m_selects = m_selects || (!isIndex(want) && !want.leaf.path && step.selects);
     noteStatement(step);
     if (m_compares && one.condition.size != 0 && !isIndex(want) &&
@@ -287,7 +324,9 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         push({one.condition, {{Operand::Role::Value, {one.condition.at, {}}, step.moment}}, step.frame.code});
     }
     const bool chooses = one.operation == Operation::Minimum || one.operation == Operation::Maximum;
-    if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
+    const bool isSource =
+        !m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at));
+    if (isSource) {
         m_source = step.moment;
     }
     if (std::ranges::count(m_makers, step.frame.code) == 0 && !isIndex(want) &&
@@ -328,6 +367,14 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
                 Passage{input, one, step.moment, step.next, m_executions, want.leaf.path});
         }
         m_ends.contains(input) && !isIndex(want) ? giveUp(next) : request(step, std::move(next));
+    }
+    // A load from a nameless slot of the stack only brings back a value that was made earlier.
+    const auto isReload = [&](const Want& open) {
+        return open.isSpill && open.pc == step.frame.code &&
+               open.part.base == flow::generalRegister(processor::kSp);
+    };
+    if (isSource && one.operation == Operation::Copy && std::ranges::any_of(m_wants, isReload)) {
+        m_source.reset();
     }
     if (!flow::isRegister(one.to.at) && !want.leaf.path && want.pc == 0) { // the indices of the target
         request(step,
@@ -372,13 +419,9 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
 bool Slice::isArgument(const Step& step, const Want& want) const {
     const flow::Location at = want.part.at;
     const Function* function = m_image.functionAt(step.frame.code);
-    const auto number = unsigned((at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) /
-                                 flow::kRegisterBytes);
     return m_arguments && step.frame.cfa == m_argumentFrame && !isIndex(want) &&
            at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at)) &&
-           function != nullptr && function->isAuthors() &&
-           m_arguments->occupy(flow::isVector(at) ? processor::kFirstVector + number : number,
-                               step.frame.code);
+           function != nullptr && function->isAuthors() && m_arguments->occupy(holderOf(at), step.frame.code);
 }
 
 void Slice::request(const Step& step, Want want) {

@@ -1,0 +1,43 @@
+! gfortran gives the store to dt the line of an assignment to code, and merges the two assignments to code.
+module state
+  real(8) :: q(4), dt
+  integer :: code
+contains
+  subroutine choose(k, a, b)
+    integer :: k
+    real(8) :: a, b
+    select case (k)
+    case (1)
+      q(2) = a + b
+    case (2)
+      q(2) = a - b
+    case (3)
+      q(2) = a * b
+    case default
+      q(2) = 0
+    end select
+    if (a > b) then
+      dt = a
+    else
+      dt = b
+    end if
+    if (k == 2) then
+      code = 11
+    else
+      code = 22
+    end if
+  end subroutine
+end module
+
+program borrowed_store
+  use mpi
+  use state
+  integer :: ierr, it
+  call MPI_Init(ierr)
+  do it = 1, 3 + command_argument_count()
+    call choose(it + command_argument_count(), dble(it), 2.5d0)
+    call MPI_Barrier(MPI_COMM_WORLD, ierr)
+  end do
+  print *, q(2), dt, code
+  call MPI_Finalize(ierr)
+end program
