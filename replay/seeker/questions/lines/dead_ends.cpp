@@ -4,23 +4,21 @@
 
 namespace stopline::seek {
 
-using Branch = flow::Instruction::Branch;
-
 bool DeadEnds::beginAt(Address code) {
     constexpr int kMostInstructions = 200;
     for (int count = 0; count < kMostInstructions; ++count) {
         const flow::Instruction* one = m_code.at(m_memory, code);
         if (one == nullptr || m_statement.lower_bound(code) != m_statement.lower_bound(one->next) ||
-            one->branch == Branch::Return) {
+            one->branch == flow::Instruction::Branch::Return) {
             return false;
         }
-        if (one->branch == Branch::Call && neverReturns(*one)) {
+        if (one->branch == flow::Instruction::Branch::Call && neverReturns(*one)) {
             return true;
         }
-        if (one->branch == Branch::Jump && (one->fallsThrough || one->target() == 0)) {
+        if (one->branch == flow::Instruction::Branch::Jump && (one->fallsThrough || one->target() == 0)) {
             return false;
         }
-        code = one->branch == Branch::Jump ? one->target() : one->next;
+        code = one->branch == flow::Instruction::Branch::Jump ? one->target() : one->next;
     }
     return false;
 }
@@ -33,8 +31,8 @@ bool DeadEnds::neverReturns(const flow::Instruction& call) {
             .first->second.includes(call.address);
     }
     const auto canLeave = [callee](const flow::Instruction* one) {
-        return one->branch == Branch::Return ||
-               (one->branch == Branch::Jump &&
+        return one->branch == flow::Instruction::Branch::Return ||
+               (one->branch == flow::Instruction::Branch::Jump &&
                 (one->target() < callee->begin || one->target() >= callee->end));
     };
     // A statement of another function can be reached through this very call.
