@@ -1,5 +1,6 @@
 #include "app/verbs/past/step_waits.h"
 
+#include "gdbmi/source/source_file.h"
 #include "replay/model/describe/words.h"
 
 #include <QScopeGuard>
@@ -10,6 +11,21 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
+
+namespace {
+
+/// The first statement of a Fortran loop gives way to a later one if the optimiser has copied it.
+bool beginsAfterFirstStatement(const StepLoop& loop) {
+    const std::string path = loop.place.file.toStdString();
+    if (!source::isFortranFile(path)) {
+        return false;
+    }
+    const SourceLoop lines{.first = loop.place.line, .last = loop.lastLine};
+    const std::vector<int> body = readLoopText(path, source::readText(path), lines).bodyLines;
+    return !body.empty() && loop.passes.back().head.line > body.front();
+}
+
+} // namespace
 
 Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, StepNeeds needs) {
     TimeSteps& steps = c.session.timeSteps();
@@ -56,6 +72,10 @@ void noteCountedSteps(Context& c, RankId rank) {
         c.print(u"note: the loop has no counter that can be read, so its passes count from the start of the "
                 u"history of rank %1; `time-steps counter` names one"_s.arg(rankText(rank)));
         c.reply.set(u"counted", true);
+    }
+    if (loop != nullptr && beginsAfterFirstStatement(*loop)) {
+        c.print(u"note: a step begins at line %1, because no earlier line of the loop marks each pass; those "
+                u"lines count to the step before"_s.arg(loop->passes.back().head.line));
     }
 }
 

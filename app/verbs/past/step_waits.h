@@ -12,6 +12,7 @@ Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, replay::StepNeeds needs
 [[nodiscard]] Result<const replay::StepLoop*> timeLoopOfRank(const Context& c, RankId rank);
 
 /// Says so if the rank's steps are counted from a late start, and so are not the program's own numbers.
+/// It also says so if they begin after the first statement of the loop's body.
 void noteCountedSteps(Context& c, RankId rank);
 
 } // namespace stopline::app

@@ -6,6 +6,7 @@
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/past/same_line_move.h"
 #include "app/verbs/past/saved_time.h"
+#include "app/verbs/past/step_cut.h"
 #include "app/verbs/past/step_waits.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "replay/debugger/session/steps/time_steps.h"
@@ -32,6 +33,24 @@ Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
         frames = co_await c.ask(c.session.inspector().stack(rank));
     }
     co_return frames;
+}
+
+QVector<mi::Frame>::const_reverse_iterator frameOfLoop(const QVector<mi::Frame>& frames,
+                                                       const StepLoop& loop) {
+    return std::find_if(frames.rbegin(), frames.rend(), [&loop](const mi::Frame& one) {
+        return one.line > 0 && loop.holds(one.file, one.line);
+    });
+}
+
+Task<> selectFramesOfLoop(Context& c, StepLoop loop) {
+    const QVector<RankId> ranks = allRanks(c.session);
+    for (const RankId rank : ranks) {
+        const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
+        if (const auto frame = frameOfLoop(frames, loop); frame != frames.rend()) {
+            c.session.inspector().selectFrame(rank, *frame);
+        }
+    }
+    co_return Unit{};
 }
 
 /// By its number, or the innermost one around FILE:LINE.
@@ -176,10 +195,12 @@ Task<> gotoTimeStepVerb(Context& c) {
     }
     const Point start{{rank, CallIndex{calls.first}}, false};
     c.reply.set(u"event", qint64(beginEvent(c.session.recording().timeline(), start.call).value()));
-    const Line line = co_await findNearestCut(c, start);
-    std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
-    keepToSavedTime(c, rank, places);
     const bool wantsSameLine = c.line.words.size() > 1;
+    // The slider must not wait for the time steps of a large job.
+    const QVector<RankId> measured = wantsSameLine ? ranksNearShown(c.session) : allRanks(c.session);
+    const StepCut cut = co_await findCutOfStep(c, start, number, measured);
+    std::vector<std::optional<Place>> places(cut.places.begin(), cut.places.end());
+    keepToSavedTime(c, rank, places);
     co_await framesIfStopped(c, rank); // the selected frame is known from then on
     const QString function = selectedFunction(c.session);
     const QString shownFunction = c.session.ranks().rank(rank).phase == RankPhase::Stopped
@@ -193,9 +214,7 @@ Task<> gotoTimeStepVerb(Context& c) {
         co_await performMove(c, [&] { c.session.travel().bring(places); });
     }
     const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
-    const auto frame = std::find_if(frames.rbegin(), frames.rend(), [&lines](const mi::Frame& one) {
-        return one.line > 0 && lines.holds(one.file, one.line);
-    });
+    const auto frame = frameOfLoop(frames, lines);
     const bool isAtCall =
         c.session.recording().timeline().isBegin(rank, c.session.ranks().rank(rank).place.event);
     if (keptLine && !isAtCall) {
@@ -207,10 +226,16 @@ Task<> gotoTimeStepVerb(Context& c) {
         co_await selectFunction(c, shownFunction);
     } else if (frame != frames.rend() && wantsSameLine) {
         co_await selectFunction(c, frame->function);
-    } else if (frame != frames.rend()) {
-        c.session.inspector().selectFrame(rank, *frame);
+    } else if (!wantsSameLine) {
+        co_await selectFramesOfLoop(c, lines);
     }
     c.print(rank, u"in "_s + steps.text(rank, number));
+    QVector<RankId> elsewhere = cut.elsewhere;
+    elsewhere.removeIf([&places](RankId one) { return !places.at(std::size_t(one.value())); });
+    if (!keptLine && !elsewhere.isEmpty()) {
+        c.print(u"note: %1 cannot stand at a call of time step %2 at this moment"_s.arg(
+            rankListText(elsewhere), QString::number(number)));
+    }
     noteCountedSteps(c, rank);
     co_return Unit{};
 }

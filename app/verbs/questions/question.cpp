@@ -18,6 +18,10 @@ using namespace replay;
 namespace {
 
 Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
+    if (line.lastStep < line.firstStep) {
+        co_return failure(u"the range of steps %1-%2 is reversed; write `steps %2-%1`"_s.arg(
+            QString::number(line.firstStep), QString::number(line.lastStep)));
+    }
     QVector<RankId> ranks;
     for (const auto& one : ranges) {
         ranks << one.first;

@@ -42,7 +42,8 @@ class Tests(Case):
             "run; wait exited; iterations 0; time-steps; goto-time-step back; expect print step rank 0 = 12; "
             "goto-time-step 5; goto-time-step back; expect print step rank 1 = 4; -goto-time-step 13; "
             f"time-steps {at('trade(field)')}; goto-time-step 69; expect print sweep rank 0 = 1; "
-            "whole-array field[0:10][0:16]; print step rank 1; -print AT(1,4); -time-steps nested.c:1", *JOB)
+            "whole-array field[0:10][0:16]; -print AT(1,4); -time-steps nested.c:1; focus 1; down; print step rank 1",
+            *JOB)
         for text in ("loop 2: 12 iterations of about 157 calls, from MPI_Bcast",
                      f"* 1: 12 steps of the loop at {at('for (int step')} in main: `step` from 1 to 12\n",
                      f"* 2: 606 steps of the loop at {at('for (int sweep')} in main: its passes 1 to 606\n",

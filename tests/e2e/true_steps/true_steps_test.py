@@ -107,6 +107,38 @@ class Tests(ClaimsCase):
         self.assertIn("its passes 0 to 39", output)
         self.assertEqual(re.findall(r"visit \d+: (\S+)", output), ["100"], output)
 
+    def test_copied_head(self):
+        self.build("copied_head.f90", "-O2")
+        output = self.script("run; wait; time-steps; goto-time-step 3; expect print q(2) = 7.5; "
+                             "goto-time-step 1; expect print q(2) = 3.5", *ALONE)
+        self.assertIn("`it` from 1 to 3", output)
+        self.assertIn(f"note: a step begins at line {self.line('MPI_Barrier')},", output)
+
+    def test_unrolled_loop(self):
+        self.build("unrolled.f90", "-O2", "-funroll-loops")
+        output = self.script("run; wait; -time-steps; -goto-time-step 5", *ALONE)
+        self.assertEqual(output.count(f"the compiler has unrolled the loop at {self.at('do it')}"), 2, output)
+        self.build("unrolled.f90", "-O1")
+        output = self.script("run; wait; time-steps; goto-time-step 5; expect print x = 5", *ALONE)
+        self.assertIn("20 steps of the loop", output)
+        self.assertNotIn("a step begins at line", output)
+
+    def test_repeated_calls_of_a_pass(self):
+        self.build("repeats.f90")
+        output = self.script("run; wait; time-steps; goto-time-step 4; expect print now = 4", *ALONE)
+        self.assertIn(f"* 1: 5 steps of the loop at {self.at('do while')}", output)
+
+    def test_all_ranks_enter_the_step(self):
+        self.build("halves.c")
+        output = self.script("run; wait; goto-time-step 17; expect print iter rank 0 = 17; "
+                             "expect print iter rank 1 = 17; goto-time-step 5", *job("./app", "skip"))
+        self.assertEqual(re.findall(r"note: (.*) cannot stand at a call of time step (\d+)", output), [("rank 1", "5")])
+
+    def test_reversed_range(self):
+        self.build("retune.c")
+        output = self.script("catch MPI_Finalize; run; wait; -writes gain steps 3-1", *ALONE)
+        self.assertIn("the range of steps 3-1 is reversed; write `steps 1-3`", output)
+
     def test_without_debug_information(self):
         self.build("retune.c", "-g0")
         output = self.script("run; wait exited; -time-steps; iterations 0", *ALONE)

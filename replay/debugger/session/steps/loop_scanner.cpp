@@ -3,6 +3,7 @@
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/steps/loop_survey.h"
+#include "replay/debugger/session/steps/missed_passes.h"
 #include "replay/protocol/wire.h"
 
 #include <algorithm>
@@ -32,6 +33,11 @@ void fillNumbers(std::vector<StepPass>& passes, const std::map<std::size_t, Step
         const auto& [index, number] = next == read.begin() ? *next : *std::prev(next);
         passes[i].number = number + StepNumber(i) - StepNumber(index);
     }
+}
+
+Error unrolledLoop(const StepLoop& loop) {
+    return failure(u"the compiler has unrolled the loop at %1, so that no line marks each of its passes "
+                   u"(compile that file with -O1 and without -funroll-loops)"_s.arg(lineText(loop.place)));
 }
 
 } // namespace
@@ -97,9 +103,29 @@ Task<> LoopScanner::measure(PastReach reach, QString counter, bool isPatient) {
     while (true) {
         const int corrections = m_corrections;
         const Status found = co_await attempt(findEnds(isPatient));
-        if (m_corrections == corrections) {
+        if (m_corrections != corrections) {
+            continue;
+        }
+        if (!found) {
             co_return found;
         }
+        // A check that is cancelled must be repeated.
+        const bool isComplete = std::exchange(m_isCurrent, false);
+        const bool missesPasses = co_await headsMissPasses(m_past, m_reach, m_sampled, m_loop);
+        if (!missesPasses) {
+            m_isCurrent = isComplete;
+            co_return found;
+        }
+        m_badLines.insert(m_rule.value().line);
+        const Result<PassRule> other =
+            co_await attempt(findPassRule(m_past, m_reach, m_sampled, counter, m_badLines));
+        if (!other || m_badLines.contains(other.value().line)) {
+            forgetFrom(0);
+            const bool isCancelled = !other && other.error().code == ErrorCode::Cancelled;
+            co_return isCancelled ? other.error() : unrolledLoop(m_loop);
+        }
+        m_counterSkips = false;
+        correctRule(other.value());
     }
 }
 
