@@ -34,6 +34,12 @@ for note, program in re.findall(r"^(  (\S+) is not there any more: .*\n)", relea
     if Path(program).exists():
         released = released.replace(note, "").replace("\nNotes\n", "")
 printed = run("info", sample)
+# Without the program, a recording that lacks the layout of its variables gets one more note.
+if "so buffers were not compared with its variables" in printed:
+    totals = re.search(r"^  ((?:\d+ (?:error|warning)s?(?:, )?)*)(?:(\d+) notes?)?$(?<=[a-z])", released, re.MULTILINE)
+    notes = int(totals[2] or 0) + 1
+    counts = [*filter(None, totals[1].split(", ")), f"{notes} note" + "s" * (notes > 1)]
+    released = released[:totals.start()] + "  " + ", ".join(counts) + released[totals.end():]
 remaining = iter(printed.splitlines())
 for line in SIZES.sub("", released).splitlines():
     assert line in remaining, f"`info` lacks {line!r}:\n{printed}"
