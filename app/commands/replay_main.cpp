@@ -147,6 +147,7 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
         }
     }
     std::vector<trace::PidUse> pids;
+    pids.reserve(loaded.file.ranks.size());
     for (const replay::RecordedRank& rank : loaded.file.ranks) {
         pids.push_back(replay::pidUseIn(rank.values));
     }

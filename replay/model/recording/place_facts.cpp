@@ -76,7 +76,7 @@ QByteArray keyOfPlace(const trace::CheckRecord& record) {
           place.modified, std::uint64_t(place.use), place.inRegister, place.inTarget}) {
         out << quint64(number);
     }
-    return key.append(record.text.data(), std::ssize(record.text));
+    return key.append(QByteArrayView(record.text));
 }
 
 void writeStoredText(QDataStream& out, const std::string& text) {

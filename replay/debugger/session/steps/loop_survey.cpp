@@ -113,6 +113,7 @@ Task<std::vector<SampledLoop>> surveyLoops(RankPast past, PastReach reach, std::
     std::vector<seek::WatchedLoop> watched;
     const seek::CallSamples stacks = co_await past.sample(calls, watched);
     std::vector<CallSample> samples;
+    samples.reserve(calls.size());
     for (std::size_t i = 0; i < calls.size(); ++i) {
         samples.push_back({.call = calls[i], .weight = weights.at(calls[i]), .stack = stacks.stacks.at(i)});
     }

@@ -53,8 +53,7 @@ bool StepLoop::holds(const QString& file, int line) const {
 
 QString StepLoop::text() const {
     const QString owner = place.function.section(u'(', 0, 0);
-    const QString name =
-        u"the loop at "_s + lineText(place) + (owner.isEmpty() ? QString() : u" in "_s + owner);
+    QString name = u"the loop at "_s + lineText(place) + (owner.isEmpty() ? QString() : u" in "_s + owner);
     if (!isMeasured) {
         return name;
     }

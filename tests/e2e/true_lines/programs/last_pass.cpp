@@ -4,7 +4,7 @@
 struct Table {
     int width;
     double* cells;
-    double* operator[](int row) { return cells + width * row; }
+    double* operator[](int row) { return cells + width * row; } // NOLINT(bugprone-implicit-widening-of-multiplication-result)
 };
 struct Plate {
     int m = 40, n = 40, kind = 1;

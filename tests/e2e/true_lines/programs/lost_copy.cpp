@@ -21,7 +21,7 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &g.rank);
     g.n = 8;
-    g.dx = 1 / (g.rank + 1);
+    g.dx = 1 / (g.rank + 1); // NOLINT(bugprone-integer-division)
     g.u.assign(g.n + 2, 1.0);
     for (int step = 0; step < 3; step++) {
         MPI_Barrier(MPI_COMM_WORLD);

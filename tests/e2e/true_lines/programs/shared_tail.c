@@ -9,7 +9,7 @@ static int upward(float z, float dz) {
 }
 
 static int downward(float z, float dz) {
-    int cell = ceil(z / dz);
+    int cell = ceil(z / dz); /* NOLINT(performance-type-promotion-in-math-fn) */
     return cell; /* DOWN */
 }
 

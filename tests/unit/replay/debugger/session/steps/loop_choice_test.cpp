@@ -17,6 +17,7 @@ LoopText textOfFirstLoop(std::string_view path, std::string_view text) {
 int likelyHead(const std::vector<SourceLoop>& source, std::string_view lines,
                const std::map<int, IntegerSeries>& variables = {}, bool isOver = true) {
     std::vector<CallSample> samples;
+    samples.reserve(lines.size());
     for (std::uint32_t call = 0; call < lines.size(); ++call) {
         samples.push_back({.call = call, .weight = 1, .stack = {{"a.c", lines[call] - '0', "main"}}});
     }
