@@ -56,7 +56,8 @@ class Tests(QuestionCase):
         (self.folder / "model.in").write_text("8 3 0 1\n")
         options = parse_options(["--stopline", str(BUILD / "bin/stopline"), "--sources", str(sources),
                                  *map(str, arguments)])
-        self.kinds = kinds_of(options)
+        # A single rank runs every line of the functions that it calls.
+        self.kinds = options.verb = [one for one in kinds_of(options) if one != "unrun" or options.ranks > 1]
         options.places = len(self.kinds)
         self.addCleanup(os.chdir, os.getcwd())
         os.chdir(self.folder)

@@ -101,6 +101,10 @@ class Tests(ClaimsCase):
         self.assertIn("its passes count from the start of the history of rank 0",
                       self.script("time-steps", "open", "run.stopline"))
 
+    def test_peeled_pass(self):
+        self.build("peeled.c", "-O2")
+        self.assertIn("`k` from 1 to 7", self.script("catch MPI_Finalize; run; wait; time-steps", *ALONE))
+
     def test_removed_counter(self):
         self.build("unrolled.c", "-O2")
         output = self.script("catch MPI_Finalize; run; wait; time-steps; values now at unrolled.c:11 steps 0", *ALONE)

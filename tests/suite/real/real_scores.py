@@ -369,7 +369,7 @@ def score_chain(data, place):
     scores = {RIGHT}
     for link in data["links"][data["first"]:]:
         numbers, is_whole = place.task["assigned"].get(link["number"], (None, False))
-        if numbers is not None and any(equal(link["value"], one) for one in numbers):
+        if has_run(place, link) and numbers is not None and any(equal(link["value"], one) for one in numbers):
             continue
         if not has_run(place, link) or is_whole:
             scores.add(MARKED if link.get("otherLines") else WRONG)

@@ -62,6 +62,9 @@ class CounterSearch {
     Task<PassRule> run(QStringList candidates) {
         std::optional<PassRule> counted;
         std::vector<Gap> countedGaps;
+        // A line with few visits can lie in a peeled pass, so the other lines are tried too.
+        std::optional<PassRule> unsettled;
+        std::size_t mostPasses = 0;
         for (const PassRule& place : placesOfHead()) {
             if (m_badLines.contains(place.line)) {
                 continue;
@@ -72,8 +75,15 @@ class CounterSearch {
                 const QStringList tried = candidates.mid(next, atOnce);
                 const std::vector<TrialPass> passes = co_await replayEnoughPasses(place, tried);
                 for (const QString& counter : tried) {
-                    if (const std::optional<PassRule> rule = ruleWith(place, counter, passes)) {
-                        co_return *rule;
+                    const std::optional<PassRule> rule = ruleWith(place, counter, passes);
+                    // The last visit of the loop's head can be the test that ends it.
+                    const std::size_t seen = passes.size() - (place.isLoopHead && !passes.empty() ? 1 : 0);
+                    if (rule && (!unsettled || seen > mostPasses)) {
+                        if (rule->isSettled || m_past.runsPython()) {
+                            co_return *rule;
+                        }
+                        unsettled = rule;
+                        mostPasses = seen;
                     }
                 }
                 const bool isBetter =
@@ -88,7 +98,7 @@ class CounterSearch {
                 break;
             }
         }
-        co_return counted.value_or(placesOfHead().front());
+        co_return unsettled.value_or(counted.value_or(placesOfHead().front()));
     }
 
   private:

@@ -4,7 +4,8 @@
 struct Table {
     int width;
     double* cells;
-    double* operator[](int row) { return cells + width * row; } // NOLINT(bugprone-implicit-widening-of-multiplication-result)
+    // NOLINTNEXTLINE(bugprone-implicit-widening-of-multiplication-result)
+    double* operator[](int row) { return cells + width * row; }
 };
 struct Plate {
     int m = 40, n = 40, kind = 1;
