@@ -162,9 +162,9 @@ class Tests(TrustCase):
     def test_later_error_check(self):
         """The way to a call that never returns does not lead to the code behind that call."""
         self.build("usage.c", "-O2")
-        why = self.ask(f"{TO_END}; why {self.at('READ')}", *job("./app", "-i", "x", "-t", "2", ranks=1))["why"][0]
+        why = self.ask(f"{TO_END}; why {self.at('FILE_NAME')}", *job("./app", "-i", "x", "-t", "2", ranks=1))["why"][0]
         lines = [line for line, *_ in branches(why["data"]["reasons"][0])]
-        self.assertEqual(max(lines), self.line("READ") - 1)
+        self.assertEqual(max(lines), self.line("FILE_NAME") - 1)
 
     def test_shared_end_of_inlined_call(self):
         self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")

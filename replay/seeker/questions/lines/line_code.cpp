@@ -31,29 +31,48 @@ std::set<Address> stopsWithoutName(const std::map<Address, expression::Scope>& s
     return all;
 }
 
-/// An optimiser can let other code jump into the end of an inlined call. GCC marks the entry of each copy of
-/// such a call, so a way to the stop that passes no mark belongs to that other code.
-bool isSharedWithOtherCode(const ResolvedLine& resolved, const FunctionCopy& copy, Address stop,
-                           const expression::Scope& scope) {
-    Dwarf_Die inlined = scope.blocks.back();
+/// GCC marks the entry of each copy of an inlined call with the line of the function's head.
+std::set<Address> entriesOfInlinedCopies(Dwarf_Die inlined, Address bias) {
+    Dwarf_Die unit{};
+    Dwarf_Lines* rows = nullptr;
+    std::size_t count = 0;
     int head = 0;
-    const auto row = std::ranges::find_if(resolved.rows, [stop](const LineTable::Code& one) {
-        return one.function != nullptr && one.function->begin <= stop && stop < one.function->end;
-    });
     if (dwarf_tag(&inlined) != DW_TAG_inlined_subroutine || dwarf_decl_line(&inlined, &head) != 0 ||
-        row == resolved.rows.end() || row->function->hotPart != 0 || !copy.graph().isReachable(stop)) {
-        return false;
+        dwarf_diecu(&inlined, &unit, nullptr, nullptr) == nullptr ||
+        dwarf_getsrclines(&unit, &rows, &count) != 0) {
+        return {};
     }
     std::set<Address> entries;
-    for (const Row& one : row->function->rows) {
-        if (one.statement && one.line == head && *one.file == *row->file) {
-            entries.insert(copy.graph().instructionAt(one.address));
+    for (std::size_t i = 0; i < count; ++i) {
+        Dwarf_Line* row = dwarf_onesrcline(rows, i);
+        int line = 0;
+        bool isMark = false;
+        Dwarf_Addr address = 0;
+        if (dwarf_lineno(row, &line) == 0 && line == head && dwarf_linebeginstatement(row, &isMark) == 0 &&
+            isMark && dwarf_lineaddr(row, &address) == 0) {
+            entries.insert(address + bias);
         }
     }
-    const auto passesNoEntry = [&entries](Address /*from*/, Address to) { return !entries.contains(to); };
-    const Address start = row->function->begin;
-    return !entries.empty() && !entries.contains(start) &&
-           copy.graph().reachedFrom(start, passesNoEntry).contains(stop);
+    return entries;
+}
+
+/// An optimiser can let other code jump into the end of an inlined call. A way to the stop that passes no
+/// entry of that call belongs to the other code.
+bool isSharedWithOtherCode(const FunctionCopy& copy, Address stop, const expression::Scope& scope) {
+    const expression::FlowGraph& graph = copy.graph();
+    const std::set<Address> entries = entriesOfInlinedCopies(scope.blocks.back(), scope.point.bias);
+    if (entries.empty() || !graph.isReachable(stop)) {
+        return false;
+    }
+    Address start = stop;
+    while (graph.dominatorOf(start) != start) {
+        start = graph.dominatorOf(start);
+    }
+    const auto isEntry = [&entries](Address code) { return entries.contains(code); };
+    const auto avoidsEntries = [&isEntry](Address /*from*/, Address to) { return !isEntry(to); };
+    // Another function can have the only marks.
+    return !isEntry(start) && std::ranges::any_of(graph.leadingTo(stop, {}), isEntry) &&
+           graph.reachedFrom(start, avoidsEntries).contains(stop);
 }
 
 } // namespace
@@ -109,7 +128,7 @@ void LineCode::findDoubt(const ResolvedLine& resolved, const std::string& text) 
             if (doubt.empty()) {
                 doubt = expression::doubtAboutCounters(text, scope, copy.order(), copy.unrolled());
             }
-            if (doubt.empty() && scope.optimised && isSharedWithOtherCode(resolved, copy, address, scope)) {
+            if (doubt.empty() && scope.optimised && isSharedWithOtherCode(copy, address, scope)) {
                 doubt =
                     "the compiler shares the code of this line with other code, whose visits are included";
             }

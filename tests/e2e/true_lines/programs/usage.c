@@ -21,7 +21,7 @@ void read_words(int count, char** words, struct settings* chosen) {
                 usage();
         } else if (strcmp(words[i], "-i") == 0) {
             if (++i < count)
-                chosen->file = strdup(words[i]); /* READ */
+                chosen->file = strdup(words[i]); /* FILE_NAME */
             else
                 usage();
         } else
