@@ -215,10 +215,12 @@ void ReplayLayer::leaveCall() {
     if (rank.replays()) {
         dataLog.replayer.awaitLog();
     }
+    // Once this thread has given the turn away, another one can complete the next call.
+    const std::uint64_t completed = dataLog.state.position.calls;
     setInCall(false);
     if (isProbe()) [[unlikely]] {
-        workerRest.noteCall(dataLog.state.position.calls);
-        if (m_replay->probe.afterCalls == dataLog.state.position.calls) {
+        workerRest.noteCall(completed);
+        if (m_replay->probe.afterCalls == completed) {
             trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
         }
     }
