@@ -65,8 +65,15 @@ class FunctionCalls {
             for (const std::string& name : row.statement->names) {
                 const bool lacksCall = callees.contains(name) && !served.contains({row.statement, name}) &&
                                        !isInlined(*row.statement, name);
-                if (const std::uint64_t end = lacksCall ? callReachedFrom(begin, name) : 0; end != 0) {
+                if (!lacksCall) {
+                    continue;
+                }
+                if (const std::uint64_t end = callReachedFrom(begin, name); end != 0) {
                     found[end].emplace(begin, row.line);
+                } else if (const std::uint64_t target = branchIntoCall(row.end, name); target != 0) {
+                    const std::uint64_t shared = callReachedFrom(target, name);
+                    found[shared].emplace(begin, row.line);
+                    found[shared].emplace(rowAt(target - 1)->first, rowAt(shared - 1)->second.line);
                 }
             }
         }
@@ -190,6 +197,21 @@ class FunctionCalls {
             code = target != 0 ? target : row.end;
         }
         return 0;
+    }
+
+    /// A statement's own arguments can be prepared before its test, which then jumps into the middle of
+    /// another statement with that call. Returns the target if the row at `code` ends in such a jump, or 0.
+    [[nodiscard]] std::uint64_t branchIntoCall(std::uint64_t code, const std::string& callee) const {
+        const auto test = rowAt(code);
+        if (test == m_rows.end()) {
+            return 0;
+        }
+        const std::uint64_t target =
+            processor::finalBranchTarget(m_file.bytesAt(code, test->second.end - code), code);
+        const bool isInMiddle = target != 0 && callReachedFrom(target, callee) != 0 &&
+                                rowAt(target - 1) != m_rows.end() &&
+                                rowAt(target - 1)->second.statement == rowAt(target)->second.statement;
+        return isInMiddle ? target : 0;
     }
 
     const ElfFile& m_file;

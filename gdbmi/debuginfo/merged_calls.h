@@ -13,7 +13,8 @@ namespace stopline::debuginfo {
 /// ElfFile and the DwarfLines must outlive this object. It is not thread-safe.
 class MergedCalls {
   public:
-    /// The lines of the other statements, by the addresses from which control runs into the call.
+    /// The lines of the other statements, by the addresses from which control runs into the call. If
+    /// such code also runs before the call's own statement, that statement has an entry too.
     using Entries = std::map<std::uint64_t, int>;
     /// The names that stand before a parenthesis in a statement. Those of Fortran are in lower case.
     struct Callees {

@@ -59,6 +59,14 @@ class Tests(ExplainCase):
                                            r'\(std::domain_error: "the temperature is not positive"\)\.')
         self.assertIn("has led there, with t = -0.5", [step["text"] for step in verdict["steps"]])
 
+    def test_python_unwinding(self):
+        self.explain(*job(self.python(), SOURCES / "python_finally.py"))
+        verdict = self.expect("lead", 'raise ValueError("the temperature is not positive")')
+        self.assertEqual(verdict["claim"].split(". ")[0], "Rank 1 is handling the exception raised at "
+                         "python_finally.py:9 (ValueError('the temperature is not positive'))")
+        throw, = [fact for fact in self.reply["facts"] if fact["kind"] == "throw"]
+        self.assertEqual([frame["location"]["line"] for frame in throw["frames"]], [9, 15])
+
     def test_hang_in_a_handler(self):
         edits = ("~Timer() { MPI_Barrier(MPI_COMM_WORLD); }", "~Timer() {}"), (
             "MPI_Abort(MPI_COMM_WORLD, 1)", "MPI_Barrier(MPI_COMM_WORLD)")

@@ -166,6 +166,18 @@ class Tests(TrustCase):
         lines = [line for line, *_ in branches(why["data"]["reasons"][0])]
         self.assertEqual(max(lines), self.line("FILE_NAME") - 1)
 
+    def test_later_test(self):
+        self.build("later_test.c", "-O2")
+        why = self.ask(f"{TO_END}; why {self.at('INNER')}", *job("./app", ranks=1))["why"][0]
+        lines = {line for line, *_ in branches(why["data"]["reasons"][0])}
+        self.assertEqual(lines, {self.line("INNER") - 1, self.line("INNER")})
+
+    def test_argument_of_merged_call(self):
+        self.build("merged_argument.c", "-O2")
+        for kind in "sparse", "dense":
+            got = self.ask(f"{TO_END}; origin cells; operand 1", *job("./app", kind, ranks=1))
+            self.assertEqual(got["operand"][0]["data"]["links"][-1]["location"]["line"], self.line(kind.upper()))
+
     def test_shared_end_of_inlined_call(self):
         self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")
         data = self.ask(f"{TO_END}; values cell at {self.at('DOWN')}")["values"][0]["data"]

@@ -105,6 +105,10 @@ class Tests(ClaimsCase):
         self.build("peeled.c", "-O2")
         self.assertIn("`k` from 1 to 7", self.script("catch MPI_Finalize; run; wait; time-steps", *ALONE))
 
+    def test_peeled_branch(self):
+        self.build("peeled_branch.c", "-O2")
+        self.assertRegex(self.script("catch MPI_Finalize; run; wait; time-steps", *ALONE), r"7 steps .* 1 to 7\n")
+
     def test_removed_counter(self):
         self.build("unrolled.c", "-O2")
         output = self.script("catch MPI_Finalize; run; wait; time-steps; values now at unrolled.c:11 steps 0", *ALONE)
@@ -121,7 +125,7 @@ class Tests(ClaimsCase):
     def test_unrolled_loop(self):
         self.build("unrolled.f90", "-O2", "-funroll-loops")
         output = self.script("run; wait; -time-steps; -goto-time-step 5", *ALONE)
-        self.assertEqual(output.count(f"the compiler has unrolled the loop at {self.at('do it')}"), 2, output)
+        self.assertEqual(output.count(f"the compiler has unrolled or peeled the loop at {self.at('do it')}"), 2, output)
         self.build("unrolled.f90", "-O1")
         output = self.script("run; wait; time-steps; goto-time-step 5; expect print x = 5", *ALONE)
         self.assertIn("20 steps of the loop", output)

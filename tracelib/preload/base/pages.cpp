@@ -1,5 +1,6 @@
 #include "tracelib/preload/base/pages.h"
 
+#include "tracelib/preload/base/own_reads.h"
 #include <algorithm>
 #include <cstdlib>
 #include <cstring>
@@ -55,7 +56,12 @@ bool forEachMapping(Call<const MappedRange&, std::string_view> visit) {
     char line[640]; // "begin-end rwxs offset device inode path"
     std::size_t used = 0;
     bool wanted = true;
-    for (long size = 0; wanted && (size = kernel(SYS_read, maps, buffer, sizeof buffer)) > 0;) {
+    while (wanted && maps >= 0) {
+        const long size = kernel(SYS_read, maps, buffer, sizeof buffer);
+        noteOwnRead();
+        if (size <= 0) {
+            break;
+        }
         for (const char c : std::span(buffer, static_cast<std::size_t>(size))) {
             if (c != '\n') {
                 line[used] = c;

@@ -3,6 +3,7 @@
 #include "replay/analyses/explain/plans/deciding_branch.h"
 #include "replay/analyses/explain/plans/failed_test.h"
 #include "replay/analyses/explain/plans/plans.h"
+#include "replay/analyses/explain/plans/python_unwinding.h"
 #include "replay/analyses/explain/plans/suspicions.h"
 
 #include <set>
@@ -58,12 +59,14 @@ Task<bool> explainUnwinding(Inquest& inquest, std::vector<Omission> omissions, s
     std::set<RankId> asked;
     for (const Omission& omission : omissions) {
         const LanguageId language = languageOfFile(inquest.session.recording.sourceOf(omission.instead).file);
-        if (language == LanguageId::Python || language == LanguageId::Fortran || asked.size() == kMostRanks ||
+        if (language == LanguageId::Fortran || asked.size() == kMostRanks ||
             !asked.insert(omission.rank).second) {
             continue;
         }
         inquest.setActivity(u"looking for an exception"_s);
-        const Result<bool> isUnwinding = co_await attempt(followOpenThrow(inquest, omission.instead));
+        Task<bool> search = language == LanguageId::Python ? followPythonException(inquest, omission)
+                                                           : followOpenThrow(inquest, omission.instead);
+        const Result<bool> isUnwinding = co_await attempt(std::move(search));
         if (isUnwinding && isUnwinding.value()) {
             co_return true;
         }
@@ -124,8 +127,7 @@ Task<> explainDeadlock(Inquest& inquest) {
     if (!hasLead() && deadlock != nullptr) {
         explain::Verdict& verdict = addFinding(inquest, *deadlock);
         verdict.blame = Blame::None;
-        verdict.claim =
-            u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
+        verdict.claim = u"None of these calls can complete, and no tested branch leads to a missing call."_s;
         addUnreceivedMessage(inquest, verdict);
     }
     std::ranges::stable_partition(inquest.verdicts, &explain::Verdict::reachesSymptom);

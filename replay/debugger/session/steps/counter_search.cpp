@@ -46,6 +46,13 @@ bool sharesGaps(const std::vector<Gap>& gaps) {
     return std::ranges::adjacent_find(gaps) != gaps.end();
 }
 
+/// Counts the visits that MPI calls separate. The last visit of the loop's head can be the test that ends it.
+std::size_t passesBetweenCalls(const PassRule& place, std::span<const TrialPass> passes) {
+    const std::vector<Gap> gaps = gapsOf(passes);
+    const std::set<Gap> distinct(gaps.begin(), gaps.end());
+    return distinct.size() - (place.isLoopHead && !distinct.empty() ? 1 : 0);
+}
+
 /// One line is visited once in each of the gaps in which the other has several visits, as a macro can have.
 bool mergesVisits(const std::vector<Gap>& single, std::vector<Gap> repeated) {
     repeated.erase(std::ranges::unique(repeated).begin(), repeated.end());
@@ -65,6 +72,7 @@ class CounterSearch {
         // A line with few visits can lie in a peeled pass, so the other lines are tried too.
         std::optional<PassRule> unsettled;
         std::size_t mostPasses = 0;
+        std::size_t countedPasses = 0;
         for (const PassRule& place : placesOfHead()) {
             if (m_badLines.contains(place.line)) {
                 continue;
@@ -74,10 +82,10 @@ class CounterSearch {
             for (qsizetype next = 0; next == 0 || next < candidates.size(); next += atOnce) {
                 const QStringList tried = candidates.mid(next, atOnce);
                 const std::vector<TrialPass> passes = co_await replayEnoughPasses(place, tried);
+                // The last visit of the loop's head can be the test that ends it.
+                const std::size_t seen = passes.size() - (place.isLoopHead && !passes.empty() ? 1 : 0);
                 for (const QString& counter : tried) {
                     const std::optional<PassRule> rule = ruleWith(place, counter, passes);
-                    // The last visit of the loop's head can be the test that ends it.
-                    const std::size_t seen = passes.size() - (place.isLoopHead && !passes.empty() ? 1 : 0);
                     if (rule && (!unsettled || seen > mostPasses)) {
                         if (rule->isSettled || m_past.runsPython()) {
                             co_return *rule;
@@ -88,7 +96,10 @@ class CounterSearch {
                 }
                 const bool isBetter =
                     sharesGaps(countedGaps) && !place.isLoopHead && mergesVisits(gapsOf(passes), countedGaps);
-                if (!passes.empty() && (!counted || isBetter)) {
+                const std::size_t separate = passesBetweenCalls(place, passes);
+                if (!passes.empty() &&
+                    (!counted || isBetter || (!counted->isSettled && separate > countedPasses))) {
+                    countedPasses = separate;
                     countedGaps = gapsOf(passes);
                     counted = place;
                     counted->isSettled = passes.size() >= kTrialPasses;
@@ -97,6 +108,9 @@ class CounterSearch {
             if (counted && candidates.isEmpty() && !sharesGaps(countedGaps)) {
                 break;
             }
+        }
+        if (counted && countedPasses > mostPasses) {
+            co_return *counted;
         }
         co_return unsettled.value_or(counted.value_or(placesOfHead().front()));
     }

@@ -36,8 +36,9 @@ void fillNumbers(std::vector<StepPass>& passes, const std::map<std::size_t, Step
 }
 
 Error unrolledLoop(const StepLoop& loop) {
-    return failure(u"the compiler has unrolled the loop at %1, so that no line marks each of its passes "
-                   u"(compile that file with -O1 and without -funroll-loops)"_s.arg(lineText(loop.place)));
+    return failure(
+        u"the compiler has unrolled or peeled the loop at %1, so that no line marks each of its passes "
+        u"(compile that file with -O1 and without -funroll-loops)"_s.arg(lineText(loop.place)));
 }
 
 } // namespace
@@ -119,7 +120,8 @@ Task<> LoopScanner::measure(PastReach reach, QString counter, bool isPatient) {
         m_badLines.insert(m_rule.value().line);
         const Result<PassRule> other =
             co_await attempt(findPassRule(m_past, m_reach, m_sampled, counter, m_badLines));
-        if (!other || m_badLines.contains(other.value().line)) {
+        const bool hasFewerPasses = other && isSettled() && !other.value().isSettled;
+        if (!other || hasFewerPasses || m_badLines.contains(other.value().line)) {
             forgetFrom(0);
             const bool isCancelled = !other && other.error().code == ErrorCode::Cancelled;
             co_return isCancelled ? other.error() : unrolledLoop(m_loop);

@@ -67,6 +67,13 @@ bool runsOncePerPass(const seek::SourceStack& stack, const SampledLoop& loop) {
     return false;
 }
 
+/// The source can tell the first value of the loop's variable. A line of a peeled pass may have no stop.
+bool beginsAfterFirstPass(const PastReach& reach, const SampledLoop& sampled, const StepLoop& loop) {
+    const std::optional<int> firstNumber = sampled.text.firstNumber;
+    return !reach.startsLate && firstNumber && sampled.text.variables == QStringList(loop.counter) &&
+           loop.first() > *firstNumber;
+}
+
 /// Returns the calls of the longest pass that may stand for several ones.
 Calls longestDoubtfulPass(const RankPast& past, const SampledLoop& sampled, const StepLoop& loop) {
     Calls longest;
@@ -111,7 +118,13 @@ std::vector<std::uint32_t> repeatedCalls(const RankPast& past, const PastReach& 
 } // namespace
 
 Task<bool> headsMissPasses(RankPast past, PastReach reach, SampledLoop sampled, StepLoop loop) {
-    if (!loop.isMeasured || !source::isFortranFile(sampled.head.file)) {
+    if (!loop.isMeasured) {
+        co_return false;
+    }
+    if (beginsAfterFirstPass(reach, sampled, loop)) {
+        co_return true;
+    }
+    if (!source::isFortranFile(sampled.head.file)) {
         co_return false;
     }
     const std::vector<seek::WatchedLoop> none;

@@ -41,6 +41,15 @@ Address firstAmong(const FlowGraph& graph, const std::vector<Address>& rows) {
     return rows.front();
 }
 
+bool leadsToItself(const FlowGraph& graph, Address instruction) {
+    bool returns = false;
+    std::ignore = graph.reachedFrom(instruction, [&](Address /*from*/, Address to) {
+        returns = returns || to == instruction;
+        return !returns;
+    });
+    return returns;
+}
+
 /// Other compilers than GCC have no reliable marks.
 bool beginsStatement(const LineTable::Code& code) {
     return code.isStatement || (!code.unit->marksStatements && !code.unit->isGnuFortran);
@@ -223,6 +232,14 @@ FunctionCopy::Addresses FunctionCopy::testsOfLoop() {
     for (const FlowGraph::Loop& loop : graph().loops()) { // the test can lie in the middle of a row
         if (!m_first.optimised && lineAt(loop.header) == m_code.line && admit(loop.header)) {
             byDepth[graph().depthOf(loop.header)].insert(loop.header);
+        }
+    }
+    if (byDepth.size() == 1 && m_first.optimised) {
+        // After a peeled pass, a loop can have two entries. The graph does not count that as a loop.
+        std::set<Address> repeated = byDepth.begin()->second;
+        std::erase_if(repeated, [this](Address row) { return !leadsToItself(graph(), row); });
+        if (!repeated.empty() && repeated.size() < byDepth.begin()->second.size()) {
+            return marksOfCondition(repeated);
         }
     }
     if (byDepth.size() < 2) {

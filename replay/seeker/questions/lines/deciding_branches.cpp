@@ -3,6 +3,7 @@
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/questions/lines/bypasses.h"
 #include "replay/seeker/questions/lines/dead_ends.h"
+#include "replay/seeker/questions/lines/later_tests.h"
 
 #include <climits>
 #include <cstring>
@@ -120,7 +121,8 @@ void DecidingBranches::addIfUsed(const Way& way) {
     }
 }
 
-void DecidingBranches::addStatement(const std::set<Address>& copies, const std::vector<Address>& wanted) {
+void DecidingBranches::addStatement(const Spot& statement, const std::set<Address>& copies,
+                                    const std::vector<Address>& wanted) {
     std::set<Way> known = std::exchange(m_ways, {});
     Goal goal{.copies = copies};
     for (const Address instruction : wanted) {
@@ -130,6 +132,12 @@ void DecidingBranches::addStatement(const std::set<Address>& copies, const std::
         part != nullptr && isOptimisedAt(m_image.files(), wanted.front())) {
         dropUnrelated(goal, *part);
     }
+    const std::size_t later = std::erase_if(m_ways, [&](const Way& way) {
+        const Spot test = statementOf(way.jump);
+        return way.kind != Way::Kind::Exception && isOptimisedAt(m_image.files(), way.jump) &&
+               hasCondition(test) && onlyFollows(m_statements, test, statement);
+    });
+    m_hasLaterTest = m_hasLaterTest || later != 0;
     // The graph lets a call that never returns run on into the code behind it.
     DeadEnds deadEnds(m_image, m_memory, goal.copies);
     std::erase_if(m_ways, [&](const Way& way) {
@@ -380,7 +388,7 @@ void DecidingBranches::addCallsOf(const Function& callee) {
             }
         }
         for (const auto& [statement, copies] : calls) {
-            addStatement(copies, {copies.begin(), copies.end()});
+            addStatement(statementOf(*copies.begin()), copies, {copies.begin(), copies.end()});
         }
     }
 }

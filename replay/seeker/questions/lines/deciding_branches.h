@@ -43,7 +43,8 @@ class DecidingBranches {
                                           : findSpin(asked, counts.intervals.back()->window.to)) {}
 
     /// `copies` are all that one function has of a statement. This adds the ways for the `wanted` ones.
-    void addStatement(const std::set<Address>& copies, const std::vector<Address>& wanted);
+    void addStatement(const Spot& statement, const std::set<Address>& copies,
+                      const std::vector<Address>& wanted);
     /// Call it after all calls of addStatement(). If the instruction's line has an `if` and its body, the
     /// ways in that line become those of its condition. They lead to the line if the condition holds.
     void addOwnTests(const std::vector<Address>& instructions);
@@ -53,6 +54,8 @@ class DecidingBranches {
     [[nodiscard]] bool isInSpin(Address jump) const;
     /// One of the instructions lies in the handler of an exception.
     [[nodiscard]] bool hasHandler() const { return m_hasHandler; }
+    /// The code of a statement lies behind a test that follows it in the source.
+    [[nodiscard]] bool hasLaterTest() const { return m_hasLaterTest; }
     /// The start of the statement to which a jump belongs. The line table can give it another one.
     [[nodiscard]] Spot statementOf(Address jump);
 
@@ -107,6 +110,7 @@ class DecidingBranches {
     std::set<Way> m_ways;
     std::vector<const Function*> m_uncalled;
     bool m_hasHandler = false;
+    bool m_hasLaterTest = false;
 };
 
 } // namespace stopline::seek

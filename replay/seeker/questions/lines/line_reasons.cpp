@@ -239,7 +239,12 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
                 wanted.push_back(address);
             }
         }
-        branches.addStatement(stops, wanted);
+        if (!wanted.empty()) {
+            Spot statement = statements.placeOf(wanted.front());
+            statement.file = line.file;
+            statement.line = line.line;
+            branches.addStatement(statement, stops, wanted);
+        }
     }
     branches.addOwnTests(starts);
     addNotesOnExceptions(asked.inquiry, branches);
@@ -283,6 +288,11 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
         reasons.runs = 0;
     }
     const bool hasNoReason = outcomes.empty() && branches.uncalled().empty() && !branches.hasHandler();
+    if (hasNoReason && branches.hasLaterTest()) {
+        asked.inquiry.doubts.insert("has no branch for the test before this line, because the compiler has "
+                                    "removed it or moved the line's code");
+        return reasons;
+    }
     reasons.isUnreached = reasons.runs == 0 &&
                           (hasNoReason || std::ranges::any_of(reasons.outcomes, &BranchOutcome::leadsToLine));
     return reasons;

@@ -9,4 +9,7 @@ namespace stopline::seek {
 [[nodiscard]] std::optional<int> lineOfMergedCall(const HistorySearch& search, const Mark& moment,
                                                   const StackFrame& frame);
 
+/// The same for the innermost frame, if its instruction prepares an argument of such a call.
+[[nodiscard]] std::optional<int> lineOfMergedArgument(const HistorySearch& search, const Found& found);
+
 } // namespace stopline::seek

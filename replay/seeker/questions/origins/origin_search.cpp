@@ -148,9 +148,12 @@ Spot OriginSearch::spotOfInstruction(const Mark& moment) const {
         return m_python.next(moment);
     }
     const StackFrame* frame = authorFrame(found.stack);
-    return authorsSpot(m_search.image(), frame != nullptr && frame != &found.stack.front()
-                                             ? m_search.lastRow(moment, *frame)
-                                             : found);
+    if (frame != nullptr && frame != &found.stack.front()) {
+        return authorsSpot(m_search.image(), m_search.lastRow(moment, *frame));
+    }
+    Spot spot = authorsSpot(m_search.image(), found);
+    spot.line = lineOfMergedArgument(m_search, found).value_or(spot.line);
+    return spot;
 }
 
 void OriginSearch::explainRegister() {

@@ -125,6 +125,15 @@ def stack() -> Dict[str, Any]:
                                 for frame in _shown_frames()]}
 
 
+def handled_exception(_frame: int) -> Dict[str, Any]:
+    """It has only the user's frames, innermost first, and none if the thread handles no exception."""
+    _require_control()
+    text, frames = control.ask("handled_exception")
+    return {"text": text, "frames": [{"function": function, "file": absolute(file), "line": line}
+                                     for function, file, line in frames
+                                     if not _HIDDEN.search(file) and not is_installed(file)]}
+
+
 def _rows(function: str, frame: int) -> List[Any]:
     try:
         return list(control.ask(function, _level(frame), True))
@@ -359,7 +368,7 @@ def counterpart(frame: int, helper: str, arguments: List[Any]) -> Any:
     """Does the work of a helper for compiled code."""
     known: Dict[str, Any] = {"arrays.describe": describe, "breakpoints.locate": watched_memory,
                              "console.answer": console, "origin.explain": explain, "origin.locate": locate,
-                             "origin.explain_object": explain_object}
+                             "origin.explain_object": explain_object, "python.handled_exception": handled_exception}
     if helper not in known:
         raise ValueError("This does not work in a Python frame.")
     return known[helper](frame, *arguments)

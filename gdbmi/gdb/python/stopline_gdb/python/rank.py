@@ -91,6 +91,15 @@ def stack(uncaught: int) -> "Any":
                     "raised " + _exception_text(_raised) if _raised is not None else "")
 
 
+def handled_exception() -> "Any":
+    """The exception for which an `except`, `finally` or `__exit__` runs, and the frames of its traceback."""
+    error = sys.exc_info()[1]
+    if error is None:
+        return "", []
+    return _exception_text(error), [(frame.f_code.co_name, frame.f_code.co_filename, line)
+                                    for frame, line in _traced_frames(error.__traceback__)]
+
+
 def start_directory() -> bytes:
     return bytes(_start_directory)
 
