@@ -29,6 +29,7 @@
 #include "tracelib/preload/logs/data/change_list.h"
 #include "tracelib/preload/logs/data/init_effects.h"
 #include "tracelib/preload/logs/data/joint_replay.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
@@ -796,7 +797,11 @@ void ReplayLayer::onSignal(int /*number*/, siginfo_t* info, void* context) {
     const int savedErrno = errno;
     ReplayLayer& self = replayLayer;
     const bool joins = &thread != dataLog.owner || rank.programThreads.isCapturing();
-    if ((thread.inStep && !rank.replays() && (joins || !thread.inCall)) || (joins && thread.hasTurn)) {
+    const bool makesImages =
+        rank.replays() && (jointReplay.isOn() || self.m_replay->follows != 0 || leadsOtherBuild());
+    if (joins && makesImages && LogReading::defersSignal()) {
+        // The thread sends itself the signal again.
+    } else if ((thread.inStep && !rank.replays() && (joins || !thread.inCall)) || (joins && thread.hasTurn)) {
         thread.signalPending = true;
     } else if (joins) {
         rank.programThreads.park();

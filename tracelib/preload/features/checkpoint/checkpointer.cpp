@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/features/threads/unread_log.h"
 #include "tracelib/preload/rank/process/checkpoint_signal.h"
 #include "tracelib/preload/rank/process/fork_room.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -255,8 +256,10 @@ ForkBlocks Checkpointer::freeze(trace::DataControl& control, CheckpointSlot& slo
     }
     ForkBlocks blocks = serve(control, slot);
     while (blocks.replay->image.wanted != 0) {
+        unreadLog.keep();
         CheckpointSlot& restored = awaitRestoration(control, blocks.replay->image);
         becomeCheckpoint(control.agent);
+        unreadLog.restore(control);
         blocks = serve(control, restored);
     }
     return blocks;

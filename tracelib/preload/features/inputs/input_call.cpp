@@ -6,6 +6,7 @@
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/values/process_id.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -171,8 +172,8 @@ long InputCall::runCancellable(Call<> call, Filled filled) {
 long InputCall::perform(Call<> call, Filled filled) {
     while (true) {
         if (m_active && rank.replays()) {
-            if (const InputRecord* record = find()) {
-                return replay(*record, filled);
+            if (const std::optional<long> result = replay(filled)) {
+                return *result;
             }
             reportMissing();
             m_active = false;
@@ -188,8 +189,8 @@ long InputCall::perform(Call<> call, Filled filled) {
 long InputCall::runExpecting(long usual, Call<> call) {
     if (m_active && rank.replays()) {
         m_query.onlyFailure = true;
-        const InputRecord* record = find();
-        return record != nullptr ? replay(*record, {}) : call();
+        const std::optional<long> result = replay({});
+        return result ? *result : call();
     }
     const long result = call();
     if (result != usual) {
@@ -205,47 +206,71 @@ void InputCall::exchange(void* data, std::size_t bytes) {
     of(1);
     if (!m_replayed) {
         log(0, {data, bytes});
-    } else if (const InputRecord* record = find()) {
-        replay(*record, {data, bytes});
-    } else {
+    } else if (!replay({data, bytes})) {
         CallReplayer& replayer = dataLog.replayer;
         replayer.end(replayer.atEndOfLog() ? PastEnd::Present : PastEnd::Failed, "calls %s", m_function);
     }
 }
 
-const InputRecord* InputCall::find() const {
-    const InputRecord* own = !m_query.mainThread && !m_query.onlyFailure && threadLog.servesThread()
-                                 ? replayThreadInput(m_query.key)
-                                 : nullptr;
-    if (own == nullptr) {
-        return dataLog.replayer.findInput(m_query, inputCursor);
+std::optional<std::uint64_t> InputCall::find() const {
+    const std::optional<std::uint64_t> own =
+        !m_query.mainThread && !m_query.onlyFailure && threadLog.servesThread()
+            ? replayThreadInput(m_query.key)
+            : std::nullopt;
+    const LogReading reading;
+    CallReplayer& replayer = dataLog.replayer;
+    const InputRecord* record = own ? replayer.inputAt(*own) : replayer.findInput(m_query, inputCursor);
+    if (record == nullptr) {
+        return std::nullopt;
     }
-    const auto position = reinterpret_cast<const std::byte*>(own) - dataLog.replayer.callStream().data();
-    inputCursor =
-        std::max<std::uint64_t>(inputCursor, static_cast<std::uint64_t>(position) + own->header.bytes);
-    return own;
+    const auto position =
+        static_cast<std::uint64_t>(reinterpret_cast<const std::byte*>(record) - replayer.callStream().data());
+    inputCursor = std::max<std::uint64_t>(inputCursor, position + record->header.bytes);
+    logUse.heldInput = position + 1;
+    return position;
 }
 
-long InputCall::replay(const InputRecord& record, Filled filled) {
+void InputCall::awaitTimeOf(std::uint64_t position) const {
     CallReplayer& replayer = dataLog.replayer;
-    while (record.result == kCancelled) {
+    bool wasCancelled = false;
+    std::uint64_t nextCall = 0;
+    if (const LogReading reading; const InputRecord* record = replayer.inputAt(position)) {
+        wasCancelled = record->result == kCancelled;
+        nextCall = record->header.call;
+    }
+    while (wasCancelled) {
+        logUse.heldInput = 0;
         pause(); // until the replay cancels the thread too
     }
     // A sleeping thread wakes no earlier than it did live.
-    while (m_query.sleeps && !m_query.mainThread && replayer.calls() + 1 < record.header.call) {
+    while (m_query.sleeps && !m_query.mainThread && replayer.calls() + 1 < nextCall) {
         const timespec pause{0, 2'000'000};
         setWaiting(true);
         rank.programThreads.repeatableSleep([&] { return kernel(SYS_nanosleep, &pause, 0); });
     }
     setWaiting(false);
-    const std::span<const std::byte> data = record.data();
-    if (data.size() > filled.bytes || trace::contentHash(data.data(), data.size()) != record.hash) {
-        replayer.damaged();
+}
+
+// A process that was restored during the wait can have a log that ends before the record.
+std::optional<long> InputCall::replay(Filled filled) {
+    const std::optional<std::uint64_t> position = find();
+    if (position) {
+        awaitTimeOf(*position);
+    }
+    const LogReading reading;
+    logUse.heldInput = 0;
+    const InputRecord* record = position ? dataLog.replayer.inputAt(*position) : nullptr;
+    if (record == nullptr) {
+        return std::nullopt;
+    }
+    const std::span<const std::byte> data = record->data();
+    if (data.size() > filled.bytes || trace::contentHash(data.data(), data.size()) != record->hash) {
+        dataLog.replayer.damaged();
     }
     std::ranges::copy(data, static_cast<std::byte*>(filled.data));
     m_replayed = true;
-    errno = record.error;
-    return record.result;
+    errno = record->error;
+    return record->result;
 }
 
 void InputCall::log(long result, Filled filled) const {

@@ -92,8 +92,11 @@ class InputCall {
   private:
     long runCancellable(Call<> call, Filled filled);
     long perform(Call<> call, Filled filled);
-    [[nodiscard]] const trace::InputRecord* find() const;
-    long replay(const trace::InputRecord& record, Filled filled);
+    /// Returns the position of the call's record.
+    [[nodiscard]] std::optional<std::uint64_t> find() const;
+    /// Returns nothing if the log has no record of the call.
+    std::optional<long> replay(Filled filled);
+    void awaitTimeOf(std::uint64_t position) const;
     void log(long result, Filled filled) const;
     void reportMissing() const;
 

@@ -3,6 +3,7 @@
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 #include "tracelib/preload/logs/values/values.h"
 
 namespace stopline::preload {
@@ -41,6 +42,7 @@ std::optional<std::uint64_t> hashOfLibrary(int descriptor) {
 
 /// As a query of the main thread, the search ends at the next event.
 std::optional<std::uint64_t> findHashOfLibrary(std::uint64_t key, std::uint64_t& cursor) {
+    const LogReading reading;
     const trace::InputRecord* record = dataLog.replayer.findInput({.key = key, .mainThread = true}, cursor);
     return record != nullptr ? std::optional(static_cast<std::uint64_t>(record->result)) : std::nullopt;
 }

@@ -4,6 +4,7 @@
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 
 namespace stopline::preload {
 
@@ -97,21 +98,26 @@ void logThreadInput(std::uint64_t position) {
     ThreadOrder::log({ThreadStep::Kind::Input}, {&position, 1});
 }
 
-const trace::InputRecord* replayThreadInput(std::uint64_t key) {
+std::optional<std::uint64_t> replayThreadInput(std::uint64_t key) {
     StepCursor cursor{};
-    const trace::InputRecord* record = nullptr;
+    std::uint64_t position = 0;
     const auto step = takeLooseStep(cursor, ThreadStep::Kind::Input, [&](ThreadStep one, StepCursor at) {
-        record = one.kind == ThreadStep::Kind::Input
-                     ? dataLog.replayer.inputAt(threadLog.read(at).value_or(0))
-                     : nullptr;
+        if (one.kind != ThreadStep::Kind::Input) {
+            return false;
+        }
+        position = threadLog.read(at).value_or(0);
+        const LogReading reading;
+        const trace::InputRecord* record = dataLog.replayer.inputAt(position);
         return record != nullptr && record->key == key;
     });
     if (!step) {
-        return nullptr;
+        return std::nullopt;
     }
     cursor.word += step->operands();
+    const LogReading reading;
+    logUse.heldInput = position + 1;
     stepCursor = cursor;
-    return record;
+    return position;
 }
 
 } // namespace stopline::preload

@@ -24,8 +24,8 @@ void beginReplayedSleep(const void* caller);
 
 /// Call it when the thread has logged an input at this position of the call stream.
 void logThreadInput(std::uint64_t position);
-/// Returns null unless the thread's next input has this key.
-const trace::InputRecord* replayThreadInput(std::uint64_t key);
+/// Returns the position of the thread's next input if that has this key. It is then LogUse::heldInput.
+std::optional<std::uint64_t> replayThreadInput(std::uint64_t key);
 
 /// Sleeps for the code at `caller`.
 template <typename Sleep>

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/base/spin_lock.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 
 #include <algorithm>
 #include <bit>
@@ -24,12 +25,17 @@ namespace {
 /// A reader may still copy the oldest word that the call stream lacks.
 constexpr std::uint64_t kMostUnflushedWords = ThreadRing::kWords - 2;
 
-std::span<const std::uint64_t> wordsOf(const InputRecord& block) {
-    return {reinterpret_cast<const std::uint64_t*>(block.data().data()), block.data().size() / 8};
-}
-
-bool hasWord(const InputRecord* block, std::uint64_t word) {
-    return block != nullptr && word - static_cast<std::uint64_t>(block->result) < wordsOf(*block).size();
+/// A restored replay can have a shorter log than the one in which the block was found.
+std::optional<std::uint64_t> wordInBlock(const StepBlock& block, std::uint64_t word) {
+    const LogReading reading;
+    const std::span<const std::byte> stream = dataLog.replayer.callStream();
+    std::uint64_t value = 0;
+    const std::uint64_t at = block.position + sizeof(InputRecord) + (word - block.firstWord) * sizeof value;
+    if (at + sizeof value > stream.size()) {
+        return std::nullopt;
+    }
+    std::memcpy(&value, stream.data() + at, sizeof value);
+    return value;
 }
 
 } // namespace
@@ -101,30 +107,39 @@ void ThreadLog::flush() {
 }
 
 /// Passes over the other records without checking them.
-bool ThreadLog::findBlock(StepCursor& cursor) const {
-    const std::span<const std::byte> stream = dataLog.replayer.callStream();
-    cursor.scanned = std::max(cursor.scanned, m_start);
-    while (cursor.scanned + sizeof(InputRecord) <= stream.size()) {
-        const auto& record = *reinterpret_cast<const InputRecord*>(stream.data() + cursor.scanned);
+bool ThreadLog::findBlock(unsigned slot, StepCursor& cursor) const {
+    cursor.block = {};
+    while (true) {
+        const LogReading reading; // A checkpoint need not wait for the end of a long search.
+        const std::span<const std::byte> stream = dataLog.replayer.callStream();
+        const std::uint64_t position = cursor.scanned = std::max(cursor.scanned, m_start);
+        if (position + sizeof(InputRecord) > stream.size()) {
+            return false;
+        }
+        const auto& record = *reinterpret_cast<const InputRecord*>(stream.data() + position);
         if (record.header.bytes < sizeof record.header || record.header.bytes % 8 != 0) {
             return false;
         }
-        const bool isOwn = trace::asThreadInput(record.header) != nullptr &&
-                           record.key == trace::kStepsKey + thread.slot - 1;
-        const InputRecord* block = isOwn ? dataLog.replayer.inputAt(cursor.scanned) : nullptr;
         cursor.scanned += record.header.bytes;
-        if (block != nullptr && hasWord(block, cursor.word)) {
-            cursor.block = block;
-            return trace::contentHash(block->data().data(), block->data().size()) == block->hash;
+        if (trace::asThreadInput(record.header) == nullptr || record.key != trace::kStepsKey + slot ||
+            dataLog.replayer.inputAt(position) == nullptr) {
+            continue;
+        }
+        const std::span<const std::byte> data = record.data();
+        const StepBlock block{.position = position,
+                              .firstWord = static_cast<std::uint64_t>(record.result),
+                              .words = data.size() / sizeof(std::uint64_t)};
+        if (block.has(cursor.word)) {
+            const bool isIntact = trace::contentHash(data.data(), data.size()) == record.hash;
+            cursor.block = isIntact ? block : StepBlock{};
+            return isIntact;
         }
     }
-    return false;
 }
 
-std::optional<std::uint64_t> ThreadLog::read(StepCursor& cursor) const {
-    if (!hasWord(cursor.block, cursor.word) &&
-        (m_control->alone == 0 || cursor.word < lengthOf(thread.slot - 1U))) {
-        const ThreadRing& ring = m_control->threads[thread.slot - 1];
+std::optional<std::uint64_t> ThreadLog::readOf(unsigned slot, StepCursor& cursor) const {
+    if (!cursor.block.has(cursor.word) && (m_control->alone == 0 || cursor.word < lengthOf(slot))) {
+        const ThreadRing& ring = m_control->threads[slot];
         if (cursor.word >= ring.length.load()) {
             return std::nullopt;
         }
@@ -134,30 +149,57 @@ std::optional<std::uint64_t> ThreadLog::read(StepCursor& cursor) const {
             return word;
         }
     }
-    if (!hasWord(cursor.block, cursor.word) && !findBlock(cursor)) {
-        cursor.block = nullptr;
-        stepCursor.scanned = cursor.word == stepCursor.word ? cursor.scanned : stepCursor.scanned;
+    if (!cursor.block.has(cursor.word) && !findBlock(slot, cursor)) {
+        if (slot + 1 == thread.slot && cursor.word == stepCursor.word) {
+            stepCursor.scanned = cursor.scanned;
+        }
         return std::nullopt;
     }
-    return wordsOf(*cursor.block)[cursor.word++ - static_cast<std::uint64_t>(cursor.block->result)];
+    const std::optional<std::uint64_t> word = wordInBlock(cursor.block, cursor.word);
+    if (word) {
+        ++cursor.word;
+    }
+    return word;
 }
 
-std::optional<ThreadStep> ThreadLog::next(StepCursor& cursor, bool withAtomics) const {
-    while (const std::optional<std::uint64_t> word = read(cursor)) {
+std::optional<ThreadStep> ThreadLog::nextOf(unsigned slot, StepCursor& cursor, bool withAtomics) const {
+    while (const std::optional<std::uint64_t> word = readOf(slot, cursor)) {
         const auto step = std::bit_cast<ThreadStep>(*word);
         if (step.kind == ThreadStep::Kind::Calls) {
-            cursor.calls = read(cursor).value_or(cursor.calls);
+            cursor.calls = readOf(slot, cursor).value_or(cursor.calls);
             continue;
         }
         if (step.kind == ThreadStep::Kind::Atomic && !withAtomics) {
             cursor.word += step.operands();
             continue;
         }
+        cursor.stepEnd = cursor.word + step.operands();
         StepCursor last = cursor;
-        last.word += step.operands() - 1;
-        return step.operands() == 0 || read(last) ? std::optional(step) : std::nullopt;
+        last.word = cursor.stepEnd - 1;
+        return step.operands() == 0 || readOf(slot, last) ? std::optional(step) : std::nullopt;
     }
     return std::nullopt;
+}
+
+// An input precedes its step, and the steps of a new thread can precede that of its start.
+std::uint64_t ThreadLog::firstUnreadRecord(unsigned slot, StepCursor cursor, std::uint64_t calls) const {
+    std::uint64_t first = UINT64_MAX;
+    if (StepCursor next = cursor; next.block.has(next.word) || findBlock(slot, next)) {
+        first = next.block.position;
+    }
+    cursor.word = std::max(cursor.word, cursor.stepEnd);
+    while (const std::optional<ThreadStep> step = nextOf(slot, cursor, true)) {
+        if (step->kind == ThreadStep::Kind::Input || step->kind == ThreadStep::Kind::Spawned) {
+            StepCursor position = cursor;
+            position.word = cursor.stepEnd - 1;
+            first = std::min(first, std::max(readOf(slot, position).value_or(first), m_start));
+        }
+        if (cursor.calls > calls) {
+            break;
+        }
+        cursor.word = cursor.stepEnd;
+    }
+    return first;
 }
 
 bool ThreadLog::hasOtherThreads() const {

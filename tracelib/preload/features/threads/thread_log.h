@@ -40,12 +40,22 @@ class StepScope {
     bool m_before = thread.inStep;
 };
 
-/// A place in the calling thread's stream. A copy can look ahead.
+/// Some consecutive words of a thread's stream, as one record of the call stream has them.
+struct StepBlock {
+    std::uint64_t position; ///< This is the position of the record.
+    std::uint64_t firstWord;
+    std::uint64_t words;
+
+    [[nodiscard]] bool has(std::uint64_t word) const { return word - firstWord < words; }
+};
+
+/// A place in the calling thread's stream. A copy can look ahead. It has no pointer; see LogReading.
 struct StepCursor {
     std::uint64_t word;
     std::uint64_t calls;   ///< This is the count in the last ThreadStep::Kind::Calls.
     std::uint64_t scanned; ///< The records that follow `block` lie after this position of the call stream.
-    const trace::InputRecord* block;
+    StepBlock block;
+    std::uint64_t stepEnd; ///< The operands of the last step that next() has returned end before this word.
 };
 extern __thread StepCursor stepCursor __attribute__((tls_model("initial-exec")));
 
@@ -57,6 +67,8 @@ class ThreadLog {
     void open(trace::DataControl& control);
     /// Call it when the process begins to replay at this position of the call stream.
     void startReplay(std::uint64_t position) { m_start = m_start != 0 ? m_start : position; }
+    /// Call it in a restored replay, whose log begins at this position.
+    void forgetLogBefore(std::uint64_t position) { m_start = position; }
     /// Call it when the program has started a thread whose steps are to be logged.
     void activate() { m_hasThreads.store(true, std::memory_order_relaxed); }
 
@@ -92,8 +104,14 @@ class ThreadLog {
 
     // A replay calls these.
     /// Returns the next step that is complete, without those of the kind Calls. Its operands are read next.
-    std::optional<ThreadStep> next(StepCursor& cursor, bool withAtomics = false) const;
-    std::optional<std::uint64_t> read(StepCursor& cursor) const;
+    std::optional<ThreadStep> next(StepCursor& cursor, bool withAtomics = false) const {
+        return nextOf(thread.slot - 1U, cursor, withAtomics);
+    }
+    std::optional<std::uint64_t> read(StepCursor& cursor) const { return readOf(thread.slot - 1U, cursor); }
+    /// Returns the least position in the call stream that a slot's thread needs from the cursor on, or
+    /// UINT64_MAX. It looks only as far as the steps that follow the rank's next call.
+    [[nodiscard]] std::uint64_t firstUnreadRecord(unsigned slot, StepCursor cursor,
+                                                  std::uint64_t calls) const;
     /// Returns true if the log has a step of another thread than the calling one.
     [[nodiscard]] bool hasOtherThreads() const;
     /// These return the totals of all threads, modulo 2^32. They are unknown for a stored log.
@@ -104,7 +122,9 @@ class ThreadLog {
     [[nodiscard]] std::optional<std::uint32_t>
     total(std::atomic<std::uint32_t> trace::ThreadRing::*count) const;
     void flush(unsigned slot);
-    bool findBlock(StepCursor& cursor) const;
+    bool findBlock(unsigned slot, StepCursor& cursor) const;
+    std::optional<ThreadStep> nextOf(unsigned slot, StepCursor& cursor, bool withAtomics) const;
+    std::optional<std::uint64_t> readOf(unsigned slot, StepCursor& cursor) const;
 
     trace::DataControl* m_control = nullptr;
     std::atomic<bool> m_hasThreads{false};

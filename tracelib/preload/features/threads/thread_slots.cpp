@@ -90,7 +90,11 @@ ThreadSlots::Slot* ThreadSlots::assign(const void* caller) {
     slot.cursor = {};
     slot.cursor.word = threadLog.read(stepCursor).value_or(0);
     slot.cursor.scanned = threadLog.read(stepCursor).value_or(0);
-    return step->group != 0 ? &slot : nullptr;
+    if (step->group == 0) {
+        return nullptr;
+    }
+    slot.tid = kStarting;
+    return &slot;
 }
 
 int ThreadSlots::start(const void* caller, Function function, void* argument, Call<Function, void*> create) {
@@ -133,6 +137,14 @@ void* ThreadSlots::run(void* slot) {
         takeArena(own.needsArena);
     }
     return own.function(own.argument); // a jump, so the thread's stack has no frame of ours
+}
+
+void ThreadSlots::forEachStarting(Call<unsigned, const StepCursor&> visit) const {
+    for (unsigned number = 0; number < trace::kThreadSlots; ++number) {
+        if (m_slots[number].tid.load() == kStarting) {
+            visit(number, m_slots[number].cursor);
+        }
+    }
 }
 
 bool ThreadSlots::hasThread(int tid) const {

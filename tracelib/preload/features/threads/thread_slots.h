@@ -15,6 +15,8 @@ class ThreadSlots {
     int start(const void* caller, Function function, void* argument, Call<Function, void*> create);
     /// Returns true if a thread with this id has a slot. Call it only in the live rank.
     [[nodiscard]] bool hasThread(int tid) const;
+    /// Visits the slots whose threads have not begun to run, with the first place of each.
+    void forEachStarting(Call<unsigned, const StepCursor&> visit) const;
 
   private:
     static constexpr int kStarting = -1;

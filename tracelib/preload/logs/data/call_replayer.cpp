@@ -9,6 +9,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/fortran_communicator.h"
 #include "tracelib/preload/logs/data/joint_replay.h"
+#include "tracelib/preload/logs/data/log_reading.h"
 #include "tracelib/preload/logs/data/mpi_file_copies.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
@@ -33,6 +34,8 @@
 namespace stopline::preload {
 
 using trace::PastEnd;
+
+__thread LogUse logUse __attribute__((tls_model("initial-exec")));
 
 namespace {
 
@@ -138,6 +141,14 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
         kernel(SYS_close, file);
         m_streams[i] = {static_cast<const std::byte*>(bytes), size};
     }
+}
+
+void CallReplayer::forgetLogBefore(std::uint64_t position) {
+    std::ranges::fill(m_streams, std::span<const std::byte>());
+    std::ranges::fill(m_mappedBytes, 0);
+    m_start = position;
+    m_afterEvent = std::max(m_afterEvent, position);
+    m_vainSearches = {};
 }
 
 void CallReplayer::awaitLog() {

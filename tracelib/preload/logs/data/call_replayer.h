@@ -17,6 +17,9 @@ class CallReplayer {
   public:
     /// Continues at the position in `state`.
     void open(trace::DataControl& data, trace::ReplayControl& control, LogState& state);
+    /// Call it in a restored replay, before open(). It has no mapping of the log, and the call stream begins
+    /// at this position.
+    void forgetLogBefore(std::uint64_t position);
 
     /// Returns the callback that MPI made next in this call, if any. perform() follows the last one.
     std::optional<Callback> nextCallback(const LoggedCall& call);

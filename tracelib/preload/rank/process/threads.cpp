@@ -234,6 +234,17 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
     return false;
 }
 
+void ProgramThreads::forEachCaptured(Call<const void*> visit) const {
+    for (const Parked* parked = m_parked; parked != nullptr; parked = parked->next) {
+        visit(parked->storage);
+    }
+    for (const Sleeper& sleeper : m_sleepers) {
+        if (sleeper.state == Sleeper::State::Held) {
+            visit(sleeper.context.storage);
+        }
+    }
+}
+
 void ProgramThreads::release() {
     for (Sleeper& sleeper : m_sleepers) {
         sleeper.change(Sleeper::State::Held, Sleeper::State::Asleep);

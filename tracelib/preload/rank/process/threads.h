@@ -42,6 +42,8 @@ class ProgramThreads {
     bool capture(const trace::DataControl& control, bool signalled);
     void release();
     [[nodiscard]] bool isCapturing() const { return m_capturing; }
+    /// In a checkpoint, it visits the thread pointer of each other thread.
+    void forEachCaptured(Call<const void*> visit) const;
     /// The signal handler of the other threads calls it. It returns at once if the signal has come after its
     /// checkpoint was given up.
     void park();
