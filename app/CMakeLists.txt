@@ -1,8 +1,8 @@
 # Everything here uses the interfaces of a session. Only the two main functions construct one.
-stopline_component(stopline_script script QT core USES stopline_inspect stopline_steps stopline_explain)
+stopline_component(stopline_script script QT core USES stopline_inspect stopline_steps stopline_session_over_time stopline_explain)
 stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
 stopline_component(stopline_array_files array_files QT core USES stopline_dispatch)
-stopline_component(stopline_verbs verbs GROUPED APART past questions state QT core USES stopline_array_files)
+stopline_component(stopline_verbs verbs GROUPED APART over_time past questions state QT core USES stopline_array_files)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
 add_library(stopline_demo_files STATIC ../resources/demos.qrc)
 set_target_properties(stopline_demo_files PROPERTIES AUTORCC ON)

@@ -9,7 +9,7 @@ namespace stopline::app {
 class ArrayBaseline {
   public:
     using Access = replay::Uses<replay::PastValuesApi>;
-    enum class Kind : std::uint8_t { None, PreviousStop, GoodRun };
+    enum class Kind : std::uint8_t { None, PreviousStop, GoodRun, StartOfStep };
 
     explicit ArrayBaseline(Access session) : m_session(session) {}
 
@@ -17,7 +17,7 @@ class ArrayBaseline {
     void note(const replay::Arrays& arrays, const QString& expression, const QString& function);
     void noteMove() { m_hasMoved = true; }
     void forget() { m_expression.clear(); }
-    /// `whole` consists of the slices that were noted last.
+    /// `whole` consists of the slices that were noted last. For Kind::StartOfStep, use findStepChange().
     Task<replay::WholeArrayPtr> subtractFrom(replay::WholeArrayPtr whole, Kind kind);
 
   private:

@@ -6,9 +6,11 @@
 #include "app/script/variable_node.h"
 #include "app/views/csv_export.h"
 #include "app/views/moment_notice.h"
+#include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
 #include "replay/debugger/session/inspect/message_data.h"
 #include "replay/debugger/session/inspect/rank_queries.h"
+#include "replay/debugger/session/over_time/step_change.h"
 
 #include <QBoxLayout>
 #include <QFormLayout>
@@ -22,8 +24,10 @@
 #include <QScrollBar>
 #include <QStackedWidget>
 #include <QTextDocument>
+#include <QToolButton>
 #include <QVBoxLayout>
 #include <functional>
+#include <set>
 #include <tuple>
 
 namespace stopline::app {
@@ -42,6 +46,27 @@ QStringList callersOf(const QString& function, const QVector<mi::Frame>& stack) 
         }
     }
     return names.mid(std::max<qsizetype>(names.indexOf(function), 0) + 1);
+}
+
+/// Returns the array's slice without ghost cells. It is empty if there are none, or if the ranks differ in
+/// it.
+QString ownedSliceOf(const QString& array, const WholeArray& whole, bool isPython) {
+    std::set<QStringList> slices;
+    bool hasGhosts = false;
+    for (const ArrayBlock& block : whole.blocks) {
+        QStringList ranges;
+        const QVector<ArrayLayout::Axis> axes = replay::rangesOf(*block.data);
+        for (std::size_t axis = 0; axis < whole.dimensions; ++axis) {
+            const qint64 first = axes.at(qsizetype(axis)).first + block.ghosts.at(axis);
+            const QString range =
+                u"%1:%2"_s.arg(first).arg(first + block.extent.at(axis) - (whole.fortran ? 1 : 0));
+            ranges.insert(whole.fortran ? ranges.size() : 0, range);
+            hasGhosts = hasGhosts || block.lengthWithGhosts(axis) != block.extent.at(axis);
+        }
+        slices.insert(ranges);
+    }
+    const bool isUsable = hasGhosts && slices.size() == 1 && !array.contains(u':');
+    return isUsable ? withSubscripts(array, *slices.begin(), whole.fortran, isPython) : QString();
 }
 
 } // namespace
@@ -135,6 +160,7 @@ void ArrayDock::buildContent(QWidget* pages) {
     choice->addWidget(m_button);
     form->addRow(choice);
     form->addRow(m_compared);
+    form->addRow(buildOverTimeButton());
     form->addRow(m_whole);
     form->addRow(m_status);
     m_whole->hide();
@@ -155,6 +181,33 @@ void ArrayDock::buildContent(QWidget* pages) {
     setFocusProxy(m_entry);
 }
 
+QWidget* ArrayDock::buildOverTimeButton() {
+    auto* menu = new QMenu(this);
+    const auto add = [this, menu](const QString& name, const QString& text, const QString& reduction) {
+        QAction* action = menu->addAction(text, this, [this, reduction] {
+            QStringList words{reduction.arg(m_ownedSlice.isEmpty() ? m_expression : m_ownedSlice)};
+            if (!m_ranks.isEmpty()) {
+                words << u"rank"_s << m_ranks;
+            }
+            emit look().commandWanted(u"values"_s, words);
+        });
+        action->setObjectName(name);
+        connect(menu, &QMenu::aboutToShow, action,
+                [this, action] { action->setEnabled(!m_expression.isEmpty()); });
+    };
+    add(u"arraySumOverTime"_s, tr("Sum"), u"allsum(%1)"_s);
+    add(u"arrayMinOverTime"_s, tr("Minimum"), u"allmin(%1)"_s);
+    add(u"arrayMaxOverTime"_s, tr("Maximum"), u"allmax(%1)"_s);
+    add(u"arrayMagnitudeOverTime"_s, tr("Largest magnitude"), u"allmax(abs(%1))"_s);
+    add(u"arrayNansOverTime"_s, tr("Count of NaNs"), u"allcount(isnan(%1))"_s);
+    auto* button = new QToolButton(this);
+    button->setText(tr("Plot over time"));
+    button->setMenu(menu);
+    button->setPopupMode(QToolButton::InstantPopup);
+    enableSearchControl(button);
+    return button;
+}
+
 void ArrayDock::setStatus(const QString& text) {
     m_status->setText(withShortNumbers(text));
     m_status->setToolTip(Qt::convertFromPlainText(text, Qt::WhiteSpaceNormal));
@@ -163,8 +216,8 @@ void ArrayDock::setStatus(const QString& text) {
 void ArrayDock::connectWholePage() {
     m_compared->setObjectName(u"arrayCompared"_s);
     m_compared->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
-    m_compared->addItems(
-        {tr("Values"), tr("Change since the last shown step"), tr("This run minus the good run")});
+    m_compared->addItems({tr("Values"), tr("Change since the last shown step"),
+                          tr("This run minus the good run"), tr("Change within the time step")});
     connect(m_compared, &QComboBox::currentIndexChanged, this, [this] {
         m_whole->setArray(nullptr);
         invalidate();
@@ -178,7 +231,7 @@ void ArrayDock::connectWholePage() {
             [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
     connect(m_whole, &WholeArrayView::described, this, [this](const QString& text) {
         const QStringList notes = m_reader ? m_reader->problems() + m_reader->doubts() : QStringList();
-        setStatus((notes.mid(0, 1) + QStringList{text}).join(u'\n') + m_ghostNote);
+        setStatus((notes.mid(0, 1) + QStringList{text}).join(u'\n') + m_pictureNote);
     });
     connect(m_whole->picture(), &ArrayPicture::cellClicked, this, [this](const ArrayCell& cell) {
         // A difference has no addresses.
@@ -197,6 +250,11 @@ void ArrayDock::showPlot() {
 }
 
 void ArrayDock::showWhole(QString text, const QString& ranks) {
+    const auto change = int(ArrayBaseline::Kind::StartOfStep);
+    if (const bool showsChange = takeChangeClause(text);
+        showsChange != (m_compared->currentIndex() == change)) {
+        m_compared->setCurrentIndex(showsChange ? change : int(ArrayBaseline::Kind::None));
+    }
     const PlacementRequest request = PlacementRequest::take(text);
     m_page->setCurrentIndex(m_page->count() - 1);
     m_scopes.clear();
@@ -215,6 +273,7 @@ void ArrayDock::showCell(const QString& array, const QString& function, const Se
 void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
     if (expression.trimmed() != m_expression) {
         m_selected.reset();
+        m_ownedSlice.clear();
         m_shownIn.clear();
         m_cell = {-1, -1};
     }
@@ -391,8 +450,37 @@ void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) 
             });
 }
 
+Task<> ArrayDock::showChange(WholeArrayPtr whole) {
+    m_whole->setArray(nullptr);
+    m_status->setText(tr("Replaying the time step…"));
+    const Result<StepChange> found =
+        co_await attempt(findStepChange(m_session, look().rank(), whole, m_expression));
+    if (!found) {
+        co_return failure(tr("No comparison: %1.").arg(found.error().text));
+    }
+    const StepChange& change = found.value();
+    std::optional<SelectedCell> mark;
+    m_pictureNote = tr("\nNo element has changed %1.").arg(change.text());
+    if (!change.largest.empty()) {
+        const ChangedCell& cell = change.largest.front();
+        const auto own = std::ranges::find(whole->blocks, cell.rank,
+                                           [](const ArrayBlock& one) { return one.data->rank(); });
+        mark = SelectedCell{.rank = cell.rank, .subscripts = own->data->layout().label(cell.element)};
+        m_pictureNote =
+            tr("\nThe largest change %1 is %2, at %3 of rank %4. Click a cell to see its origin.")
+                .arg(change.text(), QString::number(cell.change()), cell.name, rankText(cell.rank));
+    }
+    m_whole->picture()->setStaleGhosts({});
+    m_whole->setArray(change.array, mark);
+    co_return Unit{};
+}
+
 Task<> ArrayDock::showPicture(WholeArrayPtr whole) {
+    m_ownedSlice = ownedSliceOf(m_expression, *whole, selectedLocation(m_session).file.endsWith(u".py"));
     const auto kind = ArrayBaseline::Kind(m_compared->currentIndex());
+    if (kind == ArrayBaseline::Kind::StartOfStep) {
+        co_return co_await showChange(whole);
+    }
     if (kind == ArrayBaseline::Kind::GoodRun) {
         m_whole->setArray(nullptr);
         m_status->setText(tr("Replaying the good run…"));
@@ -402,10 +490,10 @@ Task<> ArrayDock::showPicture(WholeArrayPtr whole) {
         co_return failure(tr("No comparison: %1.").arg(shown.error().text));
     }
     StaleGhosts stale = co_await findStaleGhosts(whole);
-    m_ghostNote = stale.count == 0 ? QString()
-                                   : tr("\nGhost cells that differ from their owners (□): %1. %2.")
-                                         .arg(stale.count)
-                                         .arg(stale.first);
+    m_pictureNote = stale.count == 0 ? QString()
+                                     : tr("\nGhost cells that differ from their owners (□): %1. %2.")
+                                           .arg(stale.count)
+                                           .arg(stale.first);
     m_whole->picture()->setStaleGhosts(std::move(stale.points));
     m_whole->setArray(shown.value(), m_selected);
     co_return Unit{};

@@ -24,9 +24,10 @@ class MomentNotice;
 /// A slice of an array on one or more ranks. InspectionPanels creates it, and its Qt parent owns it.
 class ArrayDock : public FollowingDock {
   public:
-    using Access = replay::Uses<replay::OriginApi, replay::RankApi, replay::RankGroups, replay::ControlApi,
-                                replay::BreakpointApi, replay::InspectorApi, replay::RecordingApi,
-                                replay::SearchApi, replay::FindingApi, replay::PastValuesApi>;
+    using Access =
+        replay::Uses<replay::OriginApi, replay::RankApi, replay::RankGroups, replay::ControlApi,
+                     replay::BreakpointApi, replay::InspectorApi, replay::RecordingApi, replay::SearchApi,
+                     replay::FindingApi, replay::PastValuesApi, replay::CheckpointApi>;
 
     ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
@@ -55,6 +56,10 @@ class ArrayDock : public FollowingDock {
     void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
     Task<> showPicture(replay::WholeArrayPtr whole);
+    /// Marks and names the cell that has changed most.
+    Task<> showChange(replay::WholeArrayPtr whole);
+    /// Offers the reductions of the array over time.
+    [[nodiscard]] QWidget* buildOverTimeButton();
     void trace(const replay::ArrayData& array, qint64 element);
     void findLength(const replay::BarePointer& bare);
     void cancelOrExport();
@@ -89,7 +94,8 @@ class ArrayDock : public FollowingDock {
     QLabel* m_status = new QLabel(this);
     MomentNotice* m_notice = nullptr;
     QComboBox* m_compared = new QComboBox(this); ///< Its index is an ArrayBaseline::Kind.
-    QString m_ghostNote;
+    QString m_pictureNote;
+    QString m_ownedSlice; ///< It is the expression without its ghost cells, if that is the same on all ranks.
     ArrayBaseline m_baseline{m_session};
     TaskGroup m_tasks;
 };

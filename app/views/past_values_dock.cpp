@@ -3,6 +3,7 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/questions/question_line.h"
 #include "app/views/csv_export.h"
+#include "app/widgets/look.h"
 #include "app/widgets/search_control.h"
 #include "replay/debugger/session/api/scan_api.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
@@ -11,6 +12,7 @@
 
 #include <QBoxLayout>
 #include <QHeaderView>
+#include <QMenu>
 #include <QStackedWidget>
 #include <QTimer>
 
@@ -19,19 +21,24 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-PastValuesDock::PastValuesDock(Access session, QWidget* parent)
-    : QDockWidget(tr("Past values"), parent), m_session(session),
+PastValuesDock::PastValuesDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Past values"), parent), m_session(session), m_look(look),
       m_plot(new VisitPlot(session.pastValues().values(), this)),
       m_table(session.pastValues().values(), session.timeSteps()) {
     setObjectName(u"values"_s);
     m_expression->setObjectName(u"valuesExpression"_s);
     m_expression->setPlaceholderText(tr("Expressions, or a condition"));
     m_line->setObjectName(u"valuesLine"_s);
-    m_line->setPlaceholderText(tr("at FILE:LINE [if CONDITION]"));
+    m_line->setPlaceholderText(tr("at FILE:LINE, or over time"));
+    m_line->setToolTip(tr("FILE:LINE [if CONDITION]. Without a line, the search goes over the time steps."));
+    m_reductions->setObjectName(u"valuesReductions"_s);
+    m_reductions->setToolTip(tr("Plot the logged results of small reductions, such as residuals"));
+    m_curve->setObjectName(u"valuesCurve"_s);
+    m_curve->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
     m_ranks->setPlaceholderText(tr("Ranks (the focus)"));
     m_start->setObjectName(u"valuesStart"_s);
     m_when->setObjectName(u"valuesWhen"_s);
-    m_when->setToolTip(tr("Go to the first visit at which the condition held"));
+    m_when->setToolTip(tr("Go to the first visit or time step at which the condition held"));
     m_status->setTextFormat(Qt::PlainText);
     m_status->setWordWrap(true);
     auto* logarithmic = new QCheckBox(tr("Logarithmic"), this);
@@ -41,6 +48,7 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     row->addWidget(m_ranks, 2);
     row->addWidget(m_start);
     row->addWidget(m_when);
+    row->addWidget(m_reductions);
     auto* foot = new QHBoxLayout;
     foot->addWidget(m_status, 1);
     for (QWidget* control : QList<QWidget*>{m_page, logarithmic, m_export}) {
@@ -51,6 +59,7 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     column->setContentsMargins(4, 2, 4, 2);
     column->setSpacing(2);
     column->addLayout(row);
+    column->addWidget(m_curve);
     column->addWidget(buildPages(), 1);
     column->addLayout(foot);
     setFocusProxy(m_expression);
@@ -68,6 +77,14 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
         reload();
     });
     connect(m_plot, &VisitPlot::visitClicked, this, &PastValuesDock::goTo);
+    connect(m_plot, &VisitPlot::menuWanted, this, &PastValuesDock::openLevelMenu);
+    connect(m_reductions, &QPushButton::clicked, this,
+            [this] { emit m_look->commandWanted(u"values"_s, {u"--reductions"_s}); });
+    connect(m_curve, &QComboBox::activated, this, [this](int curve) {
+        const QString rank = ranksText(m_session.pastValues().values().query.ranks);
+        emit m_look->commandWanted(u"values"_s,
+                                   {u"--reductions"_s, QString::number(curve + 1), u"rank"_s, rank});
+    });
     connect(m_session.events(), &SessionEvents::pastValuesChanged, this, &PastValuesDock::reload);
     connect(m_session.events(), &SessionEvents::operationChanged, this, &PastValuesDock::updateButtons,
             Qt::QueuedConnection);
@@ -139,16 +156,66 @@ void PastValuesDock::plot(const QString& text) {
     }
 }
 
+void PastValuesDock::startOverTime(const QString& verb, const QString& subject) {
+    QStringList words{subject};
+    if (const QString ranks = m_ranks->text().trimmed(); !ranks.isEmpty()) {
+        words << u"rank"_s << ranks;
+    }
+    emit m_look->commandWanted(verb, words);
+}
+
+void PastValuesDock::openLevelMenu(const QPoint& globalPoint, const QString& level) {
+    const PastValues& values = m_session.pastValues().values();
+    if (values.axis.isEmpty() || !values.curves.isEmpty()) {
+        return;
+    }
+    auto* menu = new QMenu(this);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    const auto add = [this, menu](const QString& text, const QString& condition) {
+        menu->addAction(tr("Go to the first time step that takes it %1").arg(text), this,
+                        [this, condition] { startOverTime(u"when"_s, condition); });
+    };
+    const QString& expression = values.query.expression;
+    if (!level.isEmpty()) {
+        add(tr("above %1").arg(level), u"(%1) > %2"_s.arg(expression, level));
+        add(tr("below %1").arg(level), u"(%1) < %2"_s.arg(expression, level));
+    }
+    add(tr("to NaN"), u"isnan(%1)"_s.arg(expression));
+    menu->popup(globalPoint);
+}
+
+void PastValuesDock::showQuery(const PastValues& values) {
+    m_curve->clear();
+    m_curve->addItems(values.curves);
+    m_curve->setCurrentIndex(int(values.curve));
+    m_curve->setVisible(!values.curves.isEmpty());
+    const bool hasExpression = values.query.line != 0 || (!values.axis.isEmpty() && values.curves.isEmpty());
+    if (!hasExpression || std::exchange(m_shown, values.query) == values.query) {
+        return;
+    }
+    const QString expressions = (QStringList{m_shown.expression} + m_shown.further).join(u", ");
+    const QString condition = m_shown.condition.isEmpty() ? QString() : u" if "_s + m_shown.condition;
+    m_expression->setText(expressions == VisitTable::kNoExpression ? QString() : expressions);
+    m_line->setText(m_shown.line == 0 ? QString()
+                                      : m_shown.file + u':' + QString::number(m_shown.line) + condition);
+    m_ranks->setText(ranksText(m_shown.ranks));
+}
+
 void PastValuesDock::start(bool untilTrue) {
     const QString place = m_line->text().trimmed();
     const auto ranks = readJobRanks(m_session, m_ranks->text().trimmed());
     QString expressions = m_expression->text().trimmed();
+    if (place.isEmpty() && !expressions.isEmpty()) {
+        startOverTime(untilTrue ? u"when"_s : u"values"_s, expressions);
+        return;
+    }
     if (expressions.isEmpty() && !untilTrue && m_page->currentIndex() == Table) {
         expressions = VisitTable::kNoExpression.toString();
     }
     const std::optional<ValuesLine> parts = ValuesLine::parse(expressions + u" at "_s + place);
     if (!parts || (untilTrue && (parts->expressions.size() > 1 || !parts->condition.isEmpty()))) {
-        m_status->setText(tr("Type an expression, and a line such as solver.c:42."));
+        m_status->setText(tr("Type an expression, and a line such as solver.c:42. Without a line, the search "
+                             "goes over time."));
     } else if (!ranks) {
         report(ranks.error());
     } else {
@@ -168,20 +235,19 @@ void PastValuesDock::report(const Status& begun) {
 void PastValuesDock::reload() {
     constexpr qsizetype kMostNotes = 3;
     const PastValues& values = m_session.pastValues().values();
-    if (values.query.line != 0 && std::exchange(m_shown, values.query) != values.query) {
-        const QString expressions = (QStringList{m_shown.expression} + m_shown.further).join(u", ");
-        m_expression->setText(expressions == VisitTable::kNoExpression ? QString() : expressions);
-        m_line->setText(m_shown.file + u':' + QString::number(m_shown.line) +
-                        (m_shown.condition.isEmpty() ? QString() : u" if "_s + m_shown.condition));
-        m_ranks->setText(ranksText(m_shown.ranks));
-    }
+    showQuery(values);
     std::size_t count = 0;
     for (const RankVisits& rank : values.ranks) {
         count += rank.visits.size();
     }
     QStringList lines;
-    if (count > 0) {
-        const QString target = m_page->currentIndex() == Plot ? tr("point") : tr("row");
+    const QString target = m_page->currentIndex() == Plot ? tr("point") : tr("row");
+    if (count > 0 && !values.axis.isEmpty()) {
+        const bool hasLevels = values.curves.isEmpty() && m_page->currentIndex() == Plot;
+        lines << tr("Click a %1 to go there.").arg(target) +
+                     (hasLevels ? tr(" Right-click a level to find the step that first passes it.")
+                                : QString());
+    } else if (count > 0) {
         lines << (values.query.untilTrue
                       ? tr("The first visit of each rank at which it held. Click one to go there.")
                       : tr("Visits: %1, with the values just before line %2. Click a %3 to go there.")
@@ -227,6 +293,7 @@ void PastValuesDock::updateButtons() {
     m_start->setText(m_searching ? tr("Cancel") : verb);
     enableSearchControl(m_start);
     enableSearchControl(m_when, !m_searching);
+    enableSearchControl(m_reductions, !m_searching);
     if (const QString progress = m_session.pastValues().scans().progress();
         m_searching && !progress.isEmpty()) {
         m_status->setText(progress);

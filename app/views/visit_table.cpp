@@ -19,6 +19,9 @@ void VisitTable::reload() {
             return m_steps.chosen(one.rank) != nullptr;
         });
     QStringList titles{tr("Rank"), tr("Visit"), m_hasSteps ? tr("Time step") : tr("After event")};
+    if (!m_values.axis.isEmpty()) {
+        titles.last() = tr("Moment");
+    }
     if (m_values.query.expression != kNoExpression) {
         titles << m_values.query.expression << m_values.query.further;
     }
@@ -67,10 +70,13 @@ QVariant VisitTable::data(const QModelIndex& index, int role) const {
     }
     const seek::Visit& visit = rank->visits[number];
     QString time = QString::number(visit.event);
-    if (constexpr int kTimeColumn = 2; m_hasSteps && index.column() == kTimeColumn) {
+    if (!rank->moments.empty()) {
+        time = rank->moments.at(number).label;
+    } else if (constexpr int kTimeColumn = 2; m_hasSteps && index.column() == kTimeColumn) {
         time = m_steps.numberText(rank->rank, {.event = EventIndex(visit.event), .mark = visit.moment});
     }
-    QStringList cells{rankText(rank->rank), QString::number(visit.number), time, visitValueText(visit.value)};
+    QStringList cells{rank->title.isEmpty() ? rankText(rank->rank) : rank->title,
+                      QString::number(visit.number), time, visitValueText(visit.value)};
     std::ranges::transform(visit.further, std::back_inserter(cells), visitValueText);
     const QString text = cells.value(index.column());
     return role == Qt::DisplayRole ? withShortNumbers(text) : Qt::convertFromPlainText(text);

@@ -43,7 +43,7 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
                                   {m_stacks, m_across, new ThreadsDock(session, look, window)}, window),
                    PanelLayout::Tab::Shown);
     pages->addPage(m_array);
-    auto* values = new PastValuesDock(session, window);
+    auto* values = new PastValuesDock(session, look, window);
     pages->addPage(values);
     connect(look, &Look::elementOriginWanted, this,
             [this, origin](const QString& memory, const QString& name) {

@@ -139,6 +139,18 @@ void ProcessImage::map(int pid) {
     }
 }
 
+void ProcessImage::map(std::span<const MappedModule> files) {
+    m_lines.clear();
+    dwfl_report_begin(m_dwfl);
+    for (const MappedModule& file : files) {
+        dwfl_report_module(m_dwfl, file.path.c_str(), file.begin, file.end);
+    }
+    dwfl_report_end(m_dwfl, nullptr, nullptr);
+    if (dwfl_pid(m_dwfl) < 0) {
+        dwfl_attach_state(m_dwfl, ownProgram(), 1, &kThreadCallbacks, static_cast<void*>(&m_unwound));
+    }
+}
+
 std::vector<Dwfl_Module*> ProcessImage::modules() const {
     std::vector<Dwfl_Module*> all;
     const auto add = [](Dwfl_Module* module, void**, const char*, Dwarf_Addr, void* list) -> int {

@@ -40,6 +40,13 @@ struct FrameState : UnwoundFrame {
     std::vector<std::uint64_t> registers; ///< The order is that of ThreadState.
 };
 
+struct MappedModule {
+    std::string path;
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    friend bool operator==(const MappedModule&, const MappedModule&) = default;
+};
+
 /// Owns libdwfl's view of one process. It knows no file until map() is called. Unlike DebugFile it maps the
 /// files, so the many seekers of a host share their memory.
 class ProcessImage {
@@ -51,6 +58,8 @@ class ProcessImage {
 
     /// Notes where the process has mapped its files. Files at unchanged addresses stay loaded.
     void map(int pid);
+    /// Does the same for a process that exists only as an image.
+    void map(std::span<const MappedModule> files);
     [[nodiscard]] std::vector<std::string> files() const;
     /// Only files that these three are asked about get their separate debug information loaded.
     [[nodiscard]] std::vector<FunctionSymbol> functionsOf(const std::string& file);

@@ -12,6 +12,7 @@ stopline_component(stopline_session_api session/api QT core USES stopline_chains
 stopline_component(stopline_inspect session/inspect QT core USES stopline_session_api stopline_output)
 stopline_component(stopline_steps session/steps QT core USES stopline_session_api)
 stopline_component(stopline_reading session/reading QT core USES stopline_inspect stopline_steps)
+stopline_component(stopline_session_over_time session/over_time QT core USES stopline_inspect stopline_steps)
 stopline_component(stopline_session_core session/core QT core USES stopline_session_api)
 stopline_component(stopline_session_record session/record QT core USES stopline_session_core)
 stopline_component(stopline_session_stops session/stops QT core USES stopline_session_record stopline_source_versions)

@@ -1,12 +1,14 @@
 // The values of an expression at the past visits of a line.
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/over_time/over_time_verbs.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/questions/visit_statistics.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/inspect/visit_values.h"
 
+#include <QRegularExpression>
 #include <QScopeGuard>
 
 namespace stopline::app {
@@ -15,6 +17,12 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 namespace {
+
+/// Returns true for an expression without `at`, which is searched over time.
+bool lacksLine(const QuestionLine& line) {
+    static const QRegularExpression clause(uR"((^|\s)at(\s+\w|\s+\S+:|$))"_s);
+    return !line.subject.isEmpty() && !line.wantsSummary && !line.subject.contains(clause);
+}
 
 Task<VisitQuery> readVisitQuery(Context& c, bool untilTrue) {
     const QuestionLine line = QuestionLine::parse(c.line.rest);
@@ -167,6 +175,14 @@ class VisitPrinter : public QObject {
 };
 
 Task<> valuesVerb(Context& c) {
+    static const QRegularExpression reductions(uR"(^--reductions(?:\s+(\d+))?$)"_s);
+    const QuestionLine line = QuestionLine::parse(c.line.rest);
+    if (const QRegularExpressionMatch curves = reductions.match(line.subject); curves.hasMatch()) {
+        co_return co_await listCurves(c, line, curves.captured(1));
+    }
+    if (lacksLine(line)) {
+        co_return co_await listValuesOverTime(c, line);
+    }
     const VisitQuery query = co_await readVisitQuery(c, false);
     VisitPrinter printer(c);
     const Status begun = c.session.pastValues().scan(query);
@@ -186,6 +202,9 @@ Task<> valuesVerb(Context& c) {
 }
 
 Task<> whenVerb(Context& c) {
+    if (const QuestionLine line = QuestionLine::parse(c.line.rest); lacksLine(line)) {
+        co_return co_await findFirstStep(c, line);
+    }
     const VisitQuery query = co_await readVisitQuery(c, true);
     const PastValues& values = c.session.pastValues().values();
     const Status begun = c.session.pastValues().start(query);
@@ -274,17 +293,22 @@ Task<> saveValuesVerb(Context& c) {
 } // namespace
 
 void addPastValueVerbs(Registry& registry) {
-    registry.add(
-        {.usage =
-             u"values EXPRESSION[, ...] at FILE:LINE [if CONDITION] [steps A[-B]] [summary|all] [rank RANKS]",
-         .help = u"print the values at each past visit of a line, or a summary of many; waits",
-         .example = u"values residual at solver.c:80 rank 0",
-         .arguments = {arg::words(arg::Expression), arg::clause(u"at", arg::Location),
-                       arg::clause(u"rank", arg::Ranks)},
-         .waits = true,
-         .handler = valuesVerb});
-    registry.add({.usage = u"when CONDITION at FILE:LINE [steps A[-B]] [rank RANKS]",
-                  .help = u"go to the first past visit of a line at which the condition held; waits",
+    registry.add({.usage = u"values EXPRESSION[, ...] [at FILE:LINE [if CONDITION]] [steps A[-B]] "
+                           u"[summary|all] [rank RANKS]",
+                  .help =
+                      u"print the values at each past visit of a line, or a summary of many; without a line, "
+                      u"those at each checkpoint or set; `--reductions [N]` in place of an expression gives "
+                      u"the logged results of "
+                      u"reductions; waits",
+                  .example = u"values residual at solver.c:80 rank 0",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"at", arg::Location),
+                                arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = valuesVerb});
+    registry.add({.usage = u"when CONDITION [at FILE:LINE] [steps A[-B]] [rank RANKS]",
+                  .help =
+                      u"go to the first past visit of a line at which the condition held; without a line, "
+                      u"to the end of the first time step that made it true; waits",
                   .example = u"when residual > 1 at solver.c:80",
                   .arguments = {arg::words(arg::Expression), arg::clause(u"at", arg::Location),
                                 arg::clause(u"rank", arg::Ranks)},

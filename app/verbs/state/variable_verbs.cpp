@@ -1,8 +1,10 @@
 // The values and the stack of each rank.
 #include "app/dispatch/context.h"
+#include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/last_value_report.h"
 #include "app/verbs/state/lost_operands.h"
 #include "app/verbs/state/race_check.h"
@@ -13,6 +15,8 @@
 #include "replay/analyses/session/api/finding_api.h"
 #include "replay/debugger/chains/pointer_target.h"
 #include "replay/debugger/job/frames/user_frames.h"
+#include "replay/debugger/session/inspect/rank_queries.h"
+#include "replay/debugger/session/over_time/rank_reductions.h"
 #include "replay/model/describe/words.h"
 
 #include <QJsonDocument>
@@ -130,10 +134,16 @@ Task<> printVerb(Context& c) {
         co_await printBlocks(c, expression.remove(option), ranks);
         co_return Unit{};
     }
+    QString evaluated = expression;
+    if (mayReduceOverRanks(expression) && !ranks.isEmpty()) {
+        evaluated = co_await c.ask(
+            withReducedRanks(c.session, ranks.first(), selectedFunction(c.session), expression));
+        co_await noteIterations(c, everyRank(c.session.ranks()));
+    }
     std::vector<Task<EvaluatedValue>> requests;
     for (const RankId rank : ranks) {
-        Task<EvaluatedValue> plain = c.session.inspector().print(rank, frameOf(c.session, rank), expression);
-        requests.push_back(withCalls(c.session.origin(), rank, expression, std::move(plain)));
+        Task<EvaluatedValue> plain = c.session.inspector().print(rank, frameOf(c.session, rank), evaluated);
+        requests.push_back(withCalls(c.session.origin(), rank, evaluated, std::move(plain)));
     }
     const std::vector<Result<EvaluatedValue>> answers = co_await c.ask(allOf(requests));
     QVector<RankId> answered;
@@ -195,7 +205,7 @@ Task<> printVerb(Context& c) {
         }
     }
     if (c.options().interactive) {
-        co_await addToValueHistory(c, expression, printed);
+        co_await addToValueHistory(c, evaluated, printed);
     }
     co_return status;
 }

@@ -2,6 +2,7 @@
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/over_time/reading_wait.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/array_writing.h"
 #include "app/verbs/state/race_check.h"
@@ -9,6 +10,10 @@
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/inspect/array_placement.h"
 #include "replay/debugger/session/inspect/array_reader.h"
+#include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/over_time/step_change.h"
+
+#include <bit>
 
 namespace stopline::app {
 
@@ -40,11 +45,32 @@ void reportWholeArray(Context& c, const ArrayScan& scan) {
     c.reply.set(u"notes", QJsonArray::fromStringList(whole.doubts));
 }
 
+void reportLargestChanges(Context& c, const StepChange& change) {
+    const auto textOf = [](double value) {
+        return visitValueText(
+            {.kind = seek::VisitValue::Kind::Double, .bits = std::bit_cast<std::uint64_t>(value)});
+    };
+    c.print(change.largest.empty() ? u"no element has changed "_s + change.text()
+                                   : u"the largest changes %1:"_s.arg(change.text()));
+    QJsonArray& list = c.reply.list(u"largest");
+    for (const ChangedCell& cell : change.largest) {
+        c.print(cell.rank, u"%1: %2, from %3 to %4"_s.arg(cell.name, textOf(cell.change()),
+                                                          textOf(cell.before), textOf(cell.after)));
+        list << QJsonObject{{u"rank"_s, toJson(cell.rank)},
+                            {u"element"_s, cell.name},
+                            {u"change"_s, textOf(cell.change())},
+                            {u"before"_s, textOf(cell.before)},
+                            {u"after"_s, textOf(cell.after)}};
+    }
+    c.reply.set(u"step", qint64(change.step));
+}
+
 Task<> wholeArrayVerb(Context& c) {
     QString text = c.line.rest;
     const ArrayExport file = co_await ArrayExport::take(text);
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(text, u"all"_s));
     QString slice = text;
+    const bool showsChange = takeChangeClause(slice);
     const PlacementRequest request = PlacementRequest::take(slice);
     const QString function = selectedFunction(c.session);
     const ArrayReader reader(c.session.inspector(), ranks, function, slice);
@@ -53,14 +79,22 @@ Task<> wholeArrayVerb(Context& c) {
     c.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
     co_await failureIfAny(reader.problems().join(u'\n'));
-    const WholeArrayPtr whole =
-        co_await c.ask(assembleArray(c.session, reader.arrays(), ranks, function, request));
+    WholeArrayPtr whole = co_await c.ask(assembleArray(c.session, reader.arrays(), ranks, function, request));
+    std::optional<StepChange> change;
+    if (showsChange) {
+        co_await failureIfAny(c.session.searches().whyNotSearch());
+        Task<StepChange> replaying = findStepChange(c.session, c.session.ranks().shownRank(), whole, slice);
+        change = co_await awaitReading(c, u"Replaying the time step"_s, std::move(replaying));
+        whole = change.value().array;
+    }
     ArrayScan scan(whole, std::nullopt);
     co_await runAnalysis(c, scan);
     reportWholeArray(c, scan);
-    if (request.ghosts.isEmpty() && request.offsets.isEmpty() && whole->blocks.size() > 1 &&
-        whole->blocks.front().ghosts == ArrayPoint{} && !whole->fortran &&
-        c.session.ranks().rank(ranks.first()).past) {
+    if (change) {
+        reportLargestChanges(c, *change);
+    } else if (request.ghosts.isEmpty() && request.offsets.isEmpty() && whole->blocks.size() > 1 &&
+               whole->blocks.front().ghosts == ArrayPoint{} && !whole->fortran &&
+               c.session.ranks().rank(ranks.first()).past) {
         c.print(
             u"note: The values show no ghost cells. Before an exchange they cannot; give `ghost WIDTH` if there are some."_s);
     }
@@ -74,17 +108,19 @@ Task<> wholeArrayVerb(Context& c) {
 } // namespace
 
 void addWholeArrayVerb(Registry& registry) {
-    registry.add({.usage = u"whole-array SLICE [grid AxB] [offset EXPRESSIONS] [ghost WIDTHS] [transposed] "
-                           u"[rank RANKS] [npy|png FILE]",
-                  .help = u"join the slices of all ranks into one array; print its blocks and statistics",
-                  .example = u"whole-array u grid 2x2 ghost 1",
-                  .arguments = {arg::words(arg::Expression), arg::clause(u"grid", arg::Word),
-                                arg::clause(u"offset", arg::Expression), arg::clause(u"ghost", arg::Word),
-                                arg::clause(u"rank", arg::Ranks), arg::clause(u"npy", arg::File),
-                                arg::clause(u"png", arg::File)},
-                  .waits = true,
-                  .prepare = checkForRaces,
-                  .handler = wholeArrayVerb});
+    registry.add(
+        {.usage = u"whole-array SLICE [change] [grid AxB] [offset EXPRESSIONS] [ghost WIDTHS] [transposed] "
+                  u"[rank RANKS] [npy|png FILE]",
+         .help = u"join the slices of all ranks into one array; print its blocks and statistics; "
+                 u"change: take the change within the time step, and list its largest cells",
+         .example = u"whole-array u grid 2x2 ghost 1",
+         .arguments = {arg::words(arg::Expression), arg::clause(u"grid", arg::Word),
+                       arg::clause(u"offset", arg::Expression), arg::clause(u"ghost", arg::Word),
+                       arg::clause(u"rank", arg::Ranks), arg::clause(u"npy", arg::File),
+                       arg::clause(u"png", arg::File)},
+         .waits = true,
+         .prepare = checkForRaces,
+         .handler = wholeArrayVerb});
 }
 
 } // namespace stopline::app

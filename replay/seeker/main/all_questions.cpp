@@ -20,6 +20,7 @@
 #include "replay/seeker/questions/origins/block_search.h"
 #include "replay/seeker/questions/origins/crash_cause.h"
 #include "replay/seeker/questions/origins/origin_search.h"
+#include "replay/seeker/questions/over_time/state_queries.h"
 #include "replay/seeker/questions/path/path_search.h"
 #include "replay/seeker/questions/process_state/memory_digest.h"
 #include "replay/seeker/questions/process_state/verifier.h"
@@ -123,6 +124,18 @@ void addTimeSteps(QuestionTable& table) {
         }
         return findPasses(asked.inquiry, asked.search, request, asked.query.mark);
     });
+}
+
+void addStates(QuestionTable& table) {
+    addSearch<states::ReadingsRequest>(table, states::readStates);
+    table.add<states::ChangeRequest>([](const Asked& asked, const states::ChangeRequest& request) {
+        return states::readChange(asked.inquiry, asked.search, request, [&asked] { return asked.stop(); });
+    });
+    table.add<states::CurvesRequest>(
+        [](const Asked& asked, states::CurvesRequest) {
+            return states::readCurves(asked.inquiry, asked.search);
+        },
+        Preparation::WithoutLines);
 }
 
 template <typename Request>
@@ -270,6 +283,7 @@ QuestionTable allQuestions(Inquiry& inquiry, const HistorySearch& search) {
     addValues(table);
     addScans(table);
     addTimeSteps(table);
+    addStates(table);
     addPaths(table);
     addExperiments(table);
     addInputs(table);

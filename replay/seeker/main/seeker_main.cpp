@@ -20,6 +20,8 @@
 #include "replay/seeker/questions/description/questions.h"
 #include "replay/seeker/questions/dispatch/seeker.h"
 #include "replay/seeker/questions/memory/race_audit.h"
+#include "replay/seeker/questions/over_time/formulas.h"
+#include "replay/seeker/questions/over_time/set_reading.h"
 #include "replay/seeker/questions/peek/peek.h"
 #include "replay/seeker/questions/process_state/operand_names.h"
 
@@ -259,6 +261,17 @@ int servePeek(Arguments /*arguments*/) {
     return request ? printText(wire::encode(peek::answerPeek(*request))) : 2;
 }
 
+int serveSets(Arguments /*arguments*/) {
+    prepareProcess();
+    const auto request = wire::decode<states::SetsRequest>(readInput());
+    return request ? printText(wire::encode(states::readSets(*request))) : 2;
+}
+
+int serveComputation(Arguments /*arguments*/) {
+    const auto request = wire::decode<states::Computation>(readInput());
+    return request ? printText(wire::encode(states::computeFormulas(*request))) : 2;
+}
+
 /// A question that needs no history. `run` gets the arguments after the option, and returns the exit code.
 struct Tool {
     std::string_view option;
@@ -271,7 +284,7 @@ constexpr Tool kTools[] = {
     // description/questions.h has the arguments of these two.
     {"--describe", 5, SIZE_MAX,
      [](Arguments words) { return printText(description::answerQuestion(copied(words)) + '\n'); }},
-    {"--reduce", 1, SIZE_MAX,
+    {"--reduce", 2, SIZE_MAX,
      [](Arguments words) { return printText(description::reduceArrays(copied(words), stdin) + '\n'); }},
     // PID FILE LINE ADDRESS...
     {"--line", 3, SIZE_MAX,
@@ -285,9 +298,11 @@ constexpr Tool kTools[] = {
     {"--statements", 2, 2, printStatements},
     // ADDRESS, with the code on standard input
     {"--instructions", 1, 1, printInstructions},
-    // These two read their request from standard input.
+    // The remaining ones read their request from standard input.
     {"--names", 0, 0, printNames},
     {peek::kPeekOption, 0, 0, servePeek},
+    {states::kSetsOption, 0, 0, serveSets},
+    {states::kComputeOption, 0, 0, serveComputation},
 };
 
 /// Returns -1 unless the word is a number.

@@ -11,24 +11,25 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-namespace {
-
 /// The agent looks beside itself. STOPLINE_AGENT can also name a script that starts the installed one.
-bool isSeekerInstalled() {
+QString seekerProgram() {
     const Installation installation = Installation::find();
     const QString name = u"stopline-seeker"_s;
-    return QDir(QFileInfo(installation.agent).canonicalPath()).exists(name) ||
-           QDir(installation.libraryDirectory).exists(name);
+    for (const QDir& folder :
+         {QDir(QFileInfo(installation.agent).canonicalPath()), QDir(installation.libraryDirectory)}) {
+        if (folder.exists(name)) {
+            return folder.absoluteFilePath(name);
+        }
+    }
+    return {};
 }
-
-} // namespace
 
 QString whyNoSeeker() {
     if (!processor::kHasSeeker) {
         return u"the past cannot be searched on %1. Stoplines, `rollback` and `undo` work there"_s.arg(
             QLatin1StringView(machine::kProcessorName));
     }
-    static const bool isInstalled = isSeekerInstalled();
+    static const bool isInstalled = !seekerProgram().isEmpty();
     return isInstalled
                ? QString()
                : u"the past cannot be searched, because Stopline is installed without stopline-seeker. "

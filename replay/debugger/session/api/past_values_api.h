@@ -35,6 +35,14 @@ struct VisitQuery {
     friend bool operator==(const VisitQuery&, const VisitQuery&) = default;
 };
 
+/// Describes a value that was not taken at a line.
+struct PastMoment {
+    QString label = {};                  ///< An example is "set 3 at 4.8s, step = 410".
+    std::optional<double> position = {}; ///< See PastValues::axis. Without it, the value is not plotted.
+    /// Going to the value takes these ranks to their places. Without any, only the visit's own rank moves.
+    std::map<RankId, seek::Spot> places = {};
+};
+
 struct RankVisits {
     RankId rank{0};
     /// These are the visits so far. With VisitQuery::untilTrue, there is at most one.
@@ -42,6 +50,8 @@ struct RankVisits {
     std::optional<seek::VisitSummary> summary = {}; ///< It is set once the rank's search is complete.
     QString error = {};
     std::vector<std::string> doubts = {}; ///< See seek::Answer.
+    std::vector<PastMoment> moments = {}; ///< Values over time have one for each visit.
+    QString title = {};                   ///< It replaces "rank N" for values that several ranks share.
 };
 
 struct PastValues {
@@ -50,6 +60,11 @@ struct PastValues {
     QStringList notes = {};
     /// The rank and index of the visit that a rank was last taken to.
     std::optional<std::pair<RankId, std::size_t>> current = {};
+    /// It names the positions of values over time, as in "time step". It is empty for other values.
+    QString axis = {};
+    /// If the values are the logged results of a reduction, these name all such curves.
+    QStringList curves = {};
+    qsizetype curve = 0; ///< This one is shown.
 };
 
 /// Where one rank is to go: to the first visit of a line in the first of the ranges that has one.
@@ -82,6 +97,8 @@ class PastValuesApi : public Interface {
     [[nodiscard]] virtual LastValueApi& lastValues() = 0;
     /// Moves several ranks in one command. It keeps values().
     virtual Status goToLines(const std::map<RankId, LineDestination>& destinations) = 0;
+    /// Does the same for results of the ranks' seekers.
+    virtual Status goToSpots(const std::map<RankId, seek::Spot>& places) = 0;
 };
 
 } // namespace stopline::replay

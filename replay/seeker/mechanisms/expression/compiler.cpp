@@ -2,7 +2,9 @@
 
 #include "replay/seeker/mechanisms/expression/fortran_bounds.h"
 #include "replay/seeker/mechanisms/expression/gdb_arithmetic.h"
+#include "replay/seeker/mechanisms/expression/reductions.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/expression/slices.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 
 #include <cmath>
@@ -47,17 +49,36 @@ Term comparable(const Syntax& syntax, const Term& own, const Term& other) {
     return Term::constant(Number::ofReal(double(float(syntax.text == "-" ? -literal.real : literal.real))));
 }
 
+/// Returns nothing for an operator that works as in C.
+std::optional<Term> pythonDivision(const std::string& operation, const Term& left, const Term& right) {
+    if (operation == "/") {
+        return left.convertedTo({.kind = NumberType::Kind::Real}).apply("/", right);
+    }
+    if (operation != "%" && operation != "//") {
+        return std::nullopt;
+    }
+    const Term zero = Term::word(0);
+    const Term truncated = left.apply("%", right);
+    const Term hasOtherSign = truncated.apply("<", zero).apply("!=", right.apply("<", zero));
+    const Term remainder =
+        truncated.truth().apply("&&", hasOtherSign).select(truncated.apply("+", right), truncated);
+    return operation == "%" ? remainder : left.apply("-", remainder).apply("/", right);
+}
+
 class Compiler {
   public:
     /// With `extents`, it compiles the argument of a reduction, and notes the extents of its arrays there.
-    explicit Compiler(const Scope& scope, std::vector<Term>* extents = nullptr)
-        : m_scope(scope), m_extents(extents) {}
+    /// With `ranges`, it compiles one slice of C or C++ in that argument, and notes the extents there.
+    explicit Compiler(const Scope& scope, std::vector<Term>* extents = nullptr,
+                      std::vector<Term>* ranges = nullptr)
+        : m_scope(scope), m_extents(extents), m_ranges(ranges) {}
 
     /// Arithmetic on pointers would need their element sizes, so only some places allow one.
     [[nodiscard]] Term number(const Syntax& syntax, bool allowsPointer = false) const {
         using Kind = Syntax::Kind;
         if (syntax.kind == Kind::Integer || syntax.kind == Kind::Real) {
-            const NumberType type{NumberType::Kind::Signed, syntax.integer <= INT32_MAX ? 4U : 8U};
+            const NumberType type{NumberType::Kind::Signed,
+                                  syntax.integer <= INT32_MAX && !m_scope.python ? 4U : 8U};
             const Number value = syntax.kind == Kind::Real ? Number::ofReal(syntax.real)
                                                            : Number::ofInteger(syntax.integer, type);
             return followsGdb() ? literalTerm(value) : Term::constant(value);
@@ -78,7 +99,8 @@ class Compiler {
         if (const auto result = syntax.kind == Kind::Call ? function(syntax) : std::nullopt) {
             return *result;
         }
-        const Object found = elemental(object(syntax));
+        const Object found =
+            m_extents != nullptr && !m_scope.fortran ? elementOfSlice(syntax) : elemental(object(syntax));
         if (found.isPointer() && !allowsPointer) {
             throw Unsupported("arithmetic on a pointer");
         }
@@ -107,6 +129,9 @@ class Compiler {
         const bool allowsPointer = operation.find_first_of("=<>&|") != std::string::npos;
         const Term left = number(first, allowsPointer);
         const Term right = number(second, allowsPointer);
+        if (const auto divided = m_scope.python ? pythonDivision(operation, left, right) : std::nullopt) {
+            return *divided;
+        }
         return binaryTerm(operation, first, second, allowsPointer ? comparable(first, left, right) : left,
                           allowsPointer ? comparable(second, right, left) : right, isGdbsFortran());
     }
@@ -126,7 +151,21 @@ class Compiler {
             return followsGdb() ? intrinsicTerm(name, argument, m_scope.fortran)
                                 : intrinsics().at(name)(argument);
         }
+        if (const std::optional<Reduction> reduction = reductionOf(call, m_scope)) {
+            return reduced(*reduction, call);
+        }
         return m_scope.fortran ? fortranFunction(name, call.operands) : std::nullopt;
+    }
+
+    [[nodiscard]] Term reduced(const Reduction& reduction, const Syntax& call) const {
+        const Elements elements =
+            call.operands.size() == 2 ? compileElements(call.operands[1], m_scope) : Elements();
+        if (call.operands.size() != 2 || (elements.extents.empty() && !reduction.takesScalar)) {
+            throw Unsupported(call.operands[0].text + "() takes one array");
+        }
+        const Term result = reduction.of(elements, orderOfElements(m_scope));
+        // gdb's helpers know other ways to bounds.
+        return result.alwaysFails() ? throw Unsupported(result->text) : result;
     }
 
     [[nodiscard]] std::optional<Term> fortranFunction(const std::string& name,
@@ -143,18 +182,6 @@ class Compiler {
             }
             return (name == "lbound" ? array.dimensions[index].lower : array.dimensions[index].upper)
                 .provided(array.exists, "not allocated");
-        }
-        if ((name == "maxval" || name == "minval" || name == "sum" || name == "any") &&
-            isFreeName(operands[0])) {
-            std::vector<Term> extents;
-            const Term element =
-                operands.size() == 2 ? Compiler(m_scope, &extents).number(operands[1]) : Term();
-            if (extents.empty()) {
-                throw Unsupported(name + "() takes one array");
-            }
-            const Term result = element.reduced(name, extents);
-            // gdb's helpers know other ways to bounds.
-            return result.alwaysFails() ? throw Unsupported(result->text) : result;
         }
         return std::nullopt;
     }
@@ -237,9 +264,44 @@ class Compiler {
     /// In a reduction, a whole array stands for each of its elements.
     [[nodiscard]] Object elemental(const Object& found) const {
         const Syntax all{Syntax::Kind::Range, {}, std::vector(3, Syntax{Syntax::Kind::Omitted})};
-        return m_extents != nullptr && found.dimensions() > 0
+        return m_extents != nullptr && m_scope.fortran && found.dimensions() > 0
                    ? subscripted(found.fortranArray(m_scope.point), std::vector(found.dimensions(), all))
                    : found;
+    }
+
+    /// The same for C and C++, where each subscript has brackets of its own.
+    [[nodiscard]] Object elementOfSlice(const Syntax& syntax) const {
+        std::vector<Term> ranges;
+        Object found = Compiler(m_scope, m_extents, &ranges).object(syntax);
+        while (found.dimensions() > 0) {
+            found = sliceOf(found, std::vector<SliceRange>(1), m_scope.point, ranges);
+        }
+        if (found.isPointer()) {
+            throw Unsupported("a pointer has no length; give a range, as in p[0:n]");
+        }
+        conform(ranges);
+        return found;
+    }
+
+    /// `index` ends in a range. The ranges just before it can shape the same flat array.
+    [[nodiscard]] Object sliced(const Syntax& index) const {
+        if (m_ranges == nullptr) {
+            throw Unsupported("a slice is no number; reduce it, as in sum(p[0:n])");
+        }
+        const auto bound = [this](const Syntax& one) {
+            return one.kind == Syntax::Kind::Omitted
+                       ? std::nullopt
+                       : std::optional(asSubscript(Compiler(m_scope).number(one)));
+        };
+        std::vector<SliceRange> ranges;
+        const Syntax* array = &index;
+        for (; array->kind == Syntax::Kind::Index && array->operands[1].kind == Syntax::Kind::Range;
+             array = &array->operands.front()) {
+            const std::vector<Syntax>& parts = array->operands[1].operands;
+            ranges.insert(ranges.begin(),
+                          {.from = bound(parts[0]), .to = bound(parts[1]), .step = bound(parts[2])});
+        }
+        return sliceOf(object(*array), ranges, m_scope.point, *m_ranges);
     }
 
     /// The object of which `member` names a member.
@@ -251,6 +313,9 @@ class Compiler {
     /// References and Fortran's pointers stand for their targets.
     [[nodiscard]] Object object(const Syntax& syntax) const {
         const std::optional<Object> found = plainObject(syntax);
+        if (!found && syntax.kind == Syntax::Kind::Name) {
+            throw UnknownName("`" + syntax.text + "` is unknown");
+        }
         if (!found) {
             throw Unsupported(syntax.kind == Syntax::Kind::Call
                                   ? "it calls a function; name the member instead"
@@ -271,6 +336,9 @@ class Compiler {
         case Syntax::Kind::Member:
             return owner(syntax).member(syntax.text);
         case Syntax::Kind::Index:
+            if (operands[1].kind == Syntax::Kind::Range) {
+                return sliced(syntax);
+            }
             return object(operands[0]).element(number(operands[1]), m_scope.point);
         case Syntax::Kind::Unary:
             return syntax.text == "*" ? std::optional(object(operands[0]).target()) : std::nullopt;
@@ -290,13 +358,31 @@ class Compiler {
 
     const Scope& m_scope;
     std::vector<Term>* m_extents;
+    std::vector<Term>* m_ranges;
 };
 
 } // namespace
 
 Term compile(const std::string& text, const Scope& scope) {
-    const Term term = Compiler(scope).number(parse(text, scope.fortran), true);
+    return compile(parse(text, scope.dialect()), scope);
+}
+
+Term compile(const Syntax& syntax, const Scope& scope) {
+    const Term term = Compiler(scope).number(syntax, true);
     return term.isMissing() ? throw Unsupported(term->text) : term;
+}
+
+Elements compileElements(const Syntax& syntax, const Scope& scope) {
+    Elements elements;
+    elements.value = Compiler(scope, &elements.extents).number(syntax);
+    if (elements.value.isMissing()) {
+        throw Unsupported(elements.value->text);
+    }
+    return elements;
+}
+
+Term::Order orderOfElements(const Scope& scope) {
+    return scope.fortran ? Term::Order::FirstFastest : Term::Order::LastFastest;
 }
 
 std::optional<Object> compileObject(const std::string& text, const Scope& scope) {

@@ -6,8 +6,9 @@
 namespace stopline::expression {
 
 struct Scope;
+struct Syntax;
 
-/// A number, or all elements of a Fortran array expression.
+/// A number, or all elements of an array expression.
 struct Elements {
     Term value; ///< of the element at Term::Kind::Position
     std::vector<Term> extents = {};
@@ -15,6 +16,12 @@ struct Elements {
 
 /// The term is not missing. Throws Unsupported.
 [[nodiscard]] Term compile(const std::string& text, const Scope& scope);
+[[nodiscard]] Term compile(const Syntax& syntax, const Scope& scope);
+/// Compiles it as the argument of a reduction. The extents are in the order of the subscripts. Throws
+/// Unsupported.
+[[nodiscard]] Elements compileElements(const Syntax& syntax, const Scope& scope);
+/// The order in which the language stores the elements.
+[[nodiscard]] Term::Order orderOfElements(const Scope& scope);
 /// Nothing if the expression computes a value. Throws Unsupported.
 [[nodiscard]] std::optional<Object> compileObject(const std::string& text, const Scope& scope);
 

@@ -420,4 +420,11 @@ bool Scope::hidesIntrinsic(const std::string& name) const {
     return meaning.inScope && meaning.kind != Unknown && (fortran || meaning.kind != Other);
 }
 
+bool Scope::hidesReduction(const std::string& name) const {
+    const names::Meaning meaning = names::resolve(*this, name);
+    const bool isFunctionOfC =
+        !fortran && meaning.kind == names::Meaning::Kind::Other; // no unit describes prototypes
+    return isFunctionOfC || (meaning.inScope && meaning.kind != names::Meaning::Kind::Unknown);
+}
+
 } // namespace stopline::expression

@@ -2,6 +2,7 @@
 
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/seeker/mechanisms/expression/compiler.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/names/resolver.h"
 
 #include <map>
@@ -16,6 +17,14 @@ struct Scope : names::Viewpoint {
     std::uint64_t nearbyCode = 0;
     /// Where inlined calls begin at a condition's address, the condition can belong to one of their callers.
     std::vector<names::Viewpoint> callers = {};
+    bool python = false; ///< The expression is Python's, and all its names are `given`.
+
+    [[nodiscard]] Dialect dialect() const {
+        if (python) {
+            return Dialect::Python;
+        }
+        return fortran ? Dialect::Fortran : Dialect::C;
+    }
 
     /// Nothing if no function has the address. `file` and `line` choose among the inlined functions there.
     [[nodiscard]] static std::optional<Scope> at(const CodePoint& point, Dwarf_Die unit,
@@ -30,6 +39,9 @@ struct Scope : names::Viewpoint {
     [[nodiscard]] std::optional<Object> variable(const std::string& name) const;
     /// The program has given the name of a function such as `sum` a meaning of its own.
     [[nodiscard]] bool hidesIntrinsic(const std::string& name) const;
+    /// As hidesIntrinsic(), but a function of C counts too. The program's `sum` need not be ours, unlike its
+    /// `abs`.
+    [[nodiscard]] bool hidesReduction(const std::string& name) const;
 };
 
 } // namespace stopline::expression

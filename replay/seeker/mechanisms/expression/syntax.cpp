@@ -4,6 +4,7 @@
 #include <cctype>
 #include <charconv>
 #include <span>
+#include <utility>
 
 namespace stopline::expression {
 
@@ -24,9 +25,14 @@ constexpr OperatorSpelling kFortranOperators[] = {
     {".or.", "||", 1}, {".and.", "&&", 2}, {".eq.", "==", 4}, {".ne.", "!=", 4}, {".le.", "<=", 4},
     {".ge.", ">=", 4}, {".lt.", "<", 4},   {".gt.", ">", 4},  {"==", "==", 4},   {"/=", "!=", 4},
     {"<=", "<=", 4},   {">=", ">=", 4},    {"<", "<", 4},     {">", ">", 4},     {"+", "+", 6},
-    {"-", "-", 6},     {"**", "**", 9},    {"*", "*", 7},     {"/", "/", 7}};
+    {"-", "-", 6},     {"**", "**", 10},   {"*", "*", 7},     {"/", "/", 7}};
+constexpr OperatorSpelling kPythonOperators[] = {
+    {"or", "||", 1},  {"and", "&&", 2}, {"==", "==", 4}, {"!=", "!=", 4}, {"<=", "<=", 4}, {">=", ">=", 4},
+    {"<", "<", 4},    {">", ">", 4},    {"|", "|", 5},   {"&", "&", 6},   {"+", "+", 7},   {"-", "-", 7},
+    {"**", "**", 10}, {"*", "*", 8},    {"//", "//", 8}, {"/", "/", 8},   {"%", "%", 8}};
 constexpr int kNotPrecedence = 3;
-constexpr int kSignPrecedence = 8;
+constexpr int kPythonComparison = 4;
+constexpr int kSignPrecedence = 9;
 
 bool isDigit(char c) {
     return c >= '0' && c <= '9';
@@ -38,13 +44,15 @@ bool isNameCharacter(char c) {
 
 class Parser {
   public:
-    Parser(std::string text, bool fortran) : m_text(std::move(text)), m_fortran(fortran) {
+    Parser(std::string text, Dialect dialect)
+        : m_text(std::move(text)), m_fortran(dialect == Dialect::Fortran),
+          m_python(dialect == Dialect::Python) {
         constexpr std::size_t kLongest = 1000; // this also bounds the recursion
         if (m_text.size() > kLongest) {
             throw Unsupported("the expression is too long");
         }
         for (char& c : m_text) {
-            c = fortran ? static_cast<char>(std::tolower(static_cast<unsigned char>(c))) : c;
+            c = m_fortran ? static_cast<char>(std::tolower(static_cast<unsigned char>(c))) : c;
         }
     }
 
@@ -64,8 +72,15 @@ class Parser {
         return std::string_view(m_text).substr(m_at);
     }
 
+    /// A word must not be the start of a longer name.
+    bool isAt(std::string_view token) {
+        const std::string_view text = rest();
+        return text.starts_with(token) && !(isNameCharacter(token.back()) && text.size() > token.size() &&
+                                            isNameCharacter(text[token.size()]));
+    }
+
     bool accept(std::string_view token) {
-        const bool found = rest().starts_with(token);
+        const bool found = isAt(token);
         m_at += found ? token.size() : 0;
         return found;
     }
@@ -91,16 +106,27 @@ class Parser {
         return result;
     }
 
+    [[nodiscard]] std::span<const OperatorSpelling> spellings() const {
+        if (m_python) {
+            return kPythonOperators;
+        }
+        return m_fortran ? std::span<const OperatorSpelling>(kFortranOperators) : kCOperators;
+    }
+
     Syntax binary(int least) {
-        const std::span<const OperatorSpelling> operators =
-            m_fortran ? std::span<const OperatorSpelling>(kFortranOperators) : kCOperators;
+        const std::span<const OperatorSpelling> operators = spellings();
+        int previous = 0;
         for (Syntax left = unary();;) {
             refuseDoubledOperator();
             const auto found = std::ranges::find_if(
-                operators, [this](const OperatorSpelling& one) { return rest().starts_with(one.written); });
+                operators, [this](const OperatorSpelling& one) { return isAt(one.written); });
             if (found == operators.end() || found->precedence < least) {
                 return left;
             }
+            if (m_python && previous == kPythonComparison && found->precedence == kPythonComparison) {
+                throw Unsupported("comparisons are chained; write (a < b) & (b < c)");
+            }
+            previous = found->precedence;
             expect(found->written);
             left = node(Syntax::Kind::Binary, found->meaning, std::move(left));
             left.operands.push_back(binary(found->precedence + (found->meaning == "**" ? 0 : 1)));
@@ -109,11 +135,14 @@ class Parser {
 
     Syntax unary() {
         refuseDoubledOperator();
-        if (accept(m_fortran ? ".not." : "!")) {
+        if (m_python && accept("not")) {
+            return node(Syntax::Kind::Unary, "!", binary(kNotPrecedence));
+        }
+        if (!m_python && accept(m_fortran ? ".not." : "!")) {
             return node(Syntax::Kind::Unary, "!", binary(m_fortran ? kNotPrecedence : kSignPrecedence));
         }
         for (const std::string_view sign : {"-", "+", "*"}) {
-            if (!(m_fortran && sign == "*") && accept(sign)) {
+            if (!((m_fortran || m_python) && sign == "*") && accept(sign)) {
                 return node(Syntax::Kind::Unary, sign, binary(kSignPrecedence));
             }
         }
@@ -126,7 +155,9 @@ class Parser {
                 result = node(Syntax::Kind::Member, name(), std::move(result));
             } else if (!m_fortran && accept("[")) {
                 result = node(Syntax::Kind::Index, "", std::move(result));
-                result.operands.push_back(binary(0));
+                do {
+                    result.operands.push_back(subscript());
+                } while (m_python && accept(","));
                 expect("]");
             } else if (accept("(")) {
                 result = node(Syntax::Kind::Call, "", std::move(result));
@@ -142,11 +173,20 @@ class Parser {
         }
     }
 
+    /// C++ has `a[::n]`, which is no range.
+    bool isAtGlobalName() { return !m_fortran && isAtScope(); }
+
+    /// The colons of `a(i::2)` are no scope.
+    bool isAtScope() {
+        const std::string_view text = rest();
+        return !m_python && text.starts_with("::") && text.size() > 2 && !isDigit(text[2]);
+    }
+
     Syntax subscript() {
         const auto part = [this] {
-            return rest().find_first_of(":,)") == 0 ? Syntax{Syntax::Kind::Omitted} : binary(0);
+            return rest().find_first_of(":,)]") == 0 ? Syntax{Syntax::Kind::Omitted} : binary(0);
         };
-        Syntax first = rest().starts_with(':') ? part() : binary(0);
+        Syntax first = rest().starts_with(':') && !isAtGlobalName() ? part() : binary(0);
         if (!accept(":")) {
             return first;
         }
@@ -159,7 +199,7 @@ class Parser {
     std::string qualifiedName() {
         std::string text = !m_fortran && accept("::") ? "::" : "";
         text += name();
-        while (rest().starts_with("::") && rest().size() > 2 && !isDigit(rest()[2])) { // not a(i::2)
+        while (isAtScope()) {
             expect("::");
             text += "::" + name();
         }
@@ -185,7 +225,8 @@ class Parser {
             return inner;
         }
         for (const bool truth : {false, true}) {
-            if (m_fortran && accept(truth ? ".true." : ".false.")) {
+            if ((m_fortran && accept(truth ? ".true." : ".false.")) ||
+                (m_python && accept(truth ? "True" : "False"))) {
                 return {Syntax::Kind::Integer, {}, {}, truth ? 1 : 0};
             }
         }
@@ -193,7 +234,20 @@ class Parser {
         if (!text.empty() && (isDigit(text[0]) || (text.size() > 1 && text[0] == '.' && isDigit(text[1])))) {
             return number();
         }
+        if (m_python && text.find_first_of("'\"") == 0) {
+            return key();
+        }
         return {Syntax::Kind::Name, qualifiedName()};
+    }
+
+    /// The key of a dictionary is a name in single quotes.
+    Syntax key() {
+        const std::size_t end = m_text.find(m_text[m_at], m_at + 1);
+        if (end == std::string::npos) {
+            fail();
+        }
+        const std::size_t first = std::exchange(m_at, end + 1) + 1;
+        return {.kind = Syntax::Kind::Name, .text = '\'' + m_text.substr(first, end - first) + '\''};
     }
 
     Syntax number() {
@@ -239,13 +293,18 @@ class Parser {
 
     std::string m_text;
     bool m_fortran;
+    bool m_python;
     std::size_t m_at = 0;
 };
 
 } // namespace
 
-Syntax parse(const std::string& text, bool fortran) {
-    return Parser(text, fortran).whole();
+Syntax parse(const std::string& text, Dialect dialect) {
+    return Parser(text, dialect).whole();
+}
+
+bool hasRange(const Syntax& syntax) {
+    return syntax.kind == Syntax::Kind::Range || std::ranges::any_of(syntax.operands, hasRange);
 }
 
 } // namespace stopline::expression

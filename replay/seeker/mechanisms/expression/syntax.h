@@ -1,4 +1,4 @@
-// The part of the expression syntax of C, C++ and Fortran that the seeker evaluates by itself.
+// The part of the expression syntax of C, C++, Fortran and Python that the seeker evaluates by itself.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,13 @@ struct Unsupported : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
+/// The scope has no variable of a name in the expression, so another frame may suit it.
+struct UnknownName : Unsupported {
+    using Unsupported::Unsupported;
+};
+
+enum class Dialect : std::uint8_t { C, Fortran, Python };
+
 struct Syntax {
     enum class Kind : std::uint8_t {
         Integer,
@@ -21,9 +28,9 @@ struct Syntax {
         Unary, ///< For Unary and Binary, `text` is the operator in its C spelling.
         Binary,
         Member,  ///< `text` of the only operand, which may be a pointer
-        Index,   ///< a[i]
+        Index,   ///< a[i], or Python's a[i, j]
         Call,    ///< f(x, y), or an element of a Fortran array; the first operand is f
-        Range,   ///< FROM:TO:STEP among Fortran's subscripts
+        Range,   ///< FROM:TO:STEP among subscripts. Only in Fortran does it include TO.
         Omitted, ///< one of those three
     };
     Kind kind = Kind::Name;
@@ -36,6 +43,11 @@ struct Syntax {
 };
 
 /// Fortran names come out in lower case. Throws Unsupported.
-[[nodiscard]] Syntax parse(const std::string& text, bool fortran);
+[[nodiscard]] Syntax parse(const std::string& text, Dialect dialect);
+[[nodiscard]] inline Syntax parse(const std::string& text, bool fortran) {
+    return parse(text, fortran ? Dialect::Fortran : Dialect::C);
+}
+
+[[nodiscard]] bool hasRange(const Syntax& syntax);
 
 } // namespace stopline::expression

@@ -183,10 +183,10 @@ Term Term::select(const Term& ifTrue, const Term& ifFalse) const {
     return Term({Kind::Select, type, {truth(), ifTrue, ifFalse.convertedTo(type)}});
 }
 
-Term Term::reduced(const std::string& intrinsic, const std::vector<Term>& extents) const {
+Term Term::reduced(const std::string& intrinsic, const std::vector<Term>& extents, Order order) const {
     std::vector<Term> operands{intrinsic == "any" ? truth() : *this};
     operands.insert(operands.end(), extents.begin(), extents.end());
-    return Term({Kind::Reduction, operands[0]->type, operands, intrinsic});
+    return Term({Kind::Reduction, operands[0]->type, operands, intrinsic, std::uint64_t(order)});
 }
 
 Term Term::apply(std::string_view operation, const Term& right) const {

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace stopline::expression {
@@ -36,9 +37,14 @@ class Term {
         Root,      ///< the square root
         Counter,   ///< ThreadView::counters[bits]
         Position,  ///< in dimension `bits` of the innermost Reduction, from 0
-        Reduction, ///< `text` is a Fortran intrinsic; the operands are an element and the extents
+        Reduction, ///< `text` is a Fortran intrinsic, and `bits` an Order; the operands are an element and
+                   ///< the extents
         Input,     ///< gdb's helpers supply it: `text` is "object", "frame", or "variable" with the id `bits`
     };
+    /// Says which dimension of an array varies fastest.
+    enum class Order : std::uint8_t { FirstFastest, LastFastest };
+    /// Gets the Number::bits() of some consecutive elements.
+    using ElementVisitor = std::function<void(std::span<const std::uint64_t>)>;
     struct Node {
         Kind kind = Kind::Missing;
         NumberType type = {};
@@ -67,6 +73,9 @@ class Term {
 
     /// Interprets it. This does not use libdw, so it may run on any thread. Throws NoValue.
     [[nodiscard]] Number operator()(const ThreadView& thread) const;
+    /// Interprets it at each Position within the extents. Throws NoValue.
+    void forEachElement(const ThreadView& thread, std::span<const Term> extents, Order order,
+                        const ElementVisitor& visit) const;
     /// Returns this term, or a missing one if there is no machine code for it.
     [[nodiscard]] Term forMachineCode() const;
 
@@ -85,7 +94,8 @@ class Term {
     /// This term is the condition.
     [[nodiscard]] Term select(const Term& ifTrue, const Term& ifFalse) const;
     /// `intrinsic` is maxval, minval, sum or any.
-    [[nodiscard]] Term reduced(const std::string& intrinsic, const std::vector<Term>& extents) const;
+    [[nodiscard]] Term reduced(const std::string& intrinsic, const std::vector<Term>& extents,
+                               Order order) const;
     /// With the conversions of C. Also takes > and >=. A shift has the type of its left operand.
     [[nodiscard]] Term apply(std::string_view operation, const Term& right) const;
 

@@ -126,14 +126,14 @@ std::string reduceArrays(const std::vector<std::string>& words, std::FILE* memor
     for (std::size_t got = buffer.size(); got == buffer.size(); bytes.append(buffer.data(), got)) {
         got = std::fread(buffer.data(), 1, buffer.size(), memory);
     }
-    expression::Scope scope{{.fortran = true}, {}};
-    for (const std::string& operand : std::span(words).subspan(1)) {
+    expression::Scope scope{{.fortran = words[0] == "fortran"}, {}};
+    for (const std::string& operand : std::span(words).subspan(2)) {
         std::istringstream in(operand);
         std::string name;
-        bool isReal = false;
+        std::string kind;
         unsigned size = 0;
         std::int64_t offset = 0;
-        in >> name >> isReal >> size >> offset;
+        in >> name >> kind >> size >> offset;
         expression::Elements& elements = scope.given[name];
         Term address = Term::word(offset);
         for (std::int64_t extent = 0, stride = 0; in >> extent >> stride;
@@ -142,14 +142,16 @@ std::string reduceArrays(const std::vector<std::string>& words, std::FILE* memor
                           .apply("*", Term::word(stride))
                           .apply("+", address);
         }
-        elements.value = address.load({isReal ? Kind::Real : Kind::Signed, std::min(size, 8U)});
+        const Kind integer = kind == "unsigned" ? Kind::Unsigned : Kind::Signed;
+        elements.value = address.load({kind == "real" ? Kind::Real : integer, std::min(size, 8U)});
     }
     try {
-        const expression::Number result = expression::compile(words[0], scope)(
+        const expression::Number result = expression::compile(words[1], scope)(
             {{}, {}, [&bytes](std::uint64_t address, std::uint64_t size) {
                  return bytes.substr(std::min(address, bytes.size()), size);
              }});
         return jsonObject({{"real", jsonFlag(result.type.isReal())},
+                           {"unsigned", jsonFlag(result.type.kind == Kind::Unsigned)},
                            {"bytes", jsonNumber(result.type.bytes)},
                            {"bits", jsonNumber(result.bits())}});
     } catch (const std::runtime_error& error) { // Unsupported or NoValue

@@ -18,9 +18,9 @@ namespace stopline::description {
 /// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().
 [[nodiscard]] std::string answerQuestion(const std::vector<std::string>& words);
 
-/// Computes a Fortran expression such as maxval(abs(a0 - a1)), for which gdb has no functions. The first word
-/// is the expression. Each further one describes an operand in `memory`: NAME IS-REAL BYTES OFFSET, and
-/// EXTENT STRIDE for each dimension.
+/// Computes an expression such as maxval(abs(a0 - a1)), for which gdb has no functions. The first word is `c`
+/// or `fortran`, and the second the expression. Each further one describes an operand in `memory`: NAME
+/// real|signed|unsigned BYTES OFFSET, and EXTENT STRIDE for each subscript.
 [[nodiscard]] std::string reduceArrays(const std::vector<std::string>& words, std::FILE* memory);
 
 } // namespace stopline::description

@@ -4,6 +4,7 @@
 #include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/protocol/mark.h"
+#include "replay/seeker/questions/process_state/readable_memory.h"
 
 #include <map>
 #include <optional>
@@ -26,18 +27,20 @@ void cutOut(std::vector<Range>& ranges, Range hole);
 
 /// The memory of a process that stands still, with the blocks of glibc's malloc in it. It caches what it
 /// reads, so it is valid only until the process runs again.
-class AddressSpace {
+class AddressSpace final : public ReadableMemory {
   public:
     explicit AddressSpace(int pid);
 
     [[nodiscard]] const process::ProcessMemory& memory() const { return m_memory; }
-    /// The result is shorter where the memory ends.
-    [[nodiscard]] std::string read(Address address, std::uint64_t size);
+    [[nodiscard]] std::string read(Address address, std::uint64_t size) override;
     /// The range is anonymous memory that has no pages yet, so it holds zeros. Libraries reserve gigabytes of
     /// it.
     [[nodiscard]] bool isUntouched(Range range) const { return touchedParts(range).empty(); }
-    /// Returns 0 if the word cannot be read.
-    [[nodiscard]] std::uint64_t word(Address address);
+    [[nodiscard]] std::uint64_t word(Address address) override;
+    [[nodiscard]] std::optional<Address> mappedEnd(Address address) override {
+        const process::Mapping* mapping = mappingAt(address);
+        return mapping != nullptr ? std::optional(mapping->end) : std::nullopt;
+    }
     [[nodiscard]] const std::vector<process::Mapping>& mappings() const { return m_mappings; }
     [[nodiscard]] const process::Mapping* mappingAt(Address address) const;
     /// The value lies in or near a mapping, where numbers seldom do.

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include <charconv>
+
 namespace stopline::verify {
 
 namespace {
@@ -44,6 +46,18 @@ std::optional<NumberType> numberTypeOfKind(char kind, std::uint64_t bytes) {
     return NumberType{kind == 'i' ? NumberType::Kind::Signed : NumberType::Kind::Unsigned, unsigned(bytes)};
 }
 
+/// By the letter that the modules `struct`, `array` and `numpy` have for a type of C.
+std::optional<NumberType> numberTypeOfLetter(char letter) {
+    using enum NumberType::Kind;
+    static const std::map<char, NumberType> types{
+        {'d', {Real, 8}},     {'f', {Real, 4}},     {'b', {Signed, 1}},   {'h', {Signed, 2}},
+        {'i', {Signed, 4}},   {'l', {Signed, 8}},   {'q', {Signed, 8}},   {'B', {Unsigned, 1}},
+        {'H', {Unsigned, 2}}, {'I', {Unsigned, 4}}, {'L', {Unsigned, 8}}, {'Q', {Unsigned, 8}},
+        {'?', {Unsigned, 1}}};
+    const auto found = types.find(letter);
+    return found != types.end() ? std::optional(found->second) : std::nullopt;
+}
+
 /// The width of an index in a dictionary with `size` slots.
 std::uint64_t dictionaryIndexBytes(std::uint64_t size) {
     if (size <= 0xff) {
@@ -65,11 +79,11 @@ Address sharedKeysOffset(int minor) {
 std::uint64_t PythonReader::fitting(Address items, std::uint64_t count, std::uint64_t itemBytes) const {
     Address end = items;
     while ((end - items) / itemBytes < count) {
-        const process::Mapping* mapping = m_space.mappingAt(end);
-        if (mapping == nullptr) {
+        const std::optional<Address> further = m_space.mappedEnd(end);
+        if (!further) {
             return 0;
         }
-        end = mapping->end;
+        end = *further;
     }
     return count;
 }
@@ -189,12 +203,69 @@ void PythonReader::readArray(Address object, PythonObject& array) {
     }
 }
 
-PythonObject PythonReader::read(Address object) {
+std::string PythonReader::typeOf(Address object) {
     constexpr std::uint64_t kLongestName = 64;
+    const std::string name = m_space.read(word(word(object + kObjectType) + kTypeName), kLongestName);
+    return name.substr(0, name.find('\0'));
+}
+
+std::optional<expression::Number> PythonReader::numberAt(Address object) {
+    if ((flagsOf(object) & IsInteger) != 0) {
+        const std::string text = integerAt(object);
+        std::int64_t value = 0;
+        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+        const bool fits = error == std::errc() && end == text.data() + text.size();
+        return fits ? std::optional(expression::Number::ofInteger(value)) : std::nullopt;
+    }
+    static const std::map<std::string, char> letters{
+        {"float", 'd'},       {"numpy.float64", 'd'}, {"numpy.float32", 'f'}, {"numpy.int64", 'l'},
+        {"numpy.int32", 'i'}, {"numpy.bool", '?'},    {"numpy.bool_", '?'}};
+    const auto letter = letters.find(typeOf(object));
+    const std::optional<NumberType> type =
+        letter != letters.end() ? numberTypeOfLetter(letter->second) : std::nullopt;
+    if (!type) {
+        return std::nullopt;
+    }
+    return expression::Number::decode(m_space.read(object + kObjectBody, type->bytes), *type);
+}
+
+std::optional<StridedArray> PythonReader::arrayAt(Address object) {
+    constexpr std::uint64_t kMostAxes = 64;
+    const std::string type = typeOf(object);
+    if (type == "array.array") {
+        const std::optional<NumberType> element = numberTypeOfLetter(char(word(word(object + 40))));
+        if (!element) {
+            return std::nullopt;
+        }
+        return StridedArray{
+            .data = word(object + kObjectItems),
+            .element = *element,
+            .dimensions = {{.length = std::int64_t(word(object + kObjectBody)), .stride = element->bytes}}};
+    }
+    if (type != "numpy.ndarray") {
+        return std::nullopt;
+    }
+    const std::uint64_t letters = word(word(object + 56) + 24); // the kind, the type and the byte order
+    const std::optional<NumberType> element = numberTypeOfLetter(char(letters >> 8U));
+    if (!element || char(letters >> 16U) == '>') {
+        return std::nullopt;
+    }
+    StridedArray array{.data = word(object + kObjectBody), .element = *element};
+    for (std::uint64_t i = 0; i < std::min(word(object + 24) & 0xffff'ffff, kMostAxes); ++i) {
+        array.dimensions.push_back({.length = std::int64_t(word(word(object + 32) + 8 * i)),
+                                    .stride = std::int64_t(word(word(object + 40) + 8 * i))});
+    }
+    return array;
+}
+
+std::vector<PythonObject::Part> PythonReader::variablesOfModule(Address module) {
+    return variablesIn(word(module + kObjectBody));
+}
+
+PythonObject PythonReader::read(Address object) {
     constexpr NumberType kDouble{NumberType::Kind::Real};
     PythonObject found;
-    found.type = m_space.read(word(word(object + kObjectType) + kTypeName), kLongestName);
-    found.type.resize(std::min(found.type.find('\0'), found.type.size()));
+    found.type = typeOf(object);
     const std::uint64_t flags = flagsOf(object);
     const std::uint64_t size = word(object + kObjectBody);
     if ((flags & IsInteger) != 0) {

@@ -20,13 +20,32 @@ struct PythonObject {
     std::optional<expression::NumberType> element = {};
 };
 
-/// Reads the objects and frames of a stopped interpreter. The AddressSpace must outlive it.
+/// The numbers of an array, which can be a view with gaps.
+struct StridedArray {
+    struct Dimension {
+        std::int64_t length = 0;
+        std::int64_t stride = 0; ///< It counts bytes.
+    };
+    Address data = 0;
+    expression::NumberType element = {};
+    std::vector<Dimension> dimensions = {};
+};
+
+/// Reads the objects and frames of a stopped interpreter. The memory must outlive it.
 class PythonReader {
   public:
-    PythonReader(AddressSpace& space, const trace::PythonLayout& layout) : m_space(space), m_layout(layout) {}
+    PythonReader(ReadableMemory& space, const trace::PythonLayout& layout)
+        : m_space(space), m_layout(layout) {}
 
     /// Modules, classes, functions and other objects of the interpreter have only their type.
     [[nodiscard]] PythonObject read(Address object);
+    [[nodiscard]] std::string typeOf(Address object);
+    /// Returns nothing unless the object is a real number, or an integer of at most 64 bits.
+    [[nodiscard]] std::optional<expression::Number> numberAt(Address object);
+    /// Returns nothing unless the object is an array of NumPy or of the module `array`, with plain numbers.
+    [[nodiscard]] std::optional<StridedArray> arrayAt(Address object);
+    /// Returns the variables of a module.
+    [[nodiscard]] std::vector<PythonObject::Part> variablesOfModule(Address module);
     [[nodiscard]] std::string functionOf(Address frame);
     /// The frame belongs to the interpreter's own code, such as that for imports.
     [[nodiscard]] bool isFrozen(Address frame);
@@ -48,7 +67,7 @@ class PythonReader {
     [[nodiscard]] Items attributesOf(Address object);
     void readArray(Address object, PythonObject& array);
 
-    AddressSpace& m_space;
+    ReadableMemory& m_space;
     trace::PythonLayout m_layout;
 };
 

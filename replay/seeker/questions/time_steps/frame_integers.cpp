@@ -16,34 +16,6 @@ namespace {
 using expression::Object;
 using expression::Term;
 
-std::optional<expression::Scope> scopeOfCaller(debuginfo::ProcessImage& image, Address code,
-                                               const SourceFrame& line) try {
-    expression::CodePoint point{.module = image.withDebugInformation(image.fileAt(code)), .address = code};
-    point.asGdb = true;
-    std::optional<Dwarf_Die> function = image.functionAt(code);
-    Dwarf_Die unit = {};
-    if (!function || dwarf_diecu(&*function, &unit, nullptr, nullptr) == nullptr ||
-        dwfl_module_getdwarf(point.module, &point.bias) == nullptr) {
-        return std::nullopt;
-    }
-    std::optional<expression::Scope> scope = expression::Scope::at(point, unit, line.file, line.line);
-    if (!scope) {
-        return std::nullopt;
-    }
-    scope->files = image.files();
-    return expression::withDerivedCounters(*scope);
-} catch (const expression::Unsupported&) {
-    return std::nullopt;
-}
-
-bool survivesCalls(const Term& term) {
-    if (term->kind == Term::Kind::Register) {
-        return term->bits == processor::kSp ||
-               std::ranges::count(machine::kSavedRegisters, int(term->bits)) != 0;
-    }
-    return std::ranges::all_of(term->operands, survivesCalls);
-}
-
 bool isIntegerType(Dwarf_Die type) {
     const std::uint64_t encoding = debuginfo::constantOf(type, DW_AT_encoding).value_or(0);
     return debuginfo::tagOf(type) == DW_TAG_base_type &&
@@ -89,11 +61,43 @@ std::optional<Term> integerTermOf(const std::string& text, const expression::Sco
 
 } // namespace
 
+std::optional<expression::Scope> scopeOfCaller(debuginfo::ProcessImage& image, Address code,
+                                               const SourceFrame& line) try {
+    expression::CodePoint point{.module = image.withDebugInformation(image.fileAt(code)), .address = code};
+    point.asGdb = true;
+    std::optional<Dwarf_Die> function = image.functionAt(code);
+    Dwarf_Die unit = {};
+    if (!function || dwarf_diecu(&*function, &unit, nullptr, nullptr) == nullptr ||
+        dwfl_module_getdwarf(point.module, &point.bias) == nullptr) {
+        return std::nullopt;
+    }
+    std::optional<expression::Scope> scope = expression::Scope::at(point, unit, line.file, line.line);
+    if (scope) {
+        scope->files = image.files();
+    }
+    return scope;
+} catch (const expression::Unsupported&) {
+    return std::nullopt;
+}
+
+bool survivesCalls(const Term& term) {
+    if (term->kind == Term::Kind::Register) {
+        return term->bits == processor::kSp ||
+               std::ranges::count(machine::kSavedRegisters, int(term->bits)) != 0;
+    }
+    return std::ranges::all_of(term->operands, survivesCalls);
+}
+
 std::map<std::string, Term> integersOfFrame(debuginfo::ProcessImage& image, Address code,
                                             const SourceFrame& line,
                                             const std::vector<std::string>& expressions) {
-    const std::optional<expression::Scope> scope = scopeOfCaller(image, code, line);
+    std::optional<expression::Scope> scope = scopeOfCaller(image, code, line);
     if (!scope) {
+        return {};
+    }
+    try {
+        scope = expression::withDerivedCounters(*scope);
+    } catch (const expression::Unsupported&) {
         return {};
     }
     std::map<std::string, Term> terms;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/checkpoint/image_point.h"
 
+#include "tracelib/format/control/image_frame.h"
 #include "tracelib/machine/register_permissions.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
@@ -41,7 +42,20 @@ struct KernelState {
 constinit KernelState savedKernelState{};
 constinit void* imageJump[5] = {};
 constinit volatile std::size_t restoredSlot = 0;
-alignas(16) constinit char entryStack[256] = {};
+
+struct EntryArea {
+    alignas(16) char stack[256];
+    trace::ImageFrame frame; ///< It begins where the stack ends.
+};
+constinit EntryArea entryArea{};
+
+/// The caller's __builtin_setjmp() makes it save all registers, so these three suffice to unwind it.
+[[gnu::noinline]] void noteCallersFrame(const void* framePointer) {
+    entryArea.frame = {.magic = trace::ImageFrame::kMagic,
+                       .pc = reinterpret_cast<std::uintptr_t>(__builtin_return_address(0)),
+                       .stackPointer = reinterpret_cast<std::uintptr_t>(__builtin_dwarf_cfa()),
+                       .framePointer = reinterpret_cast<std::uintptr_t>(framePointer)};
+}
 
 [[gnu::noinline]] void enterRestored(std::size_t slot) {
     restoredSlot = slot;
@@ -72,8 +86,9 @@ trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::Imag
         return control.slots[restoredSlot];
     }
     const auto address = [](auto value) { return static_cast<std::uint64_t>(toWord(value)); };
-    image.entry = {address(&enterRestored), address(entryStack + sizeof entryStack),
-                   address(__builtin_thread_pointer()), address(&control), address(kernel(SYS_brk, 0))};
+    noteCallersFrame(__builtin_frame_address(0));
+    image.entry = {address(&enterRestored), address(&entryArea.frame), address(__builtin_thread_pointer()),
+                   address(&control), address(kernel(SYS_brk, 0))};
     image.ready.store(1);
     futexWake(image.ready);
     while (true) {

@@ -165,13 +165,42 @@ def _variables(frame: "Any") -> "Any":
     return variables
 
 
+def _reduction(name: str, builtin: "Any") -> "Any":
+    """Reduces all elements of one array. Other arguments keep Python's meaning."""
+    def reduce(*arguments: "Any", **keywords: "Any") -> "Any":
+        kind = type(arguments[0]) if len(arguments) == 1 and not keywords else None
+        if kind is None or (kind.__module__, kind.__name__) != ("numpy", "ndarray"):
+            return builtin(*arguments, **keywords)
+        numpy, array = __import__("sys").modules["numpy"], arguments[0]
+        if name == "sum":
+            return array.sum(dtype="float64" if array.dtype.kind == "f" else None)
+        return (numpy.fmin if name == "min" else numpy.fmax).reduce(array, axis=None)  # they pass over NaNs
+
+    return reduce
+
+
+def _count_true(values: "Any") -> int:
+    return int((values != 0).sum()) if hasattr(values, "dtype") else sum(1 for value in values if value)
+
+
+def _is_nan(value: "Any") -> "Any":
+    return [one != one for one in value] if isinstance(value, (list, tuple)) else value != value
+
+
+_REDUCTIONS = {"sum": _reduction("sum", sum), "min": _reduction("min", min), "max": _reduction("max", max)}
+_ADDED_FUNCTIONS = {"count": _count_true, "isnan": _is_nan}
+
+
 def _evaluate(frame: "Any", text: str, in_copy: bool) -> "Any":
     if not in_copy and text not in _compiled:
         _compiled[text] = None
         _compiled[text] = compile(_guarded(compile(text, "<condition>", "eval", _ONLY_AST)), "<condition>", "eval")
     if not in_copy and _compiled[text] is None:
         raise _MayChange
-    names = {**frame.f_globals, **_variables(frame), "_stopline_plain": _plain, "_stopline_container": _container,
+    # An array needs a copy of the rank in any case, so only that has the reductions.
+    own = {**_REDUCTIONS, **_ADDED_FUNCTIONS} if in_copy else _ADDED_FUNCTIONS
+    names = {**{name: function for name, function in own.items() if name + "(" in text},
+             **frame.f_globals, **_variables(frame), "_stopline_plain": _plain, "_stopline_container": _container,
              "_stopline_reader": _reader, "_stopline_attribute": _attribute, "_stopline_length": _length}
     try:
         return eval(text if in_copy else _compiled[text], names)

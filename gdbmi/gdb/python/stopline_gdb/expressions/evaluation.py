@@ -194,7 +194,7 @@ def _respelled(expression: str, fortran: bool) -> str:
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
-        text = expand(respelled(view, expression))
+        text = expand(respelled(view, reductions.with_c_reductions(view, expression) if view else expression))
         return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
     qualified = respelled(view, text)

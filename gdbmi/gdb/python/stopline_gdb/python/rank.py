@@ -270,12 +270,60 @@ def _binds_a_name(node: "Any") -> bool:
     return type(node).__name__ == "NamedExpr" or any(map(_binds_a_name, parts))
 
 
+def _reduction(name: str, builtin: "Any") -> "Any":
+    """Reduces all elements of one array. Other arguments keep Python's meaning."""
+    def reduce(*arguments: "Any", **keywords: "Any") -> "Any":
+        kind = type(arguments[0]) if len(arguments) == 1 and not keywords else None
+        if kind is None or (kind.__module__, kind.__name__) != ("numpy", "ndarray"):
+            return builtin(*arguments, **keywords)
+        numpy, array = sys.modules["numpy"], arguments[0]
+        if name == "sum":
+            return array.sum(dtype="float64" if array.dtype.kind == "f" else None)
+        return (numpy.fmin if name == "min" else numpy.fmax).reduce(array, axis=None)  # they pass over NaNs
+
+    return reduce
+
+
+def _count_true(values: "Any") -> int:
+    return int((values != 0).sum()) if hasattr(values, "dtype") else sum(1 for value in values if value)
+
+
+def _is_nan(value: "Any") -> "Any":
+    return [one != one for one in value] if isinstance(value, (list, tuple)) else value != value
+
+
+_REDUCTIONS = {"sum": _reduction("sum", sum), "min": _reduction("min", min), "max": _reduction("max", max)}
+_ADDED_FUNCTIONS = {"count": _count_true, "isnan": _is_nan}
+
+
+def _part_of_rank(reduce: "Any") -> "Any":
+    """For allsum and its like, which also take one number of each rank."""
+    def part(value: "Any") -> "Any":
+        result = reduce(value if _is_sequence(value) else [value])
+        return float(result) if _is_a(result, float) or _is_numpy(result, "floating") else int(result)
+
+    return part
+
+
+def _own_functions(expression: "Any") -> "Dict[str, Any]":
+    """Only those that the expression calls, so that a mistyped variable stays an error."""
+    known = {**_REDUCTIONS, **_ADDED_FUNCTIONS}
+    known.update({f"stopline_{name}": _part_of_rank(known[name]) for name in ("sum", "min", "max", "count")})
+    return {name: known[name] for name in _called_names(expression) if name in known}
+
+
+def _called_names(node: "Any") -> "List[str]":
+    parts = node if isinstance(node, list) else [getattr(node, field, None) for field in getattr(node, "_fields", ())]
+    own = [getattr(node.func, "id", "")] if type(node).__name__ == "Call" else []
+    return own + [name for part in parts for name in _called_names(part)]
+
+
 def _evaluate(level: int, expression: "Any") -> "Any":
     if _binds_a_name(expression):
         raise _Refusal("An expression with := would change the program. To assign, use `set var`.")
     frame = _stack[level][0]
     # A comprehension would not see separate local variables.
-    names = {**frame.f_globals, **frame.f_locals}
+    names = {**_own_functions(expression), **frame.f_globals, **frame.f_locals}
     error = _raised if _raised is not None else getattr(sys, "last_value", None)
     if error is not None:
         names["_exception"] = error

@@ -138,8 +138,26 @@ Task<Destinations> PastValueSearch::chooseVisit(RankId rank, std::size_t index) 
     const seek::Visit& visit = own.visits[index];
     const int line = own.summary ? own.summary->line : 0;
     m_destination = {rank, index};
+    if (index < own.moments.size() && !own.moments[index].places.empty()) {
+        co_return targetsOfSpots(own.moments[index].places);
+    }
     co_return Destinations{
         {rank, m_search.targetOf({visit.moment, visit.event, visit.pc, {}, line}, StopWhy::Step)}};
+}
+
+Destinations PastValueSearch::targetsOfSpots(const std::map<RankId, seek::Spot>& places) const {
+    Destinations targets;
+    for (const auto& [rank, spot] : places) {
+        targets[rank] = m_search.targetOf(spot, StopWhy::Step);
+    }
+    return targets;
+}
+
+Status PastValueSearch::goToSpots(const std::map<RankId, seek::Spot>& places) {
+    if (const QString why = m_search.whyNot(); !why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    return m_search.begin(Verb::Go, finishedTask(targetsOfSpots(places)));
 }
 
 Status PastValueSearch::goToLines(const std::map<RankId, LineDestination>& destinations) {

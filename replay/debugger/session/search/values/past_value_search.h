@@ -23,11 +23,13 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     [[nodiscard]] bool searching() const override { return m_searching || m_scan.active(); }
     [[nodiscard]] LastValueApi& lastValues() override { return m_lastValues; }
     Status goToLines(const std::map<RankId, LineDestination>& destinations) override;
+    Status goToSpots(const std::map<RankId, seek::Spot>& places) override;
 
   private:
     Task<> collect(VisitQuery query);
     Task<Destinations> searchAll(VisitQuery query);
     [[nodiscard]] const RankVisits* causallyFirst() const;
+    [[nodiscard]] Destinations targetsOfSpots(const std::map<RankId, seek::Spot>& places) const;
     Task<Destinations> chooseVisit(RankId rank, std::size_t index);
     Task<Destinations> findLines(std::map<RankId, LineDestination> destinations);
     Task<> findLine(RankId rank, LineDestination destination, Target& target);

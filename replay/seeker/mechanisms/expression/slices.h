@@ -1,0 +1,21 @@
+// The slices of C and C++: `u[1:n]`, `rows[0:n][0:m]`, and the same for a flat array.
+#pragma once
+
+#include "replay/seeker/mechanisms/expression/objects.h"
+
+#include <span>
+
+namespace stopline::expression {
+
+/// It excludes its end. Without any part it is the whole array.
+struct SliceRange {
+    std::optional<Term> from = {};
+    std::optional<Term> to = {};
+    std::optional<Term> step = {};
+};
+
+/// Returns the element at the reduction's position, and appends the extent of each range. Throws Unsupported.
+[[nodiscard]] Object sliceOf(Object array, std::span<const SliceRange> ranges, const CodePoint& point,
+                             std::vector<Term>& extents);
+
+} // namespace stopline::expression
