@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/expression/argument_filter.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/constructs.h"
+#include "replay/seeker/mechanisms/expression/reductions.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/names/block_extent.h"
@@ -40,12 +41,18 @@ void readAsSource(const std::string& text, bool fortran) {
     }
 }
 
-/// `a` is the array 0, 1, 2.
-void compute(const std::string& text, bool fortran) {
+/// `a` is the array 0, 1, 2. Each part of a reduction over the ranks stands for its result too.
+void compute(const std::string& text, stopline::expression::Dialect dialect) {
     using namespace stopline::expression;
-    const Scope scope{
-        {.fortran = fortran}, {}, {{"a", {Term::leaf(Term::Kind::Position, 0), {Term::word(3)}}}}};
-    if (const Number result = compile(text, scope)({}); result.type.bytes > sizeof result.integer) {
+    Scope scope{{.fortran = dialect == Dialect::Fortran},
+                {},
+                {{"a", {Term::leaf(Term::Kind::Position, 0), {Term::word(3)}}}}};
+    scope.python = dialect == Dialect::Python;
+    const RankFormula split = splitAtRanks(parse(text, dialect), {});
+    for (std::size_t i = 0; i < split.operands.size(); ++i) {
+        scope.given[RankFormula::nameOf(i)] = {Term::constant(compile(split.operands[i].syntax, scope)({}))};
+    }
+    if (const Number result = compile(split.formula, scope)({}); result.type.bytes > sizeof result.integer) {
         std::abort();
     }
 }
@@ -54,8 +61,8 @@ void compute(const std::string& text, bool fortran) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace stopline::expression;
-    for (const bool fortran : {false, true}) {
-        readAsSource({data, data + size}, fortran);
+    for (const Dialect dialect : {Dialect::C, Dialect::Fortran, Dialect::Python}) {
+        readAsSource({data, data + size}, dialect == Dialect::Fortran);
         try {
             if (const std::string text(data, data + size); isArgumentFilter(text)) {
                 const ThreadView thread{std::vector<std::uint64_t>(17), {}, [](auto, auto bytes) {
@@ -66,11 +73,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                     std::abort();
                 }
             }
-            const Syntax tree = parse({reinterpret_cast<const char*>(data), size}, fortran);
+            const Syntax tree = parse({reinterpret_cast<const char*>(data), size}, dialect);
             if (tree.kind == Syntax::Kind::Binary && tree.operands.size() != 2) {
                 std::abort();
             }
-            compute({data, data + size}, fortran);
+            compute({data, data + size}, dialect);
         } catch (const Unsupported&) { // these are the only permitted ways to fail
             continue;
         } catch (const NoValue&) {

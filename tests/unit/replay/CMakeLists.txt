@@ -15,6 +15,8 @@ stopline_unit_tests(replay_tests
 set_property(SOURCE debugger/session/language/language_test.cpp PROPERTY COMPILE_DEFINITIONS
     EXPRESSION_TABLE="${CMAKE_CURRENT_SOURCE_DIR}/debugger/session/language/expressions.txt")
 
+stopline_unit_tests(over_time_tests FOLDERS debugger/session/over_time LIBRARIES stopline_session_over_time)
+
 stopline_unit_tests(compare_tests FOLDERS analyses/comparison LIBRARIES stopline_compare stopline_expression)
 
 stopline_unit_tests(parting_tests FOLDERS model/source_versions analyses/comparison/differences analyses/explain LIBRARIES stopline_explain stopline_timeline_testing)
