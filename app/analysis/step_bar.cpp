@@ -1,6 +1,8 @@
 #include "app/analysis/step_bar.h"
 
+#include "app/analysis/run_slider.h"
 #include "app/widgets/steady_width.h"
+#include "replay/debugger/session/api/history_api.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/debugger/session/steps/time_steps.h"
 #include "replay/model/describe/words.h"
@@ -31,7 +33,7 @@ int sliderValueOf(StepNumber number) {
 } // namespace
 
 StepBar::StepBar(Access session, Look* look, QWidget* parent)
-    : QWidget(parent), m_session(session), m_look(look) {
+    : QWidget(parent), m_session(session), m_look(look), m_runSlider(new RunSlider(session, look, this)) {
     setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
     m_slider->setObjectName(u"timeStep"_s);
     m_slider->setAccessibleName(tr("Time step"));
@@ -53,6 +55,8 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     row->setContentsMargins(14, 0, 4, 0);
     row->addWidget(new QLabel(tr("Time step"), this));
     row->addWidget(m_slider, 1);
+    row->addWidget(m_runSlider, 1);
+    m_runSlider->hide();
     row->addWidget(m_number);
     row->addWidget(m_loops);
 
@@ -81,6 +85,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
         m_loopPlace.clear();
         m_wanted.reset();
+        m_lastOfHistory.reset();
         m_due.start(0);
     });
     refresh();
@@ -106,10 +111,7 @@ void StepBar::warnOfUnsavedStep(int number, const StepLoop& loop) {
     const SavedRankApi* saved = m_session.savedRanks();
     QString remedy;
     if (saved != nullptr && saved->savedEvents(loop.rank)) {
-        remedy = saved->history()
-                     ? tr("The history has the others. In Commands, `extract step %1` replays that one.")
-                           .arg(number)
-                     : tr("Record with a larger --last to keep more.");
+        remedy = tr("Record with a larger --last to keep more.");
     }
     const QString text = remedy.isEmpty()
                              ? tr("The history has only the time steps %1 to %2 of rank %3.")
@@ -129,7 +131,9 @@ void StepBar::refresh() {
     }
     if (const std::optional<int> number = std::exchange(m_wanted, std::nullopt)) {
         const StepLoop* loop = m_session.timeSteps().chosen(m_look->rank());
-        if (loop == nullptr || *number == m_number->minimum()) {
+        if (m_slider->isHidden() && *number != m_number->minimum()) { // the history has all steps
+            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(*number), u"same-line"_s});
+        } else if (loop == nullptr || *number == m_number->minimum()) {
             present();
         } else if (*number < loop->firstWhole()) {
             warnOfUnsavedStep(*number, *loop);
@@ -173,6 +177,13 @@ void StepBar::present() {
     const TimeSteps& steps = m_session.timeSteps();
     const StepLoop* loop = steps.chosen(m_look->rank());
     if (m_slider->isSliderDown() || m_wanted || !m_session.control().operation().isEmpty()) {
+        return;
+    }
+    const bool hasHistory = m_runSlider->present();
+    m_runSlider->setVisible(hasHistory);
+    m_slider->setVisible(!hasHistory);
+    if (hasHistory) {
+        presentHistory(*m_session.savedRanks()->history());
         return;
     }
     const RankView view = m_session.ranks().rank(m_look->rank());
@@ -219,6 +230,32 @@ void StepBar::present() {
                              callsBefore(m_session.recording().timeline(), view.rank,
                                          EventIndex(view.place.event.value() + 1)) >= loop->exit->gap;
     m_slider->setValue(isAfterLoop ? last : shown);
+}
+
+/// The box accepts any step, because only a replay tells which ones the run has.
+void StepBar::presentHistory(const HistoryApi& history) {
+    const TimeSteps& steps = m_session.timeSteps();
+    const RankView view = m_session.ranks().rank(m_look->rank());
+    const StepLoop* loop = steps.chosen(view.rank);
+    const std::optional<ReadySpan> span = history.spanOf(view.rank);
+    const bool hasNumbers = loop != nullptr && !loop->countsFromLateStart();
+    if (hasNumbers && span && (span->reachesEnd || loop->exit)) {
+        m_lastOfHistory = sliderValueOf(loop->last());
+    }
+    setEnabled(true);
+    m_number->setEnabled(true);
+    m_loops->setText(m_lastOfHistory ? tr("of %L1").arg(*m_lastOfHistory) : tr("of ?"));
+    m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
+    const QSignalBlocker quiet(m_number);
+    constexpr int kNoStep = -1;
+    const StepSpan here = steps.stepsOf(view);
+    const int shown = hasNumbers && here.first <= here.last ? sliderValueOf(here.first) : kNoStep;
+    if (m_number->maximum() != INT_MAX ||
+        m_number->value() != shown) { // each call discards a half-typed number
+        m_number->setSpecialValueText(tr("choose"));
+        m_number->setRange(kNoStep, INT_MAX);
+        m_number->setValue(shown);
+    }
 }
 
 void StepBar::fillMenu() {

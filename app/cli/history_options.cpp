@@ -43,7 +43,7 @@ QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOption
 QList<QCommandLineOption> historyOptions() {
     return {
         {u"history"_s,
-         u"Keep the whole run within this space on the disk, such as 500G or 8T, in place of --last. `stopline replay` extracts any part of it."_s,
+         u"Keep the whole run within this space on the disk, such as 500G or 8T, in place of --last. `stopline open` then goes to any time of it."_s,
          u"size"_s},
         {u"checkpoint-interval"_s,
          u"With --history, the time between two sets of images (default: so that the pauses take 3% of the run, and at least 1m)."_s,

@@ -4,6 +4,7 @@
 #include "replay/analyses/session/api/finding_api.h"
 #include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/model/describe/signals.h"
 
 #include <QEventLoop>
@@ -183,12 +184,14 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     m_session.job().setRewindSettings(m_line.rewind);
     findings.setWatching(true);
     const QDeadlineTimer limit = deadlineAfter(m_line.check.timeout);
+    const bool isKeptForSearch = m_timeLimit.has_value();
+    const auto hasHistory = [this] { return m_session.savedRanks()->history() != nullptr; };
     bool isRestored = false; // such ranks stand at the end of their recording
     if (m_line.openFile.isEmpty()) {
         m_session.control().run();
     } else if (!openRecording()) {
         return false;
-    } else if (ranks.jobExists() || ranks.retired()) {
+    } else if (ranks.jobExists() || ranks.retired() || (isKeptForSearch && hasHistory())) {
         isRestored = true;
     } else {
         say(u"%1 has no saved ranks, so its job is re-executed."_s.arg(m_line.openFile));
@@ -213,7 +216,7 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
         waitUntil([&ranks] { return ranks.allStopped() || !ranks.jobExists(); }, QDeadlineTimer(20s));
     }
     // An explanation makes the findings itself, and those of a job that has exited need no watching.
-    if (const bool isKeptForSearch = m_timeLimit.has_value(); !isKeptForSearch || !ranks.retired()) {
+    if (!isKeptForSearch || !ranks.retired()) {
         findings.update();
         waitUntil([&findings] { return !findings.busy(); });
     }

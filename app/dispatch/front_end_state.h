@@ -1,6 +1,6 @@
 #pragma once
 
-#include "app/dispatch/piece_offer.h"
+#include "app/dispatch/history_sequel.h"
 #include "app/script/build_sources.h"
 
 #include <optional>
@@ -11,9 +11,9 @@ namespace stopline::app {
 /// each dispatcher is given it. Any other dispatcher creates its own. The session must outlive it.
 class FrontEndState {
   public:
-    explicit FrontEndState(replay::SessionEvents& events) : m_pieceOffer(events) {}
+    explicit FrontEndState(replay::SessionEvents& events) : m_sequel(events) {}
 
-    [[nodiscard]] PieceOffer& pieceOffer() { return m_pieceOffer; }
+    [[nodiscard]] PendingSequel& historySequel() { return m_sequel; }
     /// The sources of the running program are remembered from the first call on.
     BuildSources& rememberSources(BuildSources::Access session) {
         if (!m_sources) {
@@ -29,7 +29,7 @@ class FrontEndState {
     }
 
   private:
-    PieceOffer m_pieceOffer;
+    PendingSequel m_sequel;
     std::optional<BuildSources> m_sources;
 };
 

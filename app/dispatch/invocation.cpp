@@ -1,11 +1,15 @@
 #include "app/dispatch/invocation.h"
 
+#include "app/dispatch/front_end_state.h"
 #include "app/dispatch/reply_trust.h"
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/debugger/session/api/history_api.h"
 #include "replay/model/describe/words.h"
+
+#include <QScopeGuard>
 
 namespace stopline::app {
 
@@ -16,6 +20,12 @@ namespace {
 Task<> checkAndPerform(Context& c) {
     const Command& command = *c.line.command;
     co_await failureIfAny(command.whyWrong(c.line.words));
+    const auto postponed = [&c] { return historyOf(c) != nullptr ? historyOf(c)->postponedReplays() : 0; };
+    const auto keepLine = qScopeGuard([&, before = postponed()] {
+        if (!verbsAreFrozen && postponed() > before && c.line.name != u"extract") {
+            c.dispatcher.frontEnd().historySequel().set({.line = c.line});
+        }
+    });
     co_await restoreRankOfExpression(c);
     if (command.prepare) {
         co_await command.prepare(c);
@@ -29,7 +39,7 @@ Task<> checkAndPerform(Context& c) {
                      [&selects] { selects = true; });
     co_await command.handler(c);
     if (selects) {
-        co_await restoreIfSaved(c, c.session.ranks().shownRank());
+        co_await restoreSelectedRank(c);
     }
     co_return Unit{};
 }

@@ -7,6 +7,7 @@
 
 namespace stopline::app {
 
+using replay::PastNeed;
 using replay::SessionEvents;
 
 Task<> restoreIfSaved(Context& c, RankId rank) {
@@ -14,6 +15,10 @@ Task<> restoreIfSaved(Context& c, RankId rank) {
     replay::SavedRankApi* saved = c.session.savedRanks();
     if (saved == nullptr || !saved->canRestore(rank)) {
         co_return Unit{};
+    }
+    if (replay::HistoryApi* history = historyOf(c)) {
+        const QVector<RankId> ranks(1, rank);
+        co_return co_await awaitHistory(c, history->providePast(ranks, PastNeed::Extent::Moment));
     }
     std::optional<Status> outcome;
     const QObject scope;
@@ -34,12 +39,71 @@ Task<> restoreRankOfExpression(Context& c) {
     const std::vector<Argument>& arguments = c.line.command->arguments;
     QString text = u' ' + c.line.rest;
     const QString named = takeRankSuffix(text);
-    if (named.isEmpty() || std::ranges::count(arguments, arg::Expression, &Argument::kind) == 0) {
+    const bool hasExpression = std::ranges::count(arguments, arg::Expression, &Argument::kind) != 0;
+    if (historyOf(c) != nullptr) {
+        const auto isAmong = [&c](QStringView names) { return names.split(u' ').contains(c.line.name); };
+        if (isAmong(u"values when")) { // they can read the sets in place
+            co_return Unit{};
+        }
+        if (named.isEmpty() && (hasExpression || isAmong(u"locals stack frame up down threads thread"))) {
+            co_return co_await restoreIfSaved(c, c.session.ranks().shownRank());
+        }
+    }
+    if (named.isEmpty() || !hasExpression) {
         co_return Unit{};
     }
     const Result<RankId> rank = readRank(c.session, named);
     if (rank) {
         co_await restoreIfSaved(c, rank.value());
+    }
+    co_return Unit{};
+}
+
+Task<> restoreSelectedRank(Context& c) {
+    const RankId shown = c.session.ranks().shownRank();
+    const replay::HistoryApi* history = historyOf(c);
+    if (history != nullptr && c.line.name != u"show" && !history->isReady(shown)) {
+        co_return Unit{};
+    }
+    co_return co_await restoreIfSaved(c, shown);
+}
+
+replay::HistoryApi* historyOf(const Context& c) {
+    const replay::SavedRankApi* saved = c.session.savedRanks();
+    return saved != nullptr ? saved->history() : nullptr;
+}
+
+Task<> awaitHistory(Context& c, Task<> operation) {
+    const QObject scope;
+    QObject::connect(c.session.events(), &SessionEvents::operationChanged, &scope,
+                     [&c] { c.progress(c.session.control().operation()); });
+    std::optional<Status> outcome;
+    TaskGroup group;
+    c.start(group, std::move(operation), outcome);
+    c.onCancel([&c] { c.session.control().cancel(); });
+    const bool isOver = co_await c.untilAtMost([&] { return outcome.has_value(); }, c.line.within);
+    c.onCancel(nullptr);
+    co_return isOver ? outcome.value() : Status(c.timedOut());
+}
+
+Task<> provideSpan(Context& c, replay::SpanRequest request) {
+    if (replay::HistoryApi* history = historyOf(c)) {
+        co_await awaitHistory(c, history->provide(request));
+    }
+    co_return Unit{};
+}
+
+Task<> providePast(Context& c, RankId rank) {
+    if (replay::HistoryApi* history = historyOf(c)) {
+        const QVector<RankId> ranks(1, rank);
+        co_await awaitHistory(c, history->providePast(ranks, PastNeed::Extent::Past));
+    }
+    co_return Unit{};
+}
+
+Task<> provideWidePast(Context& c, QVector<RankId> ranks) {
+    if (replay::HistoryApi* history = historyOf(c)) {
+        co_await awaitHistory(c, history->providePast(ranks, PastNeed::Extent::Wide));
     }
     co_return Unit{};
 }

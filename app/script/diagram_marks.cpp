@@ -3,6 +3,8 @@
 #include "app/script/rank_icon.h"
 #include "app/script/text.h"
 #include "replay/analyses/session/api/finding_api.h"
+#include "replay/debugger/session/api/history_api.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
 
 namespace stopline::app {
 
@@ -42,6 +44,7 @@ viewer::StopMark markOf(StopWhy why) {
 std::vector<viewer::RowState>
 diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> session) {
     const auto& stops = session.history().stops();
+    const HistoryApi* history = session.savedRanks() != nullptr ? session.savedRanks()->history() : nullptr;
     std::vector<viewer::RowState> rows;
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
         const RankView view = withDeadlock(session.ranks().rank(RankId{i}), session.findings().deadlock());
@@ -58,6 +61,14 @@ diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> sess
         if (const std::optional<Place> logEnd = session.checkpoints().logEnd(RankId{i})) {
             row.checkpoints = session.checkpoints().checkpointEvents(RankId{i});
             row.logEnd = *logEnd;
+        }
+        if (history != nullptr && i == 0) {
+            std::ranges::transform(history->sets(), std::back_inserter(row.sets), &SetPlace::event);
+        }
+        if (history != nullptr && RankId{i} == session.ranks().shownRank()) {
+            for (const ReadySpan& span : history->readySpans(RankId{i})) {
+                row.ready.emplace_back(span.first, span.last);
+            }
         }
         if (stops.size() >= 2) {
             const Cut& before = stops.at(stops.size() - 2).places;

@@ -1,7 +1,6 @@
 #include "app/views/origin_dock.h"
 
 #include "app/script/source_finder.h"
-#include "app/views/piece_offer_bar.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/short_places.h"
@@ -78,7 +77,6 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     column->addWidget(lists, 1);
     column->addWidget(m_verdict);
     column->addWidget(m_notes);
-    column->addWidget(new PieceOfferBar(look, this));
     setFocusProxy(m_entry);
 
     m_session.origin().setSourceFinder([](const QString& path) { return SourceFinder().find(path); });

@@ -51,6 +51,10 @@ struct RowState {
     replay::Place logEnd{};
     StateIcon icon = StateIcon::None;
     bool betweenTries = false; ///< Its unfinished poll has returned to the program.
+    /// With a long history, the rank has written an image at each of these events. One row has them for all.
+    std::vector<EventIndex> sets{};
+    /// It reaches the events within these pairs without a further replay of all ranks.
+    std::vector<std::pair<EventIndex, EventIndex>> ready{};
 };
 
 /// One stop of the job, for the posts.

@@ -52,7 +52,8 @@ class Palette {
     QColor selection;
     QColor fresh;
     QColor hatch;
-    QColor checkpoint{0x00, 0x9e, 0x73}; ///< reads on both backgrounds
+    static constexpr QColor kReady{0x00, 0x9e, 0x73};
+    QColor checkpoint = kReady;          ///< reads on both backgrounds
     QColor difference{0xe6, 0x7e, 0x00}; ///< this one too
 
   private:

@@ -14,6 +14,27 @@ Q_DECLARE_LOGGING_CATEGORY(logFrame)
 
 namespace stopline::viewer {
 
+namespace {
+
+/// Marks the sets of a long history at the top of the overview, and the ready time at its bottom.
+void paintHistoryOfRow(QPainter& p, const RowState& row, const QRect& strip, const Palette& colours,
+                       const std::function<double(EventIndex)>& pixelOf) {
+    constexpr double kMark = 4;
+    for (const auto& [first, last] : row.ready) {
+        const double width = std::max(pixelOf(last) - pixelOf(first), kMark);
+        const double left = std::min(pixelOf(first), strip.right() + 1 - width);
+        p.fillRect(QRectF(left, strip.bottom() - kMark, width, kMark), colours.checkpoint);
+    }
+    p.setPen(Qt::NoPen);
+    p.setBrush(colours.text);
+    for (const EventIndex set : row.sets) {
+        const QPointF top(pixelOf(set), strip.top());
+        p.drawPolygon(QPolygonF{top - QPointF(kMark, 0), top + QPointF(kMark, 0), top + QPointF(0, 1.5 * kMark)});
+    }
+}
+
+} // namespace
+
 void DiagramWidget::Impl::ensureOverview() {
     if (overviewStale) {
         overview = frame.overview.isEmpty() ? QImage()
@@ -120,6 +141,11 @@ void DiagramWidget::Impl::paintOverlay(QPainter& p) {
             }
         }
         framePainter.paintLens(p, frame.overview, lensOf(view, whole));
+        for (int r = 0; r < std::min(int(rows.size()), model.ranks()); ++r) {
+            paintHistoryOfRow(p, rows[std::size_t(r)], frame.overview, colours, [&](EventIndex event) {
+                return frame.overview.left() + whole.toPixel(model.position(r, {event, false}, axis));
+            });
+        }
     }
     p.save();
     p.setClipRect(frame.plot);

@@ -1,7 +1,10 @@
 // Searches of the past: reverse execution, the origin of values, message data and output.
+#include "app/dispatch/front_end_state.h"
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
-#include "app/verbs/past/history_pieces.h"
+#include "app/verbs/past/extract_verb.h"
+#include "app/verbs/past/history_steps.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/past/search_coverage.h"
@@ -41,6 +44,11 @@ Task<> reverseVerb(Context& c) {
     co_return co_await searchAndListRanks(c, c.session.searches().reverse(kVerb));
 }
 
+/// A long history can open without any process.
+Task<> prepareReverse(Context& c) {
+    return restoreIfSaved(c, c.session.ranks().shownRank());
+}
+
 Task<> reverseContinueVerb(Context& c) {
     const QVector<RankId> ranks = focusRanks(c.session);
     const std::function<Coverage()> coverage = [&] { return coverageOfPast(c, ranks); };
@@ -57,13 +65,12 @@ Task<> originVerb(Context& c) {
     if (const QString suffix = takeRankSuffix(expression); !suffix.isEmpty()) {
         rank = co_await readRank(c.session, suffix);
     }
-    co_await requireReplayOf(c, rank);
+    co_await providePast(c, rank);
     const std::function<Coverage()> coverage = [&c] { return coverageOfChain(c); };
     co_await awaitCoveredSearch(c, origin.start(rank, expression), coverage);
     printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
-    co_await printSavedTimeOfChain(c, expression);
-    co_return co_await offerPieceForChain(c);
+    co_return co_await printSavedTimeOfChain(c, expression);
 }
 
 Task<> operandVerb(Context& c) {
@@ -98,8 +105,7 @@ Task<> operandVerb(Context& c) {
         const std::function<Coverage()> coverage = [&c] { return coverageOfChain(c); };
         co_await awaitCoveredSearch(c, origin.follow(choice, repeats), coverage);
     }
-    co_await printSavedTimeOfChain(c, QString());
-    co_return co_await offerPieceForChain(c);
+    co_return co_await printSavedTimeOfChain(c, QString());
 }
 
 Task<> termVerb(Context& c) {
@@ -138,15 +144,6 @@ Task<> firstNanVerb(Context& c) {
     } else if (word == u"all") {
         request = NanList::Request::All;
     }
-    QStringList notes;
-    if (number == 0) {
-        notes = co_await offerPieceForNan(c);
-    }
-    const auto printNotes = qScopeGuard([&c, notes] { // also if the search finds nothing
-        for (const QString& note : notes) {
-            c.print(u"note: "_s + note);
-        }
-    });
     const Status begun = number > 0 ? origin.visitNan(number - 1) : origin.findNan(request);
     co_await begun;
     co_await awaitEndOfSearch(c);
@@ -196,7 +193,10 @@ Task<> payloadVerb(Context& c) {
     constexpr qsizetype kShownValues = 32;
     const PayloadRequest request =
         co_await PayloadRequest::parse(c.session.recording().timeline(), c.line.rest);
-    if (!c.session.ranks().anyoneLives() && movesData(c.session.recording().timeline(), request.call)) {
+    if (historyOf(c) != nullptr) {
+        co_await provideCall(c, request.call);
+    } else if (!c.session.ranks().anyoneLives() &&
+               movesData(c.session.recording().timeline(), request.call)) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
@@ -227,6 +227,7 @@ Task<> gotoOutputVerb(Context& c) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
     SearchApi& searches = c.session.searches();
+    co_await provideWidePast(c, ranks);
     if (file) {
         const Status begun = searches.goToWritten(ranks, *file, words.first(), nth);
         const std::function<Coverage()> coverage = [&] { return coverageOfPast(c, ranks); };
@@ -261,6 +262,7 @@ void addReverseVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Word)},
                   .waits = true,
                   .repeatable = alwaysRepeatable,
+                  .prepare = prepareReverse,
                   .whyNot = whyNotReverse<Verb::ReverseStep>,
                   .handler = reverseVerb<Verb::ReverseStep>});
     registry.add({.usage = u"reverse-next [N]",
@@ -270,6 +272,7 @@ void addReverseVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Word)},
                   .waits = true,
                   .repeatable = alwaysRepeatable,
+                  .prepare = prepareReverse,
                   .whyNot = whyNotReverse<Verb::ReverseNext>,
                   .handler = reverseVerb<Verb::ReverseNext>});
     registry.add({.usage = u"reverse-finish",
@@ -277,6 +280,7 @@ void addReverseVerbs(Registry& registry) {
                   .example = u"reverse-finish",
                   .waits = true,
                   .repeatable = alwaysRepeatable,
+                  .prepare = prepareReverse,
                   .whyNot = whyNotReverse<Verb::ReverseFinish>,
                   .handler = reverseVerb<Verb::ReverseFinish>});
     registry.add({.usage = u"reverse-continue",
@@ -285,6 +289,7 @@ void addReverseVerbs(Registry& registry) {
                   .aliases = {{u"rc"}},
                   .waits = true,
                   .repeatable = alwaysRepeatable,
+                  .prepare = prepareReverse,
                   .whyNot = whyNotReverse<Verb::ReverseContinue>,
                   .handler = reverseContinueVerb});
     registry.add({.usage = u"origin [EXPRESSION] [rank RANK]",

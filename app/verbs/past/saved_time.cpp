@@ -1,5 +1,6 @@
 #include "app/verbs/past/saved_time.h"
 
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/past/assigning_lines.h"
 #include "replay/debugger/job/stored/save_list.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
@@ -24,6 +25,9 @@ std::optional<LoneRank> restoredEventsOf(const Context& c, RankId rank) {
 } // namespace
 
 void keepToSavedTime(Context& c, RankId subject, std::vector<std::optional<Place>>& places) {
+    if (historyOf(c) != nullptr) {
+        return;
+    }
     const auto isUnsaved = [&](RankId rank) {
         const std::optional<LoneRank> saved = restoredEventsOf(c, rank);
         const std::optional<Place>& place = places.at(std::size_t(rank.value()));
@@ -59,7 +63,10 @@ void printSavedTime(Context& c, RankId rank) {
     }
     parts << savedSecondsText(timeline, *saved);
     parts.removeAll(QString());
-    c.print(u"note: the saved time of rank %1 is %2"_s.arg(rankText(rank), parts.join(u", ")));
+    const bool isWholeRun = historyOf(c) != nullptr && !historyOf(c)->isPart();
+    c.print((isWholeRun ? u"note: the replayed time of rank %1 is %2; a move or `steps` reaches any other"_s
+                        : u"note: the saved time of rank %1 is %2"_s)
+                .arg(rankText(rank), parts.join(u", ")));
 }
 
 Task<> printSavedTimeOfChain(Context& c, QString expression) {
@@ -70,7 +77,7 @@ Task<> printSavedTimeOfChain(Context& c, QString expression) {
     }
     const RankId rank = links.last().rank;
     const std::optional<LoneRank> saved = restoredEventsOf(c, rank);
-    if (!saved) {
+    if (!saved || historyOf(c) != nullptr) { // a chain has gone through the whole history
         co_return Unit{};
     }
     constexpr EventIndex kEndOfInit{2};

@@ -1,9 +1,11 @@
 // Choosing the time loop, and moving by its steps.
 #include "app/verbs/verbs.h"
 
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/script/selected_frame.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/past/history_steps.h"
 #include "app/verbs/past/same_line_move.h"
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/past/step_cut.h"
@@ -120,6 +122,7 @@ QJsonObject jsonOfLoop(const StepLoop& loop, bool isChosen) {
 
 Task<> timeStepsVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
+    co_await provideTimeLoop(c, rank);
     co_await chooseTimeLoop(c, rank);
     const TimeSteps& steps = c.session.timeSteps();
     QJsonArray& list = c.reply.list(u"loops");
@@ -167,14 +170,18 @@ Task<> goToHeadOfStep(Context& c, RankId rank, seek::Spot head) {
     co_return Unit{};
 }
 
-Task<> gotoTimeStepVerb(Context& c) {
+Task<> goToTimeStep(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
     const TimeSteps& steps = c.session.timeSteps();
     const QVector<RankId> ranks(1, rank);
     StepNeeds needs{.isPatient = true};
+    co_await provideTimeLoop(c, rank);
     co_await awaitTimeSteps(c, ranks, needs);
     const StepLoop* loop = co_await timeLoopOfRank(c, rank);
     const StepNumber number = co_await wantedStep(c, *loop);
+    const StepSpan wanted{.first = number, .last = number};
+    const bool wantsSameLine = c.line.words.size() > 1 && hasStepsInSpan(c, rank, wanted);
+    co_await probeTimeSteps(c, rank, wanted);
     needs.steps.insert(number);
     co_await awaitTimeSteps(c, ranks, needs);
     loop = co_await timeLoopOfRank(c, rank);
@@ -195,7 +202,6 @@ Task<> gotoTimeStepVerb(Context& c) {
     }
     const Point start{{rank, CallIndex{calls.first}}, false};
     c.reply.set(u"event", qint64(beginEvent(c.session.recording().timeline(), start.call).value()));
-    const bool wantsSameLine = c.line.words.size() > 1;
     // The slider must not wait for the time steps of a large job.
     const QVector<RankId> measured = wantsSameLine ? ranksNearShown(c.session) : allRanks(c.session);
     const StepCut cut = co_await findCutOfStep(c, start, number, measured);
@@ -238,6 +244,10 @@ Task<> gotoTimeStepVerb(Context& c) {
     }
     noteCountedSteps(c, rank);
     co_return Unit{};
+}
+
+Task<> gotoTimeStepVerb(Context& c) {
+    return withProbes(c, goToTimeStep(c));
 }
 
 } // namespace

@@ -2,7 +2,9 @@
 
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/rank_lists.h"
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/history_steps.h"
 #include "app/verbs/past/step_waits.h"
 #include "app/verbs/state/source_library.h"
 #include "replay/debugger/job/clients/seek_client.h"
@@ -42,6 +44,12 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
 Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& defaultRanks) {
     const auto named = readJobRanks(c.session, line.ranks.isEmpty() ? defaultRanks : line.ranks);
     const QVector<RankId> ranks = co_await named;
+    if (line.hasSteps && line.firstStep <= line.lastStep) {
+        const StepSpan steps{.first = line.firstStep, .last = line.lastStep};
+        co_await provideTimeSteps(c, ranks, steps);
+    } else {
+        co_await provideWidePast(c, ranks);
+    }
     if (!c.session.searches().whyNotSearch().isEmpty()) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);

@@ -1,6 +1,6 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/json_values.h"
-#include "app/verbs/past/history_pieces.h"
+#include "app/verbs/past/extract_verb.h"
 #include "app/verbs/past/step_waits.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
@@ -47,9 +47,6 @@ class WritesReport {
         const QString own = rankText(shown);
         const RankRanges ranges = co_await rangesOf(m_context, m_line, own);
         m_question.setRanges(ranges);
-        if (ranges.size() == 1) {
-            co_await requireReplayOf(m_context, ranges.begin()->first);
-        }
         co_await listFor(ranges);
         const std::optional<CutList> cut = m_cut;
         if (!m_hasWrites && m_line.ranks.isEmpty()) {
@@ -64,7 +61,7 @@ class WritesReport {
         }
         m_question.finish();
         if (cut) {
-            co_await offerPieceForWrites(m_context, cut->rank, cut->unwritten);
+            offerEarlierWrites(m_context, cut->rank, cut->unwritten);
         }
         co_return Unit{};
     }

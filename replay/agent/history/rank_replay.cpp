@@ -121,6 +121,9 @@ class RankReplay {
         m_goal.event = std::max(m_goal.event, firstEventAfter(start));
         m_window = {.firstEvent = std::min(log.markBefore(m_plan.fromNs).event, m_lastCheckpointEvent),
                     .endPosition = m_goal.position.bytes[trace::kCallStream]};
+        if (m_plan.focusNs != INT64_MAX) {
+            m_lastCheckpointEvent = std::min(m_lastCheckpointEvent, log.markBefore(m_plan.focusNs).event);
+        }
     }
 
     void replay() {

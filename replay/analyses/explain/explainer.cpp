@@ -2,6 +2,7 @@
 
 #include "replay/analyses/explain/plans/plans.h"
 #include "replay/analyses/session/api/memory_api.h"
+#include "replay/debugger/session/api/saved_rank_api.h"
 
 namespace stopline::replay {
 
@@ -15,6 +16,9 @@ Explainer::Explainer(const Implementations& session) : m_session(session) {
             [this] { interrupt(tr("The search was cancelled.")); });
     connect(&session.queries, &QueryApi::closing, this, [this] { m_tasks.cancel(); });
     connect(&session.queries, &QueryApi::jobReplaced, this, [this] { // the steps lie in one job
+        if (explaining() && m_inquest->isRestoringRanks) {
+            return;
+        }
         interrupt(tr("The job was replaced."));
         m_result.reset();
         emit changed();
@@ -26,7 +30,8 @@ Explainer::~Explainer() = default;
 Status Explainer::start(const ExplainRequest& request) {
     // A job without checkpoints leaves no process behind, but its output and findings remain.
     const RecordingApi& recording = m_session.recording;
-    const bool hasRun = m_session.ranks.jobExists() || m_session.ranks.retired() ||
+    const bool hasHistory = m_session.savedRanks != nullptr && m_session.savedRanks->history() != nullptr;
+    const bool hasRun = hasHistory || m_session.ranks.jobExists() || m_session.ranks.retired() ||
                         (recording.hasEvents() && recording.openedRecording().isEmpty());
     if (explaining()) {
         return failure(tr("an explanation is under way"));

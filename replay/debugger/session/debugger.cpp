@@ -22,6 +22,7 @@ TimeSteps& Debugger::timeSteps() {
 void Debugger::shutDown() {
     emit queries.closing();
     control.savingApi.cancelSave();
+    control.operation.abandonSteps();
     core.rewind.reset();
     jobs.shutDown();
 }

@@ -4,6 +4,7 @@
 #include "replay/protocol/history/log_packer.h"
 #include "replay/protocol/history/stored_state.h"
 #include "replay/protocol/positional.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <algorithm>
 #include <fstream>
@@ -129,6 +130,46 @@ std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const Histo
         return !timeNs;
     });
     return timeNs;
+}
+
+trace::CheckpointInfo cutOf(const HistoryFolder& folder, const HistoryIndex& index, std::uint64_t set,
+                            std::int32_t rank) {
+    return StoredState::read(folder, set, index.hostOfRank.at(std::size_t(rank)), rank).image.checkpoint;
+}
+
+std::uint64_t firstSegmentOf(const trace::CheckpointInfo& checkpoint) {
+    return checkpoint.position.calls + (checkpoint.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+}
+
+LogBracket bracketOf(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank,
+                     const LogPoint& point) {
+    // A checkpoint that is ordered at a mark is taken at the next call.
+    constexpr std::uint64_t kCallsOfCheckpoint = 2;
+    const bool isEvent = point.event != 0;
+    const auto isBefore = [&](const LogMark& mark) {
+        return isEvent ? mark.event + kCallsOfCheckpoint * trace::kMostEventsOfCall < point.event
+                       : mark.position.calls + kCallsOfCheckpoint < point.segment;
+    };
+    const auto isAfter = [&](const LogMark& mark) {
+        return isEvent ? mark.event > point.event : mark.position.calls > point.segment;
+    };
+    const std::vector<ImageSet> sets = index.completeSets();
+    const auto later = std::ranges::partition_point(sets, [&](const ImageSet& set) {
+        const trace::CheckpointInfo cut = cutOf(folder, index, set.number, rank);
+        return isEvent ? cut.event < point.event : firstSegmentOf(cut) <= point.segment;
+    });
+    LogBracket bracket{.set = later != sets.begin() ? *std::prev(later) : sets.front()};
+    readMarks(folder, index, rank, bracket.set.number, [&](const std::vector<LogMark>& marks) {
+        for (const LogMark& mark : marks) {
+            if (isAfter(mark)) {
+                bracket.afterNs = std::max(mark.timeNs, bracket.set.timeNs);
+                return false;
+            }
+            bracket.beforeNs = isBefore(mark) ? mark.timeNs : bracket.beforeNs;
+        }
+        return true;
+    });
+    return bracket;
 }
 
 const LogMark* endOfPart(std::span<const LogMark> marks, std::int64_t timeNs) {

@@ -3,6 +3,7 @@
 
 #include "replay/protocol/history/history_index.h"
 #include "replay/protocol/history/history_records.h"
+#include "tracelib/format/control/checkpoint_info.h"
 
 #include <map>
 #include <span>
@@ -23,6 +24,28 @@ namespace stopline::history {
 /// The first time at which the rank's log has the event. Nothing if the history lacks it.
 [[nodiscard]] std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const HistoryIndex& index,
                                                       std::int32_t rank, std::uint64_t event);
+
+/// A place in a rank's log. It is a segment if the event is zero.
+struct LogPoint {
+    std::uint64_t event = 0;
+    std::uint64_t segment = 0; ///< See seek::Mark::calls.
+};
+
+/// A replay from `set` reaches a point, and so does one from a checkpoint that it takes at `beforeNs`.
+struct LogBracket {
+    ImageSet set = {};
+    std::int64_t beforeNs = INT64_MIN; ///< It keeps this value if the point is too near the set.
+    std::int64_t afterNs = INT64_MAX;  ///< The log has passed the point by then.
+};
+
+/// A point before the history gets its first set.
+[[nodiscard]] LogBracket bracketOf(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank,
+                                   const LogPoint& point);
+/// The place of a rank's image in a set.
+[[nodiscard]] trace::CheckpointInfo cutOf(const HistoryFolder& folder, const HistoryIndex& index,
+                                          std::uint64_t set, std::int32_t rank);
+/// The first segment that a replay from the checkpoint executes.
+[[nodiscard]] std::uint64_t firstSegmentOf(const trace::CheckpointInfo& checkpoint);
 
 /// Where a part ends that is to have this time. A search sees only complete calls, so that is a little later.
 /// Null if the marks end before.

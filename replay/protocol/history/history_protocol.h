@@ -117,10 +117,12 @@ struct ReplayPlan {
     std::vector<std::string> keys = {}; ///< for two images
     bool hasFinalState = false;
     LogMark end = {}; ///< of the final state
+    /// The second checkpoint is taken before this time, or else near the end.
+    std::int64_t focusNs = INT64_MAX;
 
     auto fields() {
         return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, unpackNs, isSnapshot, endSet, exchange,
-                        libraries, program, logDirectory, scratch, output, keys, hasFinalState, end);
+                        libraries, program, logDirectory, scratch, output, keys, hasFinalState, end, focusNs);
     }
 };
 

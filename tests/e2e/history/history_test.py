@@ -35,8 +35,7 @@ class Tests(HistoryCase):
         output = self.script(f"expect where 1 {line('CRASH')}; expect print slot rank 1 = {spoilt}; focus 1; "
                              "rollback; expect print step = 120; origin slot", *OPEN)
         self.assertNotIn("shows a replay", output)
-        self.assertIn(f"use `extract`, which runs: stopline replay {moved}/run.stopline --at ", output)
-        self.assertNotIn(line("TAKE") + " ", output.split("note:")[0])
+        self.assertIn(f"[1] {line('TAKE')}  {spoilt}  assigned to slot", output)
 
         output = self.stopline("replay", moved / "run.stopline", "--last", "1h", "--save", "1,0", "-o", "part.stopline")
         self.assertIn("from set 1,", output)
@@ -355,11 +354,10 @@ class Tests(HistoryCase):
 
     def test_tutorial(self):
         guide = (SOURCES.parents[3] / "resources/docs/tutorial-batch.md").read_text()
-        record, replay, _ = re.findall(r"```sh\n(stopline record --history.*?)\n```", guide, re.S)[0].splitlines()
+        record, opening = re.findall(r"```sh\n(stopline record --history.*?)\n```", guide, re.S)[0].splitlines()
         self.stopline(*record.split()[1:-4], *job(BUILD / "demo/seasons", ranks=3), code=None)
-        self.assertRegex(self.stopline(*replay.split()[1:]), EXACT)
         shown = guide.split("continues the chain:")[1].split("```")[1]
-        output = self.script("; ".join(re.findall(r"^> (.*)", shown, re.M)), *OPEN)
+        output = self.script("; ".join(re.findall(r"^> (.*)", shown, re.M)), *opening.split()[1:])
         self.assertIn(shown.splitlines()[-1], output)
 
     def test_options(self):

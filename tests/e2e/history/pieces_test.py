@@ -1,4 +1,4 @@
-"""Searches that reach the edge of a part of a history, and go on in the next one."""
+"""Searches that reach the edge of a part of a history, and go on in the rest of it."""
 import re
 import sys
 import unittest
@@ -9,7 +9,6 @@ from checkpoint_case import job  # noqa: E402
 from history_case import EXACT, OFTEN, OPEN, STEPS, HistoryCase, line, value  # noqa: E402
 
 SPOILT = 20 << 40
-OFFER = "note: to go on in the history, use `extract`, which runs: stopline "
 
 
 class Tests(HistoryCase):
@@ -23,61 +22,50 @@ class Tests(HistoryCase):
     def test_chain_goes_on(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
-        output = self.script("origin slot rank 1; extract; operand auto; extract; -extract; chain", *OPEN)
-        # A set can fall between the receive and the assignment. Only then does the chain need the third part.
-        is_split = "3. [1] -  " in output
-        self.assertRegex(output, r"note: the images of rank 1 have this value at that address since \S+, but not at ")
+        output = self.script("origin slot rank 1; extract; operand auto; extract; chain", *OPEN)
         chain = output.split("> chain")[1]
         self.assertRegex(chain, rf"1\. \[1\] {line('CRASH')}  {SPOILT}  value of slot\n"
                                 rf"2\. \[1\] {line('TAKE')}  {SPOILT}  assigned to slot.*\n"
                                 rf"3\. \[1\] .*received by MPI_Sendrecv\n4\. \[0\] .*sent by MPI_Sendrecv\n"
                                 rf"5\. \[0\] {line('SPOIL')}  {SPOILT}  assigned to out.index", output)
-        self.assertIn("note: the time between links 1 and 2 was not searched", output)
-        third = ["run-part3.stopline"] if is_split else []
-        self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline", *third])
+        self.assertNotIn("was not searched", output)
+        self.assertEqual(self.parts(), [])
 
     def test_chain_from_the_first_saved_call(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
-        first = re.findall(r"saved time of rank 1 is events (\d+) ", self.script("origin slot rank 1", *OPEN))[0]
-        output = self.script(f"point 1 {first} before; go alone; origin slot rank 1; extract", *OPEN)
-        self.assertIn("rank 1 has no history before event", output)
+        first = re.findall(r"saved time of rank 1 is events (\d+) ", self.script("focus 1; time-steps", *OPEN))[0]
+        output = self.script(f"point 1 {first} before; go alone; origin slot rank 1", *OPEN)
         self.assertIn(f"[1] {line('TAKE')}  {SPOILT}  assigned to slot", output)
 
-    def test_printed_command_and_writes(self):
-        """No question extracts anything by itself."""
+    def test_earlier_writes(self):
+        """A question in a part is about the part's time."""
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
-        output = self.script("writes slot rank 1", *OPEN)
-        self.assertIn("slot was not written in that part", output)
-        self.assertEqual(self.parts(), [])
-        self.assertRegex(self.stopline(*re.findall(OFFER + "(.*)", output)[0].split()), EXACT)
-        output = self.script("writes slot rank 1", "open", "run-part1.stopline")
-        self.assertIn(f"{SPOILT} at {line('TAKE')}", output)
+        own, earlier = self.script("writes slot rank 1; extract", *OPEN).split("> extract")
+        self.assertIn("slot was not written in that part", own)
+        self.assertIn("`extract` lists the writes in the earlier time", own)
+        self.assertIn(f"{SPOILT} at {line('TAKE')}", earlier)
 
     def test_from_the_final_states(self):
         self.record("--checkpoint-interval", "1h", *job(STEPS, "cause=20", "crash=30", ranks=3), code=None)
-        output = self.script("-origin slot rank 1; extract; expect print step rank 1 = 20", "open", "run.stopline")
-        self.assertIn("this recording has only one moment of rank 1", output)
+        output = self.script("origin slot rank 1; extract; expect print step rank 1 = 20", "open", "run.stopline")
         self.assertIn(f"[1] {line('TAKE')}  {SPOILT}  assigned to slot", output)
-        self.assertEqual(output.count(OFFER), 1)
 
     def test_value_from_before_the_history(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "2")
-        output = self.script("origin slot rank 2", *OPEN)
-        self.assertIn("note: all older images of rank 2, back to ", output)
-        self.extract("--last", "1h", "--save", "2")
-        self.assertIn("no search has asked for another part", self.script("origin slot rank 2; extract", *OPEN, code=1))
+        output = self.script("origin slot rank 2; extract", *OPEN)
+        self.assertIn("has no write to it in its history, which starts at MPI_Init", output)
+        self.assertIn("no command waits for a further replay", output)
 
     def test_first_nan(self):
         self.record("--checkpoint-interval", "200ms", *job(STEPS, "nan=40", "steps=150", ranks=3))
         self.extract("--last", "100ms", "--save", "0")
-        output = self.script("-first-nan; extract; expect print step rank 2 = 40", *OPEN)
+        output = self.script("first-nan; extract; expect print step rank 2 = 40", *OPEN)
         self.assertRegex(output, r"note: no image up to \S+ has the flag of a floating-point exception, and at \S+ "
                                  r"those of rank 2 have one")
         self.assertRegex(output, rf"\[2\] {line('NAN')}  -?nan")
-        self.assertEqual(output.count(OFFER), 1)
 
     def test_time_steps(self):
         self.record(*OFTEN, *job(STEPS, "steps=200"))
@@ -133,10 +121,8 @@ class Tests(HistoryCase):
     def test_history_is_gone(self):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
-        self.files("set2-host0.images")[0].write_bytes(b"")
-        self.files(f"set{max(self.sets()) - 2}-host0.images")[0].write_bytes(b"")
-        self.assertRegex(self.script("origin slot rank 1", *OPEN),
-                         r"note: the history cannot be read, because \S+-host0.images is missing or damaged")
+        self.files("set1-host0.images")[0].write_bytes(b"")
+        self.assertRegex(self.script("origin slot rank 1", *OPEN), r"cannot be searched there: .*set1-host0.images")
         self.files("index")[0].unlink()
         self.assertRegex(self.script("origin slot rank 1", *OPEN), r"because \S+/index does not exist")
 

@@ -523,19 +523,8 @@ class MomentWindowTest : public LaptopWindow {
         openWindow();
         api().job().openRecording(part);
         SOON(idle() && editor() != nullptr);
-        const auto lastLink = [this] { return api().origin().chain().links.last(); };
-        const QString offer = u"Go on in the history"_s;
         start(u"origin year rank 2"_s);
         m_window->inspection()->open(u"origin"_s, {}, {});
-        click(u"Follow to the source"_s);
-        for (const int sender : {1, 0}) {
-            SOON(button(offer) != nullptr);
-            QCOMPARE(lastLink().rank.value(), sender);
-            shoot(u"offer"_s);
-            click(offer);
-            SOON(idle() && !m_window->actions()->commands()->isAtWork(u"extract"_s));
-        }
-        QCOMPARE(button(offer), nullptr);
         click(u"Follow to the source"_s);
         const auto isOverflow = [](const OriginLink& link) {
             return link.location.line == 17 && link.value == u"-2145263296";

@@ -102,7 +102,7 @@ class Tests(FilesCase):
                          moved("run.stopline", "run.2.stopline"))
         output = self.script("extract step 10; expect print step rank 0 = 10", "open", "part.stopline")
         self.assertIn(f"The recording with that history is now {self.folder}/run.2.stopline.", output)
-        self.assertEqual(self.names("*-part*"), ["run.2-part1.stopline"])
+        self.assertEqual(self.names("*-part*"), [])
 
     def test_running_job_keeps_its_files(self) -> None:
         crash = self.crash("crash.stopline")

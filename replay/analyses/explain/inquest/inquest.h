@@ -69,6 +69,7 @@ class Inquest {
     std::optional<explain::Fact> fallback; ///< A cheap result for an answer without steps.
     bool hasEqualInput = false; ///< It is true if its files and arguments are those of the good run.
     bool hasNamedInputs = false;
+    bool isRestoringRanks = false; ///< The first ranks of a long history come with a new job.
     bool allowsSecondJobs = true;
     bool hasFacts = false; ///< Once it is true, front ends show the facts.
     bool hasSoughtNans = false;

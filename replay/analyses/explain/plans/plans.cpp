@@ -5,6 +5,7 @@
 #include "replay/analyses/explain/inquest/callers.h"
 #include "replay/analyses/explain/inquest/facts.h"
 #include "replay/analyses/explain/inquest/replay_judge.h"
+#include "replay/analyses/explain/inquest/saved_end.h"
 #include "replay/analyses/explain/inquest/step_names.h"
 #include "replay/analyses/session/api/comparison_api.h"
 #include "replay/analyses/session/api/finding_api.h"
@@ -50,6 +51,7 @@ Task<> settleJob(Inquest& inquest) {
         co_await arrived;
     }
     if (!inquest.request.onlyEndless) {
+        co_await replayEndOfHistory(inquest);
         session.findings->update();
         co_await Inquest::until(isAnalysed);
         inquest.findings = session.findings->findings();
@@ -120,7 +122,7 @@ Task<> followPlans(Inquest& inquest) {
     ReplayJudge judge(inquest);
     co_await nextTurn();
     co_await settleJob(inquest);
-    if (refuseDepartedReplay(inquest)) {
+    if (refuseDepartedReplay(inquest) || refuseEarlyEnd(inquest)) {
         co_return Unit{};
     }
     // The plans rely on the process of the failed rank, wherever their chains lead.

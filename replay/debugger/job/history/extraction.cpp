@@ -6,9 +6,6 @@
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/history/history_error.h"
-#include "replay/protocol/history/history_lookup.h"
-#include "replay/protocol/history/stored_state.h"
-#include "replay/protocol/host/agent_mpi.h"
 
 #include <QDir>
 
@@ -26,29 +23,18 @@ std::int64_t nanosecondsOf(std::chrono::milliseconds time) {
 
 constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
 
-std::uint64_t lastRecordedEvent(const RecordedRank& rank) {
-    if (rank.image.header.size() < sizeof(trace::MappingHeader)) {
-        return 0;
-    }
-    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(rank.image.header.data());
-    return rank.image.staging.empty() ? std::max<std::uint64_t>(header.stagedFirst.load(), 1) - 1
-                                      : header.eventCount.load();
-}
-
 } // namespace
 
 Extraction::Extraction(QString recording, ExtractionOptions options, Installation installation)
     : m_recording(std::move(recording)), m_options(std::move(options)),
-      m_installation(std::move(installation)) {
-    m_progress.callOnTimeout(this, [this] { showProgress(); });
-}
+      m_installation(std::move(installation)) {}
 
 void Extraction::begin() {
     for (const auto step :
          {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::findStep, &Extraction::findSet,
           &Extraction::stayWithinEvents, &Extraction::chooseTime, &Extraction::startReplays}) {
         if (const QString why = (this->*step)(); !why.isEmpty()) {
-            m_run.reset();
+            m_replay.reset();
             fail(why);
             return;
         }
@@ -146,18 +132,12 @@ QString Extraction::findSet() {
     return {};
 }
 
-/// The log of a rank can go further than its events, if the recorder was killed or has lost it.
 QString Extraction::stayWithinEvents() {
     const bool isTimeGiven = m_options.at.has_value();
     for (const std::int32_t rank : m_saved) {
-        const RecordedRank& recorded = m_file->ranks[std::size_t(rank)];
-        if (recorded.waitStatus != -1) {
-            continue;
-        }
         std::optional<std::int64_t> lastNs;
         try {
-            lastNs =
-                history::lastTimeWithin(m_history.folder, m_history.index, rank, lastRecordedEvent(recorded));
+            lastNs = m_history.lastTimeWithEvents(*m_file, rank);
         } catch (const history::HistoryError& error) {
             return fromNative(error.what());
         }
@@ -210,169 +190,30 @@ QString Extraction::chooseTime() {
     return {};
 }
 
-const SavedRank* Extraction::finalStateOf(std::int32_t rank) const {
-    const auto found = std::ranges::find_if(m_recorded, [rank](const SavedRank& one) {
-        return one.events.rank.value() == rank && one.images.front().isFinalState();
-    });
-    return found != m_recorded.end() && m_toNs == INT64_MAX && !isSnapshot() && m_options.set == 0 ? &*found
-                                                                                                   : nullptr;
-}
-
-history::SavedRankPlan Extraction::planFor(std::int32_t rank) {
-    history::SavedRankPlan plan{.rank = rank};
-    m_keyNames[rank] = {newImageKeyName(), newImageKeyName()};
-    std::ranges::transform(m_keyNames[rank], std::back_inserter(plan.keys), imageKeyOf);
-    if (const SavedRank* recorded = finalStateOf(rank)) {
-        plan.hasFinalState = true;
-        plan.end = {.event = recorded->images.front().lastEvent, .position = recorded->images.front().logEnd};
-    }
-    return plan;
-}
-
-agent::CheckpointImage Extraction::imageOf(std::int32_t rank) const {
-    const std::uint64_t host = m_history.index.hostOfRank[std::size_t(rank)];
-    return history::StoredState::read(m_history.folder, m_set.number, host, rank).image;
-}
-
-/// It reads one image for each program of the job.
-std::vector<std::string> Extraction::keptPrograms() const {
-    std::vector<std::string> programs;
-    std::map<std::string, std::string> places;
-    for (std::size_t rank = 0; rank < m_history.index.hostOfRank.size(); ++rank) {
-        const std::vector<CodeModule>& modules = m_file->ranks[rank].modules;
-        const auto [place, isNew] =
-            places.try_emplace(modules.empty() ? std::to_string(rank) : modules[0].path);
-        if (isNew) {
-            place->second = m_kept->placeOf(imageOf(std::int32_t(rank)).process.program);
-        }
-        programs.push_back(place->second);
-    }
-    return programs;
-}
-
-/// The path comes from a signed image, because the relays will load it.
-std::string Extraction::mpiLibrary() const {
-    const agent::CheckpointImage image = imageOf(m_saved.front());
-    for (const agent::ImageFile& file : image.files) {
-        const bool isOurs = std::ranges::count(image.carried, file.path, &agent::CarriedFile::path) != 0;
-        if (!isOurs && agent::mpiOfLibrary(file.path)) {
-            return file.path;
-        }
-    }
-    throw history::HistoryError(
-        "--launcher needs the job's MPI as a shared library, and this host does not have it");
-}
-
-/// A time step can take minutes, and a rank's log has no mark while it computes or waits.
-std::int64_t Extraction::endTimeOf(std::int32_t rank) const {
-    if (isSnapshot() || m_toNs == INT64_MAX) {
-        return m_toNs;
-    }
-    return history::endTimeOfPart(m_history.folder, m_history.index, rank, m_toNs).value_or(INT64_MAX);
-}
-
-history::JointPlan Extraction::jointPlan() {
-    const history::HistoryIndex& index = m_history.index;
-    history::JointPlan plan{.common = {.folder = m_history.folder,
-                                       .hosts = index.hosts,
-                                       .fromNs = m_fromNs,
-                                       .toNs = m_toNs,
-                                       .isSnapshot = isSnapshot(),
-                                       .endSet = isSnapshot() ? 0 : m_options.set,
-                                       .libraries = toNative(m_installation.libraryDirectory),
-                                       .logDirectory = toNative(m_options.logDirectory)},
-                            .hostOfRank = index.hostOfRank,
-                            .imageBytes = m_set.imageBytes / index.hostOfRank.size(),
-                            .agent = toNative(m_installation.agent)};
-    for (const history::ImageSet& set : index.sets) {
-        if (set.number >= m_set.number) {
-            plan.common.sets.push_back(set.number);
-        }
-    }
-    for (const std::int32_t rank : m_saved) {
-        plan.saved.push_back(planFor(rank));
-        plan.common.unpackNs = std::max(plan.common.unpackNs, endTimeOf(rank));
-    }
-    if (m_kept) {
-        plan.programs = keptPrograms();
-    }
-    if (!m_options.launcher.isEmpty()) {
-        plan.mpiLibrary = mpiLibrary();
-    }
-    return plan;
-}
-
 QString Extraction::startReplays() {
-    history::JointPlan plan;
     try {
-        plan = jointPlan();
+        m_replay = std::make_unique<SpanReplay>(
+            PlannedSpan::of({.recording = m_recording,
+                             .file = m_file,
+                             .history = m_history,
+                             .recorded = m_recorded,
+                             .kept = m_kept,
+                             .extent = {.set = m_set,
+                                        .fromNs = m_fromNs,
+                                        .toNs = m_toNs,
+                                        .ranks = m_saved,
+                                        .isSnapshot = isSnapshot(),
+                                        .endSet = isSnapshot() ? 0 : m_options.set},
+                             .folder = m_images,
+                             .logDirectory = m_options.logDirectory,
+                             .launcher = m_options.launcher,
+                             .installation = m_installation}));
     } catch (const history::HistoryError& error) {
         return fromNative(error.what());
     }
-    m_run = std::make_unique<JointRun>(m_images->path(), m_options.launcher);
-    connect(m_run.get(), &JointRun::finished, this, [this] { onReplayed(); });
-    m_progress.start(std::chrono::seconds(1));
-    return m_run->start(plan);
-}
-
-void Extraction::showProgress() {
-    const std::optional<double> done = m_run->progress();
-    if (!done) {
-        emit progressed(u"Restoring the ranks"_s);
-        return;
-    }
-    if (!m_replayClock.isValid()) {
-        m_replayClock.start();
-    }
-    QString text = u"Replaying: %1%"_s.arg(int(100 * *done));
-    if (*done > 0.01 && *done < 1 && m_replayClock.hasExpired(1000)) {
-        text += u", about %1 left"_s.arg(
-            jobTimeText(std::int64_t(double(m_replayClock.nsecsElapsed()) * (1 - *done) / *done)));
-    }
-    emit progressed(text);
-}
-
-QString Extraction::whyIncomplete() const {
-    const std::vector<history::ReplayResult>& results = m_run->results();
-    for (std::size_t rank = 0; rank < results.size(); ++rank) {
-        if (!results[rank].error.empty()) {
-            return u"rank %1 cannot be replayed, because %2"_s.arg(QString::number(rank),
-                                                                   fromNative(results[rank].error));
-        }
-    }
-    const auto lacksImages = [&](std::int32_t rank) { return results[std::size_t(rank)].images.empty(); };
-    const bool isCutShort = std::ranges::any_of(m_saved, lacksImages);
-    for (std::size_t rank = 0; rank < results.size(); ++rank) {
-        const history::ReplayResult& result = results[rank];
-        const bool isNeeded = isCutShort || std::ranges::count(m_saved, std::int32_t(rank)) != 0;
-        if (isNeeded && !result.logDamage.empty() && result.logEndNs < m_toNs) {
-            return u"the log of rank %1 ends at %2, because %3"_s.arg(
-                QString::number(rank), jobTimeText(std::max(result.logEndNs, m_set.timeNs)),
-                fromNative(result.logDamage));
-        }
-    }
-    if (!isCutShort) {
-        return {};
-    }
-    if (m_verdict && m_verdict->kind == ReplayVerdict::Kind::Diverged) {
-        return u"the replay cannot reach that time. Start from a later set with a shorter --last, or take a "
-               u"snapshot "
-               u"with --last 0"_s;
-    }
-    const auto shortest = std::ranges::min_element(results, {}, &history::ReplayResult::logEndNs);
-    const QString advice =
-        u"The shortest log is that of rank %1, which ends at %2. Choose an earlier --at"_s.arg(
-            QString::number(shortest - results.begin()),
-            jobTimeText(std::max(shortest->logEndNs, m_set.timeNs)));
-    if (const auto& starved = m_run->starvation()) {
-        const trace::MessageChannel& channel = starved->channel;
-        const QString what = channel.tag == trace::MessageChannel::kCollectiveTag
-                                 ? u"the data of a collective"_s
-                                 : u"a message with tag %1"_s.arg(channel.tag);
-        return u"rank %1 waits for %2 from member %3 of its communicator, which no replay sends. %4"_s.arg(
-            QString::number(starved->rank), what, QString::number(channel.source), advice);
-    }
-    return u"a replay has ended early. %1"_s.arg(advice);
+    connect(m_replay.get(), &SpanReplay::progressed, this, &Extraction::progressed);
+    connect(m_replay.get(), &SpanReplay::finished, this, [this] { onReplayed(); });
+    return m_replay->start();
 }
 
 QStringList Extraction::remarks() const {
@@ -399,66 +240,25 @@ QString Extraction::savedRanksText() const {
 }
 
 void Extraction::onReplayed() {
-    m_progress.stop();
-    if (!m_run->failure().isEmpty()) {
-        fail(m_run->failure());
-        return;
-    }
-    const std::vector<history::ReplayResult>& results = m_run->results();
-    const bool hasRun = std::ranges::all_of(results, &std::string::empty, &history::ReplayResult::error);
-    if (!isSnapshot() && hasRun) {
-        m_verdict = ReplayVerdict::of(results, *m_file);
-    }
-    const QString why = whyIncomplete();
-    if (m_verdict && (why.isEmpty() || m_verdict->kind != ReplayVerdict::Kind::Exact)) {
+    m_verdict = m_replay->verdict();
+    const std::optional<SpanReplay::Failure>& failed = m_replay->failure();
+    if (m_verdict && (!failed || m_verdict->kind != ReplayVerdict::Kind::Exact)) {
         emit said(m_verdict->text);
     }
-    if (!why.isEmpty()) {
-        fail(why);
+    if (failed) {
+        fail(failed->advice.isEmpty() ? failed->text : failed->text + u". "_s + failed->advice);
         return;
+    }
+    for (const QString& note : m_replay->notes()) {
+        emit said(note);
     }
     const QString cause = isSnapshot() ? u"A snapshot from set %1 of the history"_s.arg(m_set.number)
                                        : u"A replay from set %1 of the history"_s.arg(m_set.number);
-    ExtractedFile extracted{
-        .recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
+    ExtractedFile extracted{.recording = m_recording,
+                            .save = {.number = 1, .cause = toNative(cause)},
+                            .images = m_replay->images()};
     extracted.save.remarks = toNative(remarks().join(u'\n'));
     extracted.save.part = part();
-    for (const std::int32_t rank : m_saved) {
-        const history::ReplayResult& result = results[std::size_t(rank)];
-        const std::size_t first = extracted.images.size();
-        std::uint64_t offset = 0;
-        for (std::size_t i = 0; i < result.images.size(); ++i) {
-            std::string problem;
-            std::optional<agent::CheckpointImage> image = agent::decodeImage(result.images[i], problem);
-            if (!image) {
-                fail(u"an image of rank %1 %2"_s.arg(QString::number(rank), fromNative(problem)));
-                return;
-            }
-            image->keyName = m_keyNames[rank].at(i);
-            const agent::ImageRange piece{.begin = offset, .end = offset + image->dataBytes()};
-            offset = piece.end;
-            extracted.images.push_back({.rank = rank,
-                                        .description = *image,
-                                        .source = m_images->filePath(QString::number(rank)),
-                                        .pieces = {piece}});
-        }
-        if (const SavedRank* recorded = finalStateOf(rank); recorded != nullptr && result.reachesFinalState) {
-            ExtractedFile::Image end{.rank = rank,
-                                     .description = recorded->images.front(),
-                                     .source = m_recording,
-                                     .pieces = recorded->stored.front().pieces};
-            end.description.checkpoint.position = end.description.logEnd =
-                extracted.images[first].description.logEnd;
-            extracted.images.insert(extracted.images.begin() + std::ptrdiff_t(first), end);
-        } else if (recorded != nullptr) {
-            emit said(u"The log of rank %1 ends at %2, before its final state."_s.arg(
-                QString::number(rank), jobTimeText(result.logEndNs)));
-        }
-        for (ExtractedFile::Image& image : std::span(extracted.images).subspan(first)) {
-            image.description.save = extracted.save.number;
-            image.description.order = std::uint64_t(std::ranges::find(m_saved, rank) - m_saved.begin());
-        }
-    }
     const auto write = [this, extracted, folder = m_images] {
         return extracted.write([this](ChunkType type, std::int32_t rank, std::string_view bytes,
                                       std::uint64_t position) { return add(type, rank, bytes, position); });

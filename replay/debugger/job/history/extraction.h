@@ -2,16 +2,8 @@
 #pragma once
 
 #include "replay/debugger/job/history/history_options.h"
-#include "replay/debugger/job/history/joint_run.h"
-#include "replay/debugger/job/history/replay_verdict.h"
-#include "replay/debugger/job/history/stored_history.h"
-#include "replay/debugger/job/job.h"
+#include "replay/debugger/job/history/span_replay.h"
 #include "replay/debugger/job/recorder/session_save.h"
-#include "replay/debugger/job/stored/kept_program.h"
-#include "replay/debugger/job/stored/saved_ranks.h"
-
-#include <QElapsedTimer>
-#include <QTimer>
 
 namespace stopline::replay {
 
@@ -34,23 +26,12 @@ class Extraction final : public SessionSave {
     [[nodiscard]] QString stayWithinEvents();
     [[nodiscard]] QString chooseTime();
     [[nodiscard]] QString startReplays();
-    [[nodiscard]] QString whyIncomplete() const;
 
     [[nodiscard]] bool isSnapshot() const { return m_options.last.count() == 0; }
-    // These throw HistoryError.
-    [[nodiscard]] history::JointPlan jointPlan();
-    [[nodiscard]] agent::CheckpointImage imageOf(std::int32_t rank) const;
-    [[nodiscard]] std::vector<std::string> keptPrograms() const;
-    [[nodiscard]] std::string mpiLibrary() const;
-    [[nodiscard]] std::int64_t endTimeOf(std::int32_t rank) const;
-
-    [[nodiscard]] history::SavedRankPlan planFor(std::int32_t rank);
-    [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;
     [[nodiscard]] QString savedRanksText() const;
     /// For SaveRecord::remarks.
     [[nodiscard]] QStringList remarks() const;
     [[nodiscard]] HistoryPart part() const;
-    void showProgress();
     void onReplayed();
 
     QString m_recording;
@@ -62,14 +43,10 @@ class Extraction final : public SessionSave {
     std::shared_ptr<const KeptProgram> m_kept;
     std::vector<SavedRank> m_recorded; ///< The flight recorder has saved these ranks.
     std::vector<std::int32_t> m_saved; ///< The most important rank is first.
-    std::map<std::int32_t, std::vector<std::string>> m_keyNames;
     history::ImageSet m_set;
     std::int64_t m_fromNs = 0;
     std::int64_t m_toNs = 0;
-    /// It is declared after the folders, so that it ends before they are removed.
-    std::unique_ptr<JointRun> m_run;
-    QTimer m_progress;
-    QElapsedTimer m_replayClock;
+    std::unique_ptr<SpanReplay> m_replay;
     std::optional<ReplayVerdict> m_verdict;
 };
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <QString>
-#include <QVector>
 
 #include <cstdint>
 
@@ -13,10 +12,7 @@ struct HistorySource {
     std::int64_t started = 0; ///< See RecordingFile.
     std::int64_t fromNs = 0;  ///< `fromNs` and `toNs` are as in HistoryPart.
     std::int64_t toNs = 0;
-    QVector<int> ranks = {}; ///< These are the saved ranks, the most important first.
-
-    /// False for a snapshot, and for the final states of the job's own recording.
-    [[nodiscard]] bool hasTime() const { return fromNs < toNs; }
+    bool isPart = false; ///< Otherwise the job's own recording is open, and the times mean nothing.
 };
 
 } // namespace stopline::replay

@@ -56,6 +56,11 @@ QString JointRun::start(const history::JointPlan& plan) {
                : u"%1 cannot be started (%2)"_s.arg(command.first(), m_process.errorString());
 }
 
+bool JointRun::terminate() {
+    m_process.terminate();
+    return m_process.state() != QProcess::NotRunning;
+}
+
 void JointRun::readOutput() {
     constexpr qsizetype kMostLines = 20;
     while (m_process.canReadLine()) {

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// Owns the process of one joint replay. Extraction owns this object, and destroying it ends the replays.
+/// Owns the process of one joint replay. SpanReplay owns this object, and destroying it ends the replays.
 class JointRun : public QObject {
     Q_OBJECT
   public:
@@ -19,6 +19,9 @@ class JointRun : public QObject {
 
     /// Returns why it cannot start, or nothing.
     [[nodiscard]] QString start(const history::JointPlan& plan);
+
+    /// Asks the replays to end. Returns true if finished() is still to come.
+    bool terminate();
 
     /// The share of the saved ranks' calls that is done, from 0 to 1. There is none while the ranks are being
     /// restored.

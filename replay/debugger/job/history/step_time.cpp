@@ -38,6 +38,9 @@ struct IntervalSteps {
 Result<QByteArray> runStopline(const QStringList& arguments, const QString& input) {
     QProcess stopline;
     stopline.setChildProcessModifier([] { ::prctl(PR_SET_PDEATHSIG, SIGTERM); });
+    QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+    environment.insert(u"STOPLINE_HISTORY_PATIENCE"_s, u"0"_s); // a part must answer from its own time
+    stopline.setProcessEnvironment(environment);
     stopline.start(QCoreApplication::applicationFilePath(), arguments);
     stopline.write(input.toUtf8());
     stopline.closeWriteChannel();

@@ -2,9 +2,11 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
-#include "replay/debugger/job/stored/saved_ranks.h"
 #include "replay/model/describe/words.h"
+#include "replay/model/recording/recording_reader.h"
+#include "replay/model/recording/save_records.h"
 #include "replay/protocol/history/history_error.h"
+#include "replay/protocol/history/history_lookup.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -28,6 +30,15 @@ bool isRecordingOfRun(const QString& path, std::int64_t started) {
            file.started == started;
 }
 
+std::uint64_t lastRecordedEvent(const RecordedRank& rank) {
+    if (rank.image.header.size() < sizeof(trace::MappingHeader)) {
+        return 0;
+    }
+    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(rank.image.header.data());
+    return rank.image.staging.empty() ? std::max<std::uint64_t>(header.stagedFirst.load(), 1) - 1
+                                      : header.eventCount.load();
+}
+
 } // namespace
 
 QString StoredHistory::pathOf(const QString& recording, std::int64_t started) {
@@ -36,6 +47,10 @@ QString StoredHistory::pathOf(const QString& recording, std::int64_t started) {
 
 bool StoredHistory::exists(const QString& recording, std::int64_t started) {
     return QFileInfo::exists(pathOf(recording, started));
+}
+
+bool StoredHistory::mayExist(const QString& recording) {
+    return QFileInfo(pathOf(recording, 0)).dir().exists();
 }
 
 Result<StoredHistory> StoredHistory::open(const QString& recording, std::int64_t started) {
@@ -66,6 +81,14 @@ std::int64_t StoredHistory::endNs() const {
     return std::max(index.activeNs, index.completeSets().back().timeNs);
 }
 
+std::optional<std::int64_t> StoredHistory::lastTimeWithEvents(const RecordingFile& file,
+                                                              std::int32_t rank) const {
+    const RecordedRank& recorded = file.ranks[std::size_t(rank)];
+    return recorded.waitStatus == -1
+               ? history::lastTimeWithin(folder, index, rank, lastRecordedEvent(recorded))
+               : std::nullopt;
+}
+
 QString StoredHistory::rangeText() const {
     const std::vector<history::ImageSet> sets = index.completeSets();
     if (sets.empty()) {
@@ -93,14 +116,14 @@ std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t
     return std::nullopt;
 }
 
-std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
-                                             const std::vector<SavedRank>& saved) {
+std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file) {
     const HistoryPart part = file.saves.empty() ? HistoryPart() : decodeSaveRecord(file.saves.back()).part;
     HistorySource source{.recording = QFileInfo(path).absoluteFilePath(),
                          .started = file.started,
                          .fromNs = part.fromNs,
-                         .toNs = part.toNs};
-    if (!part.recording.empty()) {
+                         .toNs = part.toNs,
+                         .isPart = !part.recording.empty()};
+    if (source.isPart) {
         const QString original = fromNative(part.recording);
         const QString moved = QFileInfo(path).absolutePath() + u'/' + QFileInfo(original).fileName();
         const std::optional<QString> beside = findRunWithHistory(moved, file.started);
@@ -108,10 +131,11 @@ std::optional<HistorySource> historySourceOf(const QString& path, const Recordin
     } else if (!StoredHistory::exists(path, file.started)) {
         return std::nullopt;
     }
-    for (const SavedRank& one : saved) {
-        source.ranks << one.events.rank.value();
-    }
     return source;
+}
+
+bool wasSavedAtEnd(const RecordingFile& file) {
+    return std::ranges::any_of(file.ranks, [](const RecordedRank& rank) { return rank.waitStatus != 0; });
 }
 
 QStringList historyLines(const QString& recording, std::int64_t started) {

@@ -10,7 +10,6 @@
 namespace stopline::replay {
 
 struct RecordingFile;
-struct SavedRank;
 
 struct StoredHistory {
     history::HistoryFolder folder;
@@ -21,9 +20,15 @@ struct StoredHistory {
     [[nodiscard]] static QString pathOf(const QString& recording, std::int64_t started);
     /// Whether there is one, even if it cannot be opened.
     [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
+    /// Whether some run that had this recording's name has left one.
+    [[nodiscard]] static bool mayExist(const QString& recording);
 
     /// The last time that the history covers. The history must have a complete set.
     [[nodiscard]] std::int64_t endNs() const;
+    /// The log of a rank can go further than its events, if the recorder was killed or has lost it. There is
+    /// no result if it does not. It throws HistoryError.
+    [[nodiscard]] std::optional<std::int64_t> lastTimeWithEvents(const RecordingFile& file,
+                                                                 std::int32_t rank) const;
     /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
     [[nodiscard]] QString rangeText() const;
 };
@@ -33,8 +38,10 @@ struct StoredHistory {
 [[nodiscard]] std::optional<QString> findRunWithHistory(const QString& recording, std::int64_t started);
 
 /// There is no result if the recording at `path` has no history, and is not part of one.
-[[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
-                                                           const std::vector<SavedRank>& saved);
+[[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file);
+
+/// The ranks of a job that has failed were saved at its end. Those of another job were saved on its way.
+[[nodiscard]] bool wasSavedAtEnd(const RecordingFile& file);
 
 /// Returns the lines for `stopline info`. There are none if the recording has no history.
 [[nodiscard]] QStringList historyLines(const QString& recording, std::int64_t started);

@@ -56,6 +56,10 @@ void RunConsent::giveInAdvance() {
     isGivenInAdvance = true;
 }
 
+bool RunConsent::wasGivenInAdvance() {
+    return isGivenInAdvance;
+}
+
 QString RunConsent::refusalOf(QString question) {
     return question.replace(QLatin1String("\n\n"), QLatin1String("\n")) +
            QObject::tr("\nNobody can be asked here, so it has not run. The option --yes gives the consent.");

@@ -24,6 +24,7 @@ class RunConsent {
     static void setAsker(Asker asker);
     /// For --yes. From now on nobody is asked, and each command is printed to standard error before it runs.
     static void giveInAdvance();
+    [[nodiscard]] static bool wasGivenInAdvance();
     /// The text that takes the place of a question where nobody can be asked.
     [[nodiscard]] static QString refusalOf(QString question);
 

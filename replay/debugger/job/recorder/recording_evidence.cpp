@@ -34,7 +34,7 @@ bool isRepeatablePart(const QString& path, const RecordingFile& file) {
         !file.places.empty() || !file.lost.empty()) {
         return false;
     }
-    const std::optional<HistorySource> source = historySourceOf(path, file, {});
+    const std::optional<HistorySource> source = historySourceOf(path, file);
     return source && QFileInfo(source->recording) != QFileInfo(path) &&
            StoredHistory::exists(source->recording, file.started);
 }

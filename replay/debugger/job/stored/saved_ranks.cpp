@@ -94,6 +94,13 @@ QString ranksThatShow(QVector<int> ranks) {
 
 } // namespace
 
+LoneRank eventsOfImages(RankId rank, const std::vector<agent::CheckpointImage>& images) {
+    return {.rank = rank,
+            .first = firstEventOf(images.back()),
+            .start = firstEventOf(images.front()),
+            .last = EventIndex(images.front().lastEvent)};
+}
+
 std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& problems, std::uint64_t save) {
     std::vector<SavedRank> all;
     for (std::int32_t i = 0; i < file.rankCount(); ++i) {
@@ -131,13 +138,14 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
     }
     const auto restored = std::make_shared<RestoredRanks>(path, file);
     restored->m_jobSize = file.jobs().all().front().size;
-    restored->m_recording.setFileName(path);
-    if (!restored->m_recording.open(QIODevice::ReadOnly)) {
-        problems << u"%1 cannot be opened again: %2."_s.arg(path, restored->m_recording.errorString());
+    const auto data = std::make_shared<QFile>(path); // it stays the same file if a later run takes its name
+    if (!data->open(QIODevice::ReadOnly)) {
+        problems << u"%1 cannot be opened again: %2."_s.arg(path, data->errorString());
         return nullptr;
     }
     restored->m_kept = std::move(kept);
-    restored->m_history = historySourceOf(path, file, saved);
+    const std::optional<HistorySource> run = historySourceOf(path, file);
+    restored->m_hasHistory = run.has_value();
     std::map<QString, QVector<int>> refused;
     std::map<QString, QVector<int>> unmovable;
     QVector<int> shortened;
@@ -158,7 +166,10 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         QString why = need ? printable(fromNative(need->text + ". " + need->remedy))
                            : restored->fitIntoMemory(one, shortened);
         if (why.isEmpty()) {
-            why = restored->add(one, places.program);
+            why = restored->add(
+                std::make_shared<RankImages>(RankImages{
+                    .saved = one, .dataFile = process::descriptorPath(data->handle()), .keeper = data}),
+                places.program);
         }
         if (!why.isEmpty()) {
             refused[why] << one.events.rank.value();
@@ -172,7 +183,6 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         for (const QString& remark : fromNative(record.remarks).split(u'\n', Qt::SkipEmptyParts)) {
             problems << printable(remark);
         }
-        const std::optional<HistorySource>& run = restored->m_history;
         if (run && !record.part.recording.empty() && run->recording != fromNative(record.part.recording)) {
             problems << u"The recording with that history is now %1."_s.arg(printable(run->recording));
         }
@@ -204,6 +214,50 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
                              restored->m_saves.lines().join(u"\n  "));
     }
     return restored->m_members.empty() ? nullptr : restored;
+}
+
+Result<std::shared_ptr<const RestoredRanks>>
+RestoredRanks::ofHistory(const Origin& origin, const std::vector<std::shared_ptr<const RankImages>>& ranks) {
+    const auto restored = std::make_shared<RestoredRanks>(origin.path, origin.file);
+    restored->m_jobSize = origin.file.jobs().all().front().size;
+    restored->m_kept = origin.kept;
+    restored->m_budget = origin.budget;
+    restored->m_hasHistory = true;
+    const auto earlier =
+        origin.previous != nullptr ? origin.previous->images() : decltype(restored->images())();
+    std::vector<RankId> order;
+    for (const std::shared_ptr<const RankImages>& images : ranks) {
+        const RankId rank = order.emplace_back(images->saved.events.rank);
+        if (const auto same = earlier.find(rank); same != earlier.end() && same->second == images) {
+            restored->m_starts[rank] = origin.previous->m_starts.at(rank);
+            continue;
+        }
+        const std::string& program = images->saved.images.front().process.program;
+        if (const QString why =
+                restored->add(images, origin.kept ? origin.kept->placeOf(program) : std::string());
+            !why.isEmpty()) {
+            return Error{ErrorCode::Unavailable, why};
+        }
+    }
+    const std::uint64_t bytes = restored->m_starts.at(order.front())->need.restingBytes;
+    if (bytes > origin.budget.roomBytes()) {
+        return Error{ErrorCode::Unavailable,
+                     u"restoring rank %1 takes %2, and %3"_s.arg(rankText(order.front()), bytesText(bytes),
+                                                                 origin.budget.roomText())};
+    }
+    restored->m_members = restored->fitting(order, kMostOnDemand);
+    std::erase_if(restored->m_starts, [&members = restored->m_members](const auto& start) {
+        return std::ranges::count(members, start.first, &LoneRank::rank) == 0;
+    });
+    return std::shared_ptr<const RestoredRanks>(restored);
+}
+
+std::map<RankId, std::shared_ptr<const RankImages>> RestoredRanks::images() const {
+    std::map<RankId, std::shared_ptr<const RankImages>> all;
+    for (const auto& [rank, start] : m_starts) {
+        all[rank] = start->images;
+    }
+    return all;
 }
 
 QString RestoredRanks::fitIntoMemory(SavedRank& rank, QVector<int>& shortened) const {
@@ -254,7 +308,7 @@ const RestoredRanks* RestoredRanks::of(const LaunchSpec& launch) {
 
 std::optional<LoneRank> RestoredRanks::eventsOf(RankId rank) const {
     const auto start = m_starts.find(rank);
-    return start != m_starts.end() ? std::optional(start->second.events) : std::nullopt;
+    return start != m_starts.end() ? std::optional(start->second->images->saved.events) : std::nullopt;
 }
 
 QVector<RankId> RestoredRanks::ranksBesides(const std::vector<LoneRank>& present) const {
@@ -275,29 +329,30 @@ std::vector<LoneRank> RestoredRanks::fitting(const std::vector<RankId>& ranks, s
         if (start == m_starts.end() || std::ranges::count(taken, rank, &LoneRank::rank) != 0) {
             continue;
         }
-        const std::uint64_t need = start->second.need.movingBytes;
+        const std::uint64_t need = start->second->need.movingBytes;
         if (taken.empty() || (taken.size() < most && bytes + need <= m_budget.roomBytes())) {
-            taken.push_back(start->second.events);
+            taken.push_back(start->second->images->saved.events);
             bytes += need;
         }
     }
     return taken;
 }
 
-QString RestoredRanks::add(const SavedRank& rank, const std::string& program) {
-    Start& start = m_starts[rank.events.rank];
-    start.program = fromNative(program.empty() ? rank.images.front().process.program : program);
-    const std::string plan = wire::encode(agent::RestorePlan{
-        process::descriptorPath(m_recording.handle()), rank.stored, toNative(start.folder.path()), program});
-    if (!start.folder.isValid() || !start.plan.open() ||
-        start.plan.write(plan.data(), std::ssize(plan)) != std::ssize(plan) || !start.plan.flush()) {
-        const QString why = start.folder.isValid() ? start.plan.errorString() : start.folder.errorString();
-        m_starts.erase(rank.events.rank);
+QString RestoredRanks::add(std::shared_ptr<const RankImages> images, const std::string& program) {
+    const SavedRank& rank = images->saved;
+    const auto start = std::make_shared<Start>();
+    start->program = fromNative(program.empty() ? rank.images.front().process.program : program);
+    const std::string plan = wire::encode(
+        agent::RestorePlan{images->dataFile, rank.stored, toNative(start->folder.path()), program});
+    if (!start->folder.isValid() || !start->plan.open() ||
+        start->plan.write(plan.data(), std::ssize(plan)) != std::ssize(plan) || !start->plan.flush()) {
+        const QString why = start->folder.isValid() ? start->plan.errorString() : start->folder.errorString();
         return u"no file can be written in %1: %2. Set TMPDIR to another directory."_s.arg(QDir::tempPath(),
                                                                                            why);
     }
-    start.events = rank.events;
-    start.need = m_budget.needOf(rank.images);
+    start->need = m_budget.needOf(rank.images);
+    m_starts[rank.events.rank] = start;
+    start->images = std::move(images);
     return {};
 }
 
@@ -308,7 +363,7 @@ QString RestoredRanks::launchLine() const {
 LaunchSpec RestoredRanks::buildLaunch(RankId rank) const {
     LaunchSpec spec;
     spec.alone = shared_from_this();
-    spec.command = {m_starts.at(rank).program};
+    spec.command = {m_starts.at(rank)->program};
     spec.inputFile = u"/dev/null"_s;
     // Only the agent reads these. The restored process has its own environment.
     spec.environment = {{u"OMPI_COMM_WORLD_RANK"_s, QString::number(rank.value())},
@@ -324,10 +379,10 @@ void RestoredRanks::configureRank(RankId rank, agent::RankConfig& config) const 
     config.order.clear();
     config.values.clear();
     config.data.use = agent::DataUse::Restored;
-    config.data.images = descriptorPath(m_starts.at(rank).plan);
+    config.data.images = descriptorPath(m_starts.at(rank)->plan);
     config.data.neighbours = m_members.size();
     if (config.data.memoryBytes == 0) { // the agent divides it among the neighbours
-        config.data.memoryBytes = m_starts.at(rank).need.checkpointBytes * m_members.size();
+        config.data.memoryBytes = m_starts.at(rank)->need.checkpointBytes * m_members.size();
     }
 }
 

@@ -1,7 +1,7 @@
 // The ranks of which a flight recorder has stored images.
 #pragma once
 
-#include "replay/debugger/job/history/history_source.h"
+#include "gdbmi/base/tasks/result.h"
 #include "replay/debugger/job/stored/guarded_ranks.h"
 #include "replay/debugger/job/stored/restore_budget.h"
 #include "replay/debugger/job/stored/save_list.h"
@@ -22,6 +22,16 @@ struct SavedRank {
     std::vector<agent::CheckpointImage> images; ///< The newest is first.
     std::vector<agent::RestorePlan::Image> stored;
 };
+
+/// A saved rank with the file that has the data of its images.
+struct RankImages {
+    SavedRank saved = {};
+    std::string dataFile = {};
+    std::shared_ptr<const void> keeper = {}; ///< The file stays for as long as this exists.
+};
+
+/// The events that a rank can reach from these images, of which the newest is first.
+[[nodiscard]] LoneRank eventsOfImages(RankId rank, const std::vector<agent::CheckpointImage>& images);
 
 /// Most important first. Unusable images get a sentence in `problems`. With a `save` of 0, each rank has its
 /// latest one.
@@ -44,6 +54,18 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
                                                        QStringList& problems,
                                                        std::shared_ptr<const KeptProgram> kept = {});
 
+    /// What the ranks of a long history have in common.
+    struct Origin {
+        QString path;
+        const RecordingFile& file;
+        std::shared_ptr<const KeptProgram> kept; ///< It may be null.
+        RestoreBudget budget;
+        const RestoredRanks* previous = nullptr; ///< A rank with the same images there keeps its files.
+    };
+    /// The members are the first of these ranks, and as many of the others as fit.
+    static Result<std::shared_ptr<const RestoredRanks>>
+    ofHistory(const Origin& origin, const std::vector<std::shared_ptr<const RankImages>>& ranks);
+
     /// Returns the object from which the lone ranks of a launch come, or null if the launch has no restored
     /// ranks.
     [[nodiscard]] static const RestoredRanks* of(const LaunchSpec& launch);
@@ -57,7 +79,9 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
     [[nodiscard]] const RestoreBudget& budget() const { return m_budget; }
     /// Empty if the recording has only one save.
     [[nodiscard]] const SaveList& saves() const { return m_saves; }
-    [[nodiscard]] const std::optional<HistorySource>& history() const { return m_history; }
+    /// Returns true if the job was recorded with --history, so that the other times and ranks can be had.
+    [[nodiscard]] bool hasHistory() const { return m_hasHistory; }
+    [[nodiscard]] std::map<RankId, std::shared_ptr<const RankImages>> images() const;
 
     [[nodiscard]] std::vector<LoneRank> members() const override { return m_members; }
     [[nodiscard]] QString launchLine() const override;
@@ -66,7 +90,7 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
   private:
     [[nodiscard]] LaunchSpec buildLaunch(RankId rank) const override;
     struct Start {
-        LoneRank events;
+        std::shared_ptr<const RankImages> images;
         RankNeed need;
         QString program;
         QTemporaryFile plan;
@@ -75,16 +99,15 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
     /// Leaves out the images that do not fit into the memory. Completes "... because", or is empty.
     [[nodiscard]] QString fitIntoMemory(SavedRank& rank, QVector<int>& shortened) const;
     void chooseMembers(const std::vector<SavedRank>& saved, QStringList& problems);
-    [[nodiscard]] QString add(const SavedRank& rank, const std::string& program);
+    [[nodiscard]] QString add(std::shared_ptr<const RankImages> images, const std::string& program);
 
-    QFile m_recording; ///< It stays the same file if a later run takes its name.
     std::shared_ptr<const KeptProgram> m_kept;
     int m_jobSize = 0;
     RestoreBudget m_budget;
     SaveList m_saves;
-    std::optional<HistorySource> m_history;
+    bool m_hasHistory = false;
     std::vector<LoneRank> m_members;
-    std::map<RankId, Start> m_starts;
+    std::map<RankId, std::shared_ptr<const Start>> m_starts;
 };
 
 } // namespace stopline::replay

@@ -24,8 +24,8 @@ class OriginApi : public Interface {
     virtual Status startAtCall(const Sender& call, const GoodRun& good) = 0;
     /// Starts a chain with any query.
     virtual Status startWith(const OriginChoice& choice) = 0;
-    /// Goes on with the chain of another part of the same long history. Its links cannot be visited.
-    virtual Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) = 0;
+    /// Repeats the search for the last link, if its rank has given no answer.
+    virtual Status resume() = 0;
     /// Starts a chain at an operation that has made a NaN or an infinity.
     virtual Status findNan(NanList::Request request) = 0;
     /// Like findNan(), for an entry of nans().

@@ -99,7 +99,7 @@ void BookmarkCommands::goTo(const QString& name) {
                               "with equal scalar variables is taken."));
     }
     if (m_core.focus.get().contains(found->shown) &&
-        (!m_core.ranks.alone() || m_core.ranks.isLone(found->shown))) {
+        (!m_core.ranks.alone() || m_stops.planner.hasWholeRun() || m_core.ranks.isLone(found->shown))) {
         m_core.focus.setShown(found->shown);
     }
     m_operation.survey([this, to] { m_travel.travelTo(Verb::Go, to); });
@@ -116,7 +116,7 @@ void BookmarkCommands::restore(const std::vector<Target>& ends) {
         };
         connect(&m_core.events, &SessionEvents::operationFinished, this, goOn, Qt::SingleShotConnection);
     }
-    m_operation.survey([this, ends] { m_travel.travelTo(Verb::Go, ends); });
+    m_operation.survey([this, ends] { m_travel.restore(ends); });
 }
 
 void BookmarkCommands::continueToBookmark(const QString& name) {

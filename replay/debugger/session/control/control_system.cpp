@@ -14,7 +14,8 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       runControl(core, stops, rules, operation, m_pastRunner),
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands),
       savingApi(core, record, stops, jobs.files(), rules, m_bookmarks),
-      savedRanks(core, record, stops, jobs, rules, operation) {
+      history(core, record, stops, jobs, rules, operation),
+      savedRanks(core, record, stops, jobs, rules, operation, history) {
     addRewinders(core, record, stops, jobs);
     jobs.setSavedRanks(savedRanks);
     jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });

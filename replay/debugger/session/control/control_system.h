@@ -2,6 +2,7 @@
 
 #include "replay/debugger/session/control/bookmark_commands.h"
 #include "replay/debugger/session/control/control_service.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/control/job_commands.h"
 #include "replay/debugger/session/control/past_runner.h"
 #include "replay/debugger/session/control/restart_guard.h"
@@ -45,6 +46,7 @@ class ControlSystem {
     ControlService controlApi;
     TravelService travelApi;
     RunSaver savingApi;
+    HistoryPast history;
     SavedRankCommands savedRanks;
 };
 

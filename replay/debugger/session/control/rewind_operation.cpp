@@ -1,9 +1,11 @@
 #include "replay/debugger/session/control/rewind_operation.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/api/session_types.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/control/restart_guard.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/notices.h"
@@ -48,7 +50,7 @@ RewindOperation::RewindOperation(Core& core, RecordSystem& record, StopSystem& s
 
 void RewindOperation::survey(std::function<void()> then, StartCause cause) {
     // Checkpoints still run the old program. If they cannot serve the move, it is refused later.
-    if (!m_guard.hasCheckpoints() && m_launchFiles.refusesProgram()) {
+    if (!m_jobControl.restoresRanks(cause) && !m_guard.hasCheckpoints() && m_launchFiles.refusesProgram()) {
         return;
     }
     m_doneBefore = m_history.done();
@@ -109,6 +111,13 @@ bool RewindOperation::keepsJob(const QString& move) {
 }
 
 void RewindOperation::cancelSurvey(const QString& why) {
+    if (hasSteps()) {
+        m_stepsAreCancelled = true;
+        if (!m_afterMoveOfStep) {
+            endSteps(Error{ErrorCode::Cancelled, why});
+        }
+        return;
+    }
     if (!m_rewind.cancelSurvey()) {
         return;
     }
@@ -116,7 +125,107 @@ void RewindOperation::cancelSurvey(const QString& why) {
     emit m_events.operationFinished(false, why);
 }
 
+HistoryPast* RewindOperation::history() const {
+    return m_past != nullptr && m_past->isOpen() ? m_past : nullptr;
+}
+
+void RewindOperation::runSteps(Verb verb, Task<> steps, std::function<void(const Status&)> then) {
+    STOPLINE_ASSERT(!hasSteps(), "one series of steps is under way at a time");
+    m_verb = verb;
+    m_afterSteps = std::move(then);
+    m_stepsHaveMoved = false;
+    m_stepsAreCancelled = false;
+    m_hold = m_rewind.survey([] {});
+    m_steps.start(std::move(steps), [this](const Status& status) { endSteps(status); });
+    if (hasSteps()) {
+        emit m_events.verbsChanged();
+    }
+}
+
+void RewindOperation::endSteps(const Status& status) {
+    const auto then = std::exchange(m_afterSteps, nullptr);
+    abandonSteps();
+    then(status);
+}
+
+void RewindOperation::abandonSteps() {
+    m_afterSteps = nullptr;
+    m_steps.cancel();
+    m_afterMoveOfStep = nullptr;
+    m_stepText.clear();
+    if (std::exchange(m_hold, nullptr)) {
+        m_rewind.cancelSurvey();
+    }
+}
+
+Future<Status> RewindOperation::moveAsStep(Rewinder* rewinder, std::vector<Target> to) {
+    STOPLINE_ASSERT(hasSteps(), "such a move belongs to a series of steps");
+    Future<Status> arrived;
+    m_afterMoveOfStep = arrived.handler();
+    m_stepsHaveMoved = true;
+    m_rewind.cancelSurvey();
+    m_note.clear();
+    m_guard.endMove();
+    to = m_planner.closed(std::move(to));
+    if (rewinder != nullptr) {
+        m_goal = to;
+        m_rewind.startWith(*rewinder, m_planner.request(std::move(to)));
+    } else {
+        moveTo(std::move(to));
+    }
+    return arrived;
+}
+
+void RewindOperation::setStepProgress(const QString& text) {
+    if (hasSteps()) {
+        m_stepText = text;
+        emit m_events.operationChanged();
+    }
+}
+
 void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<void(bool)> done) {
+    if (history() == nullptr) {
+        startAtOnce(verb, std::move(to), std::move(done));
+        return;
+    }
+    m_history.close();
+    const auto targets = std::make_shared<std::vector<Target>>(std::move(to));
+    runSteps(verb, m_past->prepareMove(targets),
+             [this, verb, targets, then = std::move(done)](const Status& ready) {
+                 if (ready) {
+                     const bool hasMoved = m_stepsHaveMoved;
+                     startAtOnce(verb, *targets, [this, hasMoved, then](bool arrived) {
+                         m_refused = m_refused && !hasMoved;
+                         if (then) {
+                             then(arrived);
+                         }
+                     });
+                 } else {
+                     failBeforeMove(ready.error(), then);
+                 }
+             });
+}
+
+void RewindOperation::failBeforeMove(const Error& error, const std::function<void(bool)>& done) {
+    m_refused = !m_stepsHaveMoved && !m_past->hasDetours();
+    m_past->giveUpDetours();
+    if (done) {
+        done(false);
+    }
+    if (m_refused) {
+        m_history.restore(m_doneBefore, m_undoneBefore);
+    }
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.historyChanged();
+    if (error.code != ErrorCode::Cancelled) {
+        m_notices.say(Severity::Warning, QStringLiteral("%1: %2").arg(verbName(m_verb), error.text));
+    }
+    emit m_events.operationFinished(false, error.text);
+    emit m_events.stopped();
+}
+
+void RewindOperation::startAtOnce(Verb verb, std::vector<Target> to, std::function<void(bool)> done) {
     m_verb = verb;
     m_done = std::move(done);
     m_note.clear();
@@ -155,6 +264,7 @@ void RewindOperation::cancel() {
 }
 
 void RewindOperation::abandon() {
+    abandonSteps();
     m_rewind.reset();
     m_done = nullptr;
     emit m_events.operationChanged();
@@ -172,6 +282,9 @@ void RewindOperation::setSeriesProgress(const QString& text) {
 }
 
 QString RewindOperation::progress() const {
+    if (m_rewind.state() == RewindControl::State::Surveying && !m_stepText.isEmpty()) {
+        return tr("%1: %2").arg(verbName(m_verb), m_stepText);
+    }
     if (m_rewind.state() == RewindControl::State::Surveying && !m_search.isEmpty()) {
         return m_search;
     }
@@ -223,7 +336,9 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
         outcome.arrivals, departed,
         [this, ok = outcome.ok && !departed, text, verb = m_verb, reason = outcome.restartReason] {
             const bool offers = !reason.isEmpty() && m_guard.negotiable() && !m_launchFiles.refusesProgram();
-            if (offers) {
+            if (m_afterMoveOfStep) {
+                endMoveOfStep(ok, text);
+            } else if (offers) {
                 offerRestart(reason);
             } else if (ok && m_review && m_rewind.state() == RewindControl::State::Arriving) {
                 m_review([this, text, verb] {
@@ -235,6 +350,16 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
                 finish(ok, text, verb);
             }
         });
+}
+
+void RewindOperation::endMoveOfStep(bool ok, const QString& text) {
+    m_rewind.reset();
+    m_hold = m_rewind.survey([] {});
+    Status status = ok ? Status(Unit{}) : Status(failure(text));
+    if (m_stepsAreCancelled) {
+        status = Error{ErrorCode::Cancelled, tr("cancelled")};
+    }
+    std::exchange(m_afterMoveOfStep, nullptr)(status);
 }
 
 /// The state stays Arriving meanwhile, which keeps other commands out.

@@ -3,6 +3,9 @@
 #include <QObject>
 #include <QString>
 
+#ifndef Q_MOC_RUN // moc cannot parse <concepts>
+#include "gdbmi/base/tasks/task_group.h"
+#endif
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/job/rank_view.h"
 #include "replay/debugger/rewind/rewinder.h"
@@ -19,6 +22,7 @@ class CommandTracker;
 struct Core;
 class CutPlanner;
 class DepartureMonitor;
+class HistoryPast;
 class JobControl;
 class JobSystem;
 class LaunchFiles;
@@ -53,8 +57,24 @@ class RewindOperation : public QObject {
     void cancelSurvey(const QString& why);
     /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    /// Like start(), for targets that the processes or the images of the open file reach as they are.
+    void startAtOnce(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
     /// Like start(), with a rewinder that RewindControl follows. It adds no step to the history of commands.
     void startWith(Rewinder& rewinder, Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+
+    void setHistory(HistoryPast& history) { m_past = &history; }
+    /// It is null unless a long history is open.
+    [[nodiscard]] HistoryPast* history() const;
+    /// Runs steps that belong to a larger operation, so their end is not announced. They keep other commands
+    /// out, and a cancel fails them.
+    void runSteps(Verb verb, Task<> steps, std::function<void(const Status&)> then);
+    [[nodiscard]] bool hasSteps() const { return m_afterSteps != nullptr; }
+    /// One of those steps. Without a rewinder, RewindControl chooses one.
+    Future<Status> moveAsStep(Rewinder* rewinder, std::vector<Target> to);
+    void setStepProgress(const QString& text);
+    /// Drops the steps without a result.
+    void abandonSteps();
+
     /// Returns true if the last rewind has failed and left no trace, not even in the history of commands.
     [[nodiscard]] bool refused() const { return m_refused; }
     /// Runs when the ranks have arrived, and calls its argument to let the move end.
@@ -82,6 +102,9 @@ class RewindOperation : public QObject {
     void onMoved(const RewindOutcome& outcome);
     void offerRestart(const QString& reason);
     void finish(bool ok, const QString& text, Verb verb);
+    void endMoveOfStep(bool ok, const QString& text);
+    void endSteps(const Status& status);
+    void failBeforeMove(const Error& error, const std::function<void(bool)>& done);
     void cancelBeforeLaunch();
     void notStarted();
 
@@ -109,6 +132,14 @@ class RewindOperation : public QObject {
     QString m_note; ///< It says why the first attempt was repeated.
     std::function<void(bool)> m_done;
     Review m_review;
+    HistoryPast* m_past = nullptr;
+    std::function<void(const Status&)> m_afterSteps;
+    std::function<void(const Status&)> m_afterMoveOfStep;
+    std::function<void()> m_hold; ///< It keeps the state Surveying between the moves of the steps.
+    QString m_stepText;
+    bool m_stepsHaveMoved = false;
+    bool m_stepsAreCancelled = false;
+    TaskGroup m_steps;
 };
 
 } // namespace stopline::replay

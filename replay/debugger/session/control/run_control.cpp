@@ -9,6 +9,7 @@
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/control/past_runner.h"
 #include "replay/debugger/session/control/rewind_operation.h"
 #include "replay/debugger/session/control/verb_rules.h"
@@ -35,7 +36,48 @@ RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, Re
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
       m_focus(core.focus), m_targets(stops.targets), m_tracker(stops.tracker), m_runToLine(stops.runToLine),
       m_starter(stops.starter), m_rules(rules), m_operation(operation), m_past(past),
-      m_inspector(stops.inspector) {}
+      m_inspector(stops.inspector) {
+    m_tracker.setSequel([this] { return continuesInHistory(); });
+}
+
+bool RunControl::entersNextSpan(Verb verb, const std::function<void()>& then) {
+    HistoryPast* history = m_operation.history();
+    std::vector<PastNeed> needs;
+    for (const RankProcess* rank : history != nullptr ? m_focus.processes() : std::vector<RankProcess*>()) {
+        if (const std::optional<PastNeed> need = history->needToRunOn(rank->rank())) {
+            needs.push_back(*need);
+        }
+    }
+    if (needs.empty()) {
+        return false;
+    }
+    m_operation.runSteps(verb, history->serve(needs), [this, history, then](const Status& served) {
+        history->giveUpDetours();
+        if (served) {
+            then();
+        } else {
+            m_isSameCommand = false;
+            m_notices.say(Severity::Warning,
+                          tr("The ranks stay at the end of the replayed time: %1.").arg(served.error().text));
+            m_tracker.noteStop();
+        }
+        emit m_events.operationChanged();
+        emit m_events.verbsChanged();
+    });
+    return true;
+}
+
+bool RunControl::continuesInHistory() {
+    const HistoryPast* history = m_operation.history();
+    if (!std::exchange(m_isContinuing, false) || history == nullptr || m_rules.busy()) {
+        return false;
+    }
+    const auto isAtEnd = [history](const RankProcess* rank) {
+        return history->needToRunOn(rank->rank()).has_value();
+    };
+    m_isSameCommand = std::ranges::all_of(m_focus.processes(), isAtEnd);
+    return m_isSameCommand && entersNextSpan(Verb::Continue, [this] { continueRun(); });
+}
 
 void RunControl::continueRun() {
     resumeCommand(Verb::Continue, [](RankProcess* rank) { rank->letGo(); });
@@ -43,6 +85,7 @@ void RunControl::continueRun() {
 
 void RunControl::pause() {
     emit pausing();
+    m_isContinuing = false;
     m_operation.cancelSurvey(tr("cancelled; the ranks stay where they are"));
     if (m_rewind.moving()) {
         m_operation.cancel();
@@ -98,7 +141,7 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
     const std::function<void()> repeat = [this, verb, resume, prepare] {
         resumeCommand(verb, resume, prepare);
     };
-    if (m_past.rerunsFirst(verb, repeat)) {
+    if (m_past.rerunsFirst(verb, repeat) || entersNextSpan(verb, repeat)) {
         return;
     }
     m_starter.onResume();
@@ -122,7 +165,10 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
                 emit m_events.stopped(); // they stand where they stood
                 return;
             }
-            m_tracker.begin(verb);
+            if (!std::exchange(m_isSameCommand, false)) {
+                m_tracker.begin(verb);
+            }
+            m_isContinuing = verb == Verb::Continue;
             m_starter.setPauseNewRanks(false);
             for (const auto& rank : *ready) {
                 if (rank && rank->stopped() && m_past.leaveStop(rank, verb, repeat)) {

@@ -49,6 +49,11 @@ class RunControl : public QObject {
     /// Asks a rank's gdb something before the rank resumes.
     using Prepare = std::function<void(RankProcess*, std::function<void(const Refusal&)>)>;
     void resumeCommand(Verb verb, std::function<void(RankProcess*)> resume, const Prepare& prepare = {});
+    /// Gives the ranks of the focus that stand at the end of their span of a long history the next span, and
+    /// then calls `then`. Returns false if there is no such rank.
+    bool entersNextSpan(Verb verb, const std::function<void()>& then);
+    /// Continue goes on if all its ranks have only come to the ends of their spans.
+    bool continuesInHistory();
     /// gdb would refuse to finish the last frame of a stack, after the rank has been told to go on.
     void prepareStepOut(RankProcess* rank, std::function<void(const Refusal&)> answer);
 
@@ -65,6 +70,8 @@ class RunControl : public QObject {
     RewindOperation& m_operation;
     PastRunner& m_past;
     const InspectorApi& m_inspector;
+    bool m_isContinuing = false;  ///< The command under way is Continue, and has not been paused.
+    bool m_isSameCommand = false; ///< The next resumption belongs to that command.
 };
 
 } // namespace stopline::replay

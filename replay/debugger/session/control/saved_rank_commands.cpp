@@ -3,6 +3,7 @@
 #include "gdbmi/base/tasks/task.h"
 #include "replay/debugger/job/stored/saved_ranks.h"
 #include "replay/debugger/job/stored/selected_ranks.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/control/rewind_operation.h"
 #include "replay/debugger/session/control/verb_rules.h"
 #include "replay/debugger/session/core/core.h"
@@ -17,10 +18,14 @@
 namespace stopline::replay {
 
 SavedRankCommands::SavedRankCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
-                                     const VerbRules& rules, RewindOperation& operation)
+                                     const VerbRules& rules, RewindOperation& operation,
+                                     const HistoryPast& history)
     : m_core(core), m_recording(record.recording), m_opener(record.opener), m_stops(stops), m_jobs(jobs),
       m_rules(rules), m_operation(operation) {
     core.rewind.follow(m_restoration);
+    connect(&history, &HistoryPast::spanReplaced, this, &SavedRankApi::spanReplaced);
+    connect(&history, &HistoryPast::changed, this, &SavedRankApi::spansChanged);
+    connect(&history, &HistoryPast::changed, &core.events, &SessionEvents::checkpointsChanged);
     connect(&core.events, &SessionEvents::focusChanged, this, &SavedRankCommands::restoreShownRank,
             Qt::QueuedConnection);
     connect(&core.events, &SessionEvents::timelineReplaced, this, [this] { m_unusable.clear(); });
@@ -33,14 +38,20 @@ const RestoredRanks* SavedRankCommands::saved() const {
 }
 
 std::optional<LoneRank> SavedRankCommands::savedEvents(RankId rank) const {
+    if (history() != nullptr && !m_core.ranks.isLone(rank)) {
+        return std::nullopt;
+    }
     return saved() != nullptr && !m_unusable.contains(rank) ? saved()->eventsOf(rank) : std::nullopt;
 }
 
-std::optional<HistorySource> SavedRankCommands::history() const {
-    return saved() != nullptr ? saved()->history() : std::nullopt;
+HistoryApi* SavedRankCommands::history() const {
+    return m_operation.history();
 }
 
 bool SavedRankCommands::canRestore(RankId rank) const {
+    if (history() != nullptr) {
+        return rank.value() >= 0 && rank.value() < m_core.ranks.count() && m_core.ranks.live(rank) == nullptr;
+    }
     return savedEvents(rank) && !m_core.ranks.isLone(rank);
 }
 
@@ -51,7 +62,11 @@ std::shared_ptr<const RankId> SavedRankCommands::keep(RankId rank) {
 }
 
 void SavedRankCommands::restoreShownRank() {
-    if (const RankId shown = m_core.focus.shown(); canRestore(shown) && !m_rules.busy()) {
+    const RankId shown = m_core.focus.shown();
+    // A click into the diagram selects a rank too, and must not start a joint replay.
+    const bool isAtHand =
+        history() == nullptr || (m_core.ranks.alive() && canRestore(shown) && history()->isReady(shown));
+    if (canRestore(shown) && isAtHand && !m_rules.busy()) {
         if (const Status begun = restore(shown); !begun) {
             m_core.notices.say(Severity::Warning, begun.error().text);
         }
@@ -61,6 +76,12 @@ void SavedRankCommands::restoreShownRank() {
 Status SavedRankCommands::restore(RankId rank) {
     if (m_rules.blocked(Verb::Go)) {
         return Error{ErrorCode::Unavailable, m_rules.whyNot(Verb::Go)};
+    }
+    if (history() != nullptr) {
+        m_tasks.start(history()->providePast({rank}, PastNeed::Extent::Moment), [this](const Status& status) {
+            emit m_core.events.operationFinished(status.ok(), status ? QString() : status.error().text);
+        });
+        return Unit{};
     }
     m_operation.survey([this, rank] {
         if (const Status begun = restoreFor(Verb::Go, {rank}, {}); !begun) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/rewind/rank_restoration.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 
@@ -9,6 +10,7 @@ namespace stopline::replay {
 
 struct Core;
 class CurrentRecording;
+class HistoryPast;
 class JobSystem;
 class RecordingOpener;
 class RecordSystem;
@@ -22,10 +24,10 @@ class VerbRules;
 class SavedRankCommands final : public SavedRankApi {
   public:
     SavedRankCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
-                      const VerbRules& rules, RewindOperation& operation);
+                      const VerbRules& rules, RewindOperation& operation, const HistoryPast& history);
 
     [[nodiscard]] std::optional<LoneRank> savedEvents(RankId rank) const override;
-    [[nodiscard]] std::optional<HistorySource> history() const override;
+    [[nodiscard]] HistoryApi* history() const override;
     [[nodiscard]] bool canRestore(RankId rank) const override;
     Status restore(RankId rank) override;
     Status restoreFor(Verb verb, const QVector<RankId>& ranks,
@@ -51,6 +53,7 @@ class SavedRankCommands final : public SavedRankApi {
     RewindOperation& m_operation;
     RankRestoration m_restoration;
     std::weak_ptr<const RankId> m_kept;
+    TaskGroup m_tasks;
     std::set<RankId> m_unusable; ///< The restoration of these ranks has failed.
 };
 

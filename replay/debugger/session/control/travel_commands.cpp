@@ -106,7 +106,7 @@ void TravelCommands::present() {
             to[i].alone = true;
         }
         m_pasts.discardChanges();
-        travelTo(Verb::Present, to);
+        travelTo(Verb::Present, m_planner.hasWholeRun() ? m_planner.openingPlaces() : to);
     });
 }
 
@@ -140,6 +140,9 @@ QString TravelCommands::whyNotAlone() const {
     }
     if (!point) {
         return QObject::tr("no point is set: pick one in the diagram");
+    }
+    if (m_planner.hasWholeRun()) {
+        return {};
     }
     if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
         return QObject::tr("a rank moves alone only from a checkpoint, but %1").arg(why);
@@ -180,6 +183,18 @@ bool TravelCommands::refusesPlaces(const std::vector<Target>& to) {
 void TravelCommands::travelTo(Verb verb, std::vector<Target> to) {
     m_tracker.begin(verb);
     travelOn(verb, std::move(to));
+}
+
+void TravelCommands::restore(const std::vector<Target>& ends) {
+    if (!m_planner.hasWholeRun()) { // a history opens at its present, so there is nothing to undo
+        m_tracker.begin(Verb::Go);
+    }
+    for (std::size_t i = 0; i < ends.size(); ++i) {
+        if (ends[i].place.event.value() != 0) {
+            m_planner.unpark(RankId(int(i)));
+        }
+    }
+    m_operation.startAtOnce(Verb::Go, ends, [this](bool) { m_history.setLastResult(m_views.places()); });
 }
 
 void TravelCommands::travelOn(Verb verb, std::vector<Target> to) {

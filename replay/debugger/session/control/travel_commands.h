@@ -49,6 +49,8 @@ class TravelCommands {
     bool refusesPlaces(const std::vector<Target>& to);
     /// Starts a rewind that can be undone. Call it at the end of a survey.
     void travelTo(Verb verb, std::vector<Target> to);
+    /// Starts the saved ranks of a file that has been opened, and brings them to their ends.
+    void restore(const std::vector<Target>& ends);
     /// Like travelTo(), but the rewind is a further leg of the last command.
     void travelOn(Verb verb, std::vector<Target> to);
 
@@ -61,7 +63,7 @@ class TravelCommands {
     UndoStack& m_history;
     const StoplineSelection& m_selection;
     const CurrentRecording& m_recording;
-    const CutPlanner& m_planner;
+    CutPlanner& m_planner;
     CommandTracker& m_tracker;
     const VerbRules& m_rules;
     RewindOperation& m_operation;

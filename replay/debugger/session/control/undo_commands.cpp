@@ -76,7 +76,7 @@ void UndoCommands::redo() {
             return;
         }
         Command present = m_tracker.describe(Verb::Redo);
-        if (!m_ranks.alive() && !m_ranks.retired()) {
+        if (!m_ranks.alive() && !m_ranks.retired() && !m_planner.hasWholeRun()) {
             present.before.assign(std::size_t(m_ranks.count()), {});
         }
         returnTo(Verb::Redo, m_history.redo(present));

@@ -122,7 +122,8 @@ CommandRefusal VerbRules::refusalOf(Verb verb) const {
         return refusalUnless(bool(m_selection.stopline()), NoStopline,
                              u"no stopline is set: pick a point in the diagram"_s);
     case Verb::Present:
-        return refusalUnless(m_ranks.inPast(), NoDestination, u"no rank is in the past"_s);
+        return refusalUnless(m_ranks.inPast() || isAwayInHistory(), NoDestination,
+                             u"no rank is in the past"_s);
     case Verb::Undo:
         return refusalUnless(!m_history.done().empty(), NoDestination, u"there is nothing to undo"_s);
     case Verb::Redo:
@@ -199,6 +200,20 @@ CommandRefusal VerbRules::nobodyIs(const QString& state) const {
     }
     return {RefusalReason::RankState,
             (focus.all() ? u"no rank is %1"_s : u"none of the chosen ranks is %1"_s).arg(state)};
+}
+
+/// A rank at the end of an earlier span has no past process.
+bool VerbRules::isAwayInHistory() const {
+    if (!m_planner.hasWholeRun()) {
+        return false;
+    }
+    constexpr std::uint64_t kEventsAfterLog = 2; // the log has no MPI_Finalize
+    return std::ranges::any_of(m_ranks.loneRanks(), [this](const LoneRank& one) {
+        const Target& opening = m_planner.openingPlaces().at(std::size_t(one.rank.value()));
+        return opening.mark.kind == Mark::Kind::Exit
+                   ? one.last.value() + kEventsAfterLog < opening.place.event.value()
+                   : one.last != opening.place.event;
+    });
 }
 
 bool VerbRules::busy() const {

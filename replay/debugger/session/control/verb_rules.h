@@ -37,6 +37,7 @@ class VerbRules {
     [[nodiscard]] static Refusal outermost(const QString& function);
 
   private:
+    [[nodiscard]] bool isAwayInHistory() const;
     [[nodiscard]] CommandRefusal refusalOfStart(Verb verb) const;
     [[nodiscard]] CommandRefusal refusalOfPause() const;
     [[nodiscard]] CommandRefusal refusalOfResume(Verb verb) const;

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/jobs/checkpoint_keeper.h"
 
 #include "gdbmi/base/process/host_limits.h"
+#include "replay/debugger/job/stored/saved_ranks.h"
 #include "replay/debugger/job/stored/stored_rank.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
@@ -107,13 +108,24 @@ void CheckpointKeeper::watch(RankProcess* live) {
         if (!state.alone.difference.isEmpty() && m_notices.firstTime(state.alone.difference)) {
             m_notices.say(Severity::Warning, StoredRank::differenceText(live->rank(), state.alone));
         }
-        if (state.alone.ended != trace::PastEnd::None && m_notices.firstTime(state.alone.why)) {
+        const bool hasNextSpan = state.alone.ended == trace::PastEnd::Present && goesOnInHistory(*live);
+        if (state.alone.ended != trace::PastEnd::None && !hasNextSpan &&
+            m_notices.firstTime(state.alone.why)) {
             m_notices.say(Severity::Warning, state.alone.endText(rankText(live->rank())));
         }
         if (!m_changed.isActive()) {
             m_changed.start(kIdleMs);
         }
     });
+}
+
+bool CheckpointKeeper::goesOnInHistory(const RankProcess& live) const {
+    constexpr std::uint64_t kEventsAfterLog = 2; // the log has no MPI_Finalize
+    const RestoredRanks* restored = RestoredRanks::of(m_recording.execution().spec);
+    const std::optional<LoneRank> events =
+        restored != nullptr && restored->hasHistory() ? restored->eventsOf(live.rank()) : std::nullopt;
+    return events &&
+           events->last.value() + kEventsAfterLog < m_recording.timeline().lastEvent(live.rank()).value();
 }
 
 void CheckpointKeeper::warnOfDifferences() {

@@ -42,6 +42,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
   private:
     void readAndPrune(const std::function<void()>& done);
     void beginJob();
+    [[nodiscard]] bool goesOnInHistory(const RankProcess& live) const;
     void warnOfDifferences();
     void prepareRewind();
     void pruneAndWait();

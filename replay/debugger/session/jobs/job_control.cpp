@@ -33,7 +33,17 @@ JobControl::JobControl(Core& core, RecordSystem& record, ExecutionOutcome& outco
       m_scope(core.job), m_recording(record.recording) {}
 
 void JobControl::confirmReplay(StartCause cause, const std::function<void(bool)>& then) {
-    m_importer.confirmCommand(cause, [this, then](bool yes) { yes ? m_files.confirm(then) : then(false); });
+    m_importer.confirmCommand(cause, [this, cause, then](bool yes) {
+        if (yes) {
+            m_files.confirm(!restoresRanks(cause), then);
+        } else {
+            then(false);
+        }
+    });
+}
+
+bool JobControl::restoresRanks(StartCause cause) const {
+    return m_importer.restoresRanks(cause);
 }
 
 void JobControl::start(const JobStart& how) {

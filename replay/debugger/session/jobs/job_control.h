@@ -40,6 +40,8 @@ class JobControl : public QObject {
 
     /// Asks about a recording's command and about unprotected files. `then` learns whether to go on.
     void confirmReplay(StartCause cause, const std::function<void(bool)>& then);
+    /// See RecordingImporter.
+    [[nodiscard]] bool restoresRanks(StartCause cause) const;
     /// Ends the present job, if any, and starts another.
     void start(const JobStart& how);
     /// Kills the job without reading its last events.

@@ -59,7 +59,7 @@ void JobFiles::loadRecording() {
     }
 }
 
-void JobFiles::confirm(const std::function<void(bool)>& then) {
+void JobFiles::confirm(bool mayRunAgain, const std::function<void(bool)>& then) {
     loadRecording();
     const bool runs = std::ranges::any_of(
         m_ranks.liveProcesses(), [](const RankProcess* rank) { return !rank->stopped() && !rank->ended(); });
@@ -68,7 +68,10 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
         toNs = runs ? fileTimeNow() : m_run->lastActiveNs;
     }
     m_protection.check(m_run ? std::exchange(m_run->beginNs, toNs) : 0, toNs,
-                       [this, then](const FileFindings& found) {
+                       [this, mayRunAgain, then](FileFindings found) {
+                           if (!mayRunAgain) {
+                               found.unprotected.clear();
+                           }
                            if (!m_closed) {
                                report(found, then);
                            }

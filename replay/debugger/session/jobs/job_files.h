@@ -26,8 +26,9 @@ class JobFiles : public QObject {
 
     /// Replays of a recording file never publish.
     void useRecording(const LoadedRecording& loaded);
-    /// Reports changed inputs and unprotected files, each once. `then` learns whether to go back.
-    void confirm(const std::function<void(bool)>& then);
+    /// Reports changed inputs and unprotected files, each once. `then` learns whether to go back. Unless
+    /// the program `mayRunAgain`, no file is at risk.
+    void confirm(bool mayRunAgain, const std::function<void(bool)>& then);
     /// The paths that the job has changed, as far as this host sees them.
     void listOutputs(const std::function<void(const FileFindings&)>& then);
 

@@ -25,6 +25,7 @@ class JobSystem {
     void shutDown();
     /// Detaches from external ranks, or closes their core files.
     void closeExternal() { m_external.close(); }
+    [[nodiscard]] RecordingImporter& importer() { return m_importer; }
     [[nodiscard]] JobFiles& files() { return m_files; }
     /// `goTo` is to bring the saved ranks of an opened recording to the given targets.
     void setRestorer(const std::function<void(const std::vector<Target>&)>& goTo);

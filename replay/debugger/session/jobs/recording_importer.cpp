@@ -69,7 +69,8 @@ void RecordingImporter::open(const QString& file) {
         [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
             const AloneOptions alone = std::exchange(m_nextAlone, {});
             error = error.isEmpty() ? chooseLoneRanks(*loaded, alone) : error;
-            onOpened(std::move(loaded), error);
+            // A comparison needs the whole run at once, and the images hold the job's own program.
+            onOpened(std::move(loaded), error, !alone.ignoreSends && alone.program.isEmpty());
         },
         {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
          [this] { emit m_events.operationChanged(); }},
@@ -107,7 +108,42 @@ QString RecordingImporter::chooseLoneRanks(LoadedRecording& loaded, const AloneO
     return error;
 }
 
+std::optional<OpenHistory> RecordingImporter::historyOf(LoadedRecording& loaded) {
+    const std::optional<HistorySource> source = historySourceOf(loaded.path, loaded.file);
+    if (!source) {
+        return std::nullopt;
+    }
+    const Result<StoredHistory> stored = StoredHistory::open(source->recording, source->started);
+    if (stored && !stored.value().index.completeSets().empty() &&
+        std::ssize(stored.value().index.hostOfRank) == loaded.file.rankCount()) {
+        return OpenHistory{.source = *source, .stored = stored.value()};
+    }
+    // A part is made to be taken away from its history.
+    if (StoredHistory::exists(source->recording, source->started)) {
+        loaded.notes << tr("The history cannot be read, because %1.")
+                            .arg(stored ? tr("it has no complete set of images") : stored.error().text);
+    }
+    return std::nullopt;
+}
+
+void RecordingImporter::setHistory(std::optional<OpenHistory> history) {
+    if (history || m_history) {
+        m_history = std::move(history);
+        emit historyChanged();
+    }
+}
+
+bool RecordingImporter::restoresRanks(StartCause cause) const {
+    return m_ranks.restored() || (m_history && cause == StartCause::Move);
+}
+
+void RecordingImporter::setStoredRanks(std::shared_ptr<const LoneRanks> ranks) {
+    m_stored = std::move(ranks);
+    m_launchFiles.note({}); // the restoration compares the files, which may be copies
+}
+
 void RecordingImporter::leave() {
+    setHistory(std::nullopt);
     const bool wasShown = std::exchange(m_previewing, false) || m_opener.opened() != nullptr;
     m_opener.close();
     m_stored.reset();
@@ -124,12 +160,16 @@ void RecordingImporter::confirmCommand(StartCause cause, const std::function<voi
         then(true);
         return;
     }
-    const QString command = m_stored ? dynamic_cast<const GuardedRanks&>(*m_stored).launchLine()
-                                     : recordedLaunchLine(loaded->file, m_launcher);
+    QString command = recordedLaunchLine(loaded->file, m_launcher);
+    if (m_stored) {
+        command = dynamic_cast<const GuardedRanks&>(*m_stored).launchLine();
+    } else if (restoresRanks(cause)) {
+        command = tr("its ranks, with memory and code from its history");
+    }
     const auto answer = [this, then, opening = m_openings](bool yes) { then(yes && opening == m_openings); };
     const RunConsent consent(loaded->path, loaded->file);
     // Stored ranks run alone from their data logs, so they start no job.
-    const bool surprises = cause == StartCause::Move && !m_stored && m_notices.canAsk();
+    const bool surprises = cause == StartCause::Move && !m_stored && !m_history && m_notices.canAsk();
     if (!surprises || consent.needsAnswer()) { // one question is enough
         consent.request(command, *this, answer);
         return;
@@ -154,6 +194,9 @@ void RecordingImporter::confirmCommand(StartCause cause, const std::function<voi
 void RecordingImporter::prepareReplay() {
     if (m_opener.opened() == nullptr) {
         return;
+    }
+    if (!m_stored) { // the user has asked to run the job again
+        setHistory(std::nullopt);
     }
     const LoadedRecording& loaded = m_opener.beginReplay();
     const LaunchSpec launch = recordedLaunch(loaded.file, m_launcher);
@@ -270,7 +313,8 @@ void RecordingImporter::takeUsersState(LoadedRecording& loaded) {
     m_io.announce();
 }
 
-void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
+void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong,
+                                 bool usesHistory) {
     if (!wrong.isEmpty()) {
         leave();
         m_notices.say(Severity::Error, wrong);
@@ -284,6 +328,8 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
     m_launchFiles.noteBuilds(*loaded);
     takeUsersState(*loaded);
+    const bool runsAlone = m_stored && dynamic_cast<const RestoredRanks*>(m_stored.get()) == nullptr;
+    std::optional<OpenHistory> history = usesHistory && !runsAlone ? historyOf(*loaded) : std::nullopt;
     m_opener.show(std::move(loaded));
     std::vector<RankView> views(static_cast<std::size_t>(m_ranks.count()));
     const Timeline& timeline = m_recording.timeline();
@@ -316,6 +362,10 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
         m_launchFiles.note({});
     }
     announceLoneRanks();
+    setHistory(std::move(history));
+    if (m_history) {
+        m_notices.say(Severity::Info, tr("The history reaches from %1.").arg(m_history->stored.rangeText()));
+    }
     emit m_events.timelineReplaced();
     emit m_events.timelineChanged();
     emit m_events.ranksChanged();

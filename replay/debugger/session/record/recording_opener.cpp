@@ -1,5 +1,6 @@
 #include "replay/debugger/session/record/recording_opener.h"
 
+#include "replay/debugger/job/history/stored_history.h"
 #include "replay/debugger/job/stored/kept_program.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/model/timeline/background.h"
@@ -36,9 +37,11 @@ void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& 
             }
         };
         auto loaded = std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
+        // Any event of a long history can be visited.
+        const bool needsOnlyEnd = mostEvents == kDefaultHistoryEvents && !StoredHistory::mayExist(path);
         const QString error =
             loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes,
-                          {.eventsWithImages = mostEvents == kDefaultHistoryEvents ? kRecentEvents : 0});
+                          {.eventsWithImages = needsOnlyEnd ? kRecentEvents : 0});
         QStringList notes;
         const auto kept =
             error.isEmpty() ? KeptProgram::unpack(path, (*loaded)->file, notes, &m_cancelled) : nullptr;

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/query_service.h"
 
 #include "replay/debugger/queries/rank_sentence.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/search/operation/trials.h"
@@ -74,7 +75,20 @@ Task<experiment::Trial> QueryService::test(RankId rank, experiment::Request requ
     co_return co_await runTrial(m_search, rank, request);
 }
 
+/// An earlier query may have given the rank another span of a long history.
+Task<> QueryService::endDetour(RankId rank) {
+    HistoryPast* history = m_search.history();
+    if (history == nullptr || !history->isOnDetour(rank) || !m_search.active()) {
+        co_return Unit{};
+    }
+    const std::vector<PastNeed> needs(1, history->needAtPlace(rank, PastNeed::Extent::Past));
+    Future<Status> serving = m_search.runSteps(history->serve(needs));
+    const Status served = co_await serving;
+    co_return served;
+}
+
 Task<Mark> QueryService::presentMark(RankId rank) {
+    co_await endDetour(rank);
     RankProcess* live = m_ranks.live(rank);
     if (live == nullptr) {
         co_return failure(rankSentence(rank, SearchOperation::kNoProcess));
@@ -90,6 +104,7 @@ Status QueryService::goTo(RankId rank, const Target& target) {
 
 Task<QJsonValue> QueryService::callHelper(RankId rank, FrameId frame, const char* name,
                                           QJsonArray arguments) {
+    co_await endDetour(rank);
     Future<Result<QJsonValue>> reply;
     m_inspector.callHelper(rank, frame, name, arguments, reply.handler());
     const Result<QJsonValue> answer = co_await reply;

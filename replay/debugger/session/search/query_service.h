@@ -31,6 +31,7 @@ class QueryService final : public QueryApi {
     Task<QJsonValue> callHelper(RankId rank, FrameId frame, const char* name, QJsonArray arguments) override;
 
   private:
+    Task<> endDetour(RankId rank);
     Task<seek::Answer> send(RankId rank, seek::Query query) override;
 
     const RankTable& m_ranks;

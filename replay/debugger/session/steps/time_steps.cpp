@@ -1,5 +1,6 @@
 #include "replay/debugger/session/steps/time_steps.h"
 
+#include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/wire.h"
 
@@ -44,6 +45,12 @@ TimeSteps::TimeSteps(StepSearch::Access session) : m_session(session) {
         m_ranks.clear();
         emit changed();
     });
+    if (const SavedRankApi* saved = session.savedRanks()) {
+        connect(saved, &SavedRankApi::spanReplaced, this, [this](RankId rank) {
+            m_ranks.erase(rank);
+            emit changed();
+        });
+    }
     connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
         const bool moves = find(rank) != nullptr && m_session.ranks().rank(rank).phase != RankPhase::Stopped;
         if (moves) {

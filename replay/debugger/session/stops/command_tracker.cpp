@@ -2,6 +2,7 @@
 
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/rank_focus.h"
@@ -27,8 +28,8 @@ Command CommandTracker::describe(Verb verb) const {
     Command command;
     command.shown.verb = verb;
     command.shown.focus = m_focus.get();
-    command.shown.before = m_views.places();
     command.before = m_planner.present();
+    command.shown.before = m_planner.hasWholeRun() ? placesOf(command.before) : m_views.places();
     command.hits = m_breakpoints.hitCounts();
     return command;
 }
@@ -38,7 +39,8 @@ void CommandTracker::begin(Verb verb) {
         return; // there is nothing to undo
     }
     Command command = describe(verb);
-    const bool canReturn = m_ranks.alive() || (m_ranks.retired() && verb != Verb::Replay);
+    const bool canReturn = m_ranks.alive() || (m_planner.hasWholeRun() && verb != Verb::Replay) ||
+                           (m_ranks.retired() && verb != Verb::Replay);
     if (verb == Verb::Run || !canReturn) { // undo leads back to "not started"
         command.before.assign(std::size_t(m_ranks.count()), {});
         command.shown.before.assign(std::size_t(m_ranks.count()), {});
@@ -68,7 +70,7 @@ void CommandTracker::noteStop() {
         m_straggler = (*moving)->rank();
         return;
     }
-    if (all.empty() || !m_ranks.complete()) {
+    if (all.empty() || !m_ranks.complete() || (m_goesOn && m_goesOn())) {
         return;
     }
     m_history.finish(m_views.places());

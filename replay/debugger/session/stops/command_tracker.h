@@ -34,6 +34,8 @@ class CommandTracker : public QObject {
     std::shared_ptr<bool> suspend();
     /// Call when a rank has stopped or ended. Finishes the command if it was the last one of the focus.
     void noteStop();
+    /// The function is asked before a command finishes. It returns true if it lets the command go on.
+    void setSequel(std::function<bool()> goesOn) { m_goesOn = std::move(goesOn); }
     /// Adds where all ranks stand to the list of stops.
     void listStop();
 
@@ -52,6 +54,7 @@ class CommandTracker : public QObject {
     const CutPlanner& m_planner;
 
     std::weak_ptr<bool> m_preparing;
+    std::function<bool()> m_goesOn;
     RankId m_straggler{0};
 };
 

@@ -55,7 +55,23 @@ CutPlanner::CutPlanner(Core& core, RecordSystem& record, const RankTargets& targ
     : m_ranks(core.ranks), m_recording(record.recording), m_targets(targets), m_views(views), m_exits(exits),
       m_executions(record.executions) {}
 
+void CutPlanner::setOpeningPlaces(std::vector<Target> places) {
+    m_opening = std::move(places);
+    m_parked.clear();
+    for (std::size_t i = 0; i < m_opening.size(); ++i) {
+        park(RankId(int(i)), m_opening[i]);
+    }
+}
+
 std::vector<Target> CutPlanner::present() const {
+    std::vector<Target> now = standing();
+    for (const auto& [rank, place] : m_parked) {
+        now.at(std::size_t(rank.value())) = place;
+    }
+    return now;
+}
+
+std::vector<Target> CutPlanner::standing() const {
     std::vector<Target> now(static_cast<std::size_t>(m_ranks.count()));
     const bool killed = killedFromOutside();
     for (int i = 0; i < m_ranks.count(); ++i) {
@@ -116,6 +132,9 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
 }
 
 QString CutPlanner::whyNot(const std::vector<Target>& to) const {
+    if (hasWholeRun()) {
+        return {};
+    }
     for (const LoneRank& one : m_ranks.loneRanks()) {
         if (const EventIndex event = to.at(std::size_t(one.rank.value())).place.event;
             (event < one.first || event > one.last) && !wasRestoredLater(one, to)) {
@@ -131,6 +150,11 @@ std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
     const Timeline& timeline = m_recording.timeline();
     if (rank.value() >= timeline.rankCount()) {
         return std::nullopt;
+    }
+    if (hasWholeRun()) {
+        const Cut all = placesOf(present());
+        const auto line = verb == Verb::Rollback ? timeline.rollback(all, rank) : timeline.forward(all, rank);
+        return line ? std::optional<Cut>(line->cut) : std::nullopt;
     }
     const Cut now = m_views.places();
     Cut places = now;

@@ -7,6 +7,7 @@
 
 #include <QString>
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -30,6 +31,18 @@ class CutPlanner {
 
     /// The targets that lead back to where the ranks are now.
     [[nodiscard]] std::vector<Target> present() const;
+    /// Like present(), but it ignores that ranks are parked.
+    [[nodiscard]] std::vector<Target> standing() const;
+    /// With a long history, any rank can reach any place of the run.
+    [[nodiscard]] bool hasWholeRun() const { return !m_opening.empty(); }
+    /// The places at which such a recording has opened, where all ranks are parked at first. They are its
+    /// present. There are none without a history.
+    void setOpeningPlaces(std::vector<Target> places);
+    [[nodiscard]] const std::vector<Target>& openingPlaces() const { return m_opening; }
+    /// The rank counts as being at this place, although it has no process there; see HistoryPast.
+    void park(RankId rank, const Target& place) { m_parked[rank] = place; }
+    void unpark(RankId rank) { m_parked.erase(rank); }
+    [[nodiscard]] bool isParked(RankId rank) const { return m_parked.contains(rank); }
     /// See closeTargets().
     [[nodiscard]] std::vector<Target> closed(std::vector<Target> to) const;
     /// Empty if the targets can be reached.
@@ -50,6 +63,8 @@ class CutPlanner {
     const RankViews& m_views;
     const EarlyExits& m_exits;
     const ExecutionStore& m_executions;
+    std::vector<Target> m_opening;
+    std::map<RankId, Target> m_parked;
 };
 
 } // namespace stopline::replay

@@ -17,6 +17,8 @@ namespace stopline::seek {
 /// The text completes "rank N ...".
 struct SearchError : std::runtime_error {
     using std::runtime_error::runtime_error;
+
+    bool isAtStartOfPast = false; ///< The search would have to go on before the oldest checkpoint.
 };
 
 /// The replay has taken another way than the live rank.

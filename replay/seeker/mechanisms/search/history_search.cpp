@@ -379,8 +379,10 @@ SearchError HistorySearch::nothingFound(const std::string& what) const {
     if (oldest.info.event <= kEndOfInit) {
         return SearchError("has no " + what + " in its history, which starts at MPI_Init");
     }
-    return SearchError("has no " + what + " in its history, which starts at event " +
-                       std::to_string(oldest.info.event) + historyAdvice(m_replays.control()));
+    SearchError error("has no " + what + " in its history, which starts at event " +
+                      std::to_string(oldest.info.event) + historyAdvice(m_replays.control()));
+    error.isAtStartOfPast = true;
+    return error;
 }
 
 Spot spotOf(const Found& found) {

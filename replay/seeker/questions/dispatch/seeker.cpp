@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/dispatch/seeker.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/protocol/past_start.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include "replay/seeker/mechanisms/search/trust/live_stop.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
@@ -31,6 +32,9 @@ Answer Seeker::answer(const Question& question, const Query& query) {
         question.handler(asked, result);
     } catch (const SearchError& error) {
         result.error = error.what();
+        if (error.isAtStartOfPast && result.result.size() == 0) {
+            result.result = wire::Box::of(PastStart());
+        }
     } catch (const std::exception& error) {
         result.error = std::string("cannot be searched: ") + error.what();
     }

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/origins/origin_search.h"
 
 #include "gdbmi/base/process/process_memory.h"
+#include "replay/protocol/past_start.h"
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
@@ -266,6 +267,9 @@ void OriginSearch::follow() {
         }
     } catch (const SearchError& error) {
         add(Link::Kind::Unknown, {}, error.what()); // the links so far are still of use
+        if (error.isAtStartOfPast && m_answer.nextSegment == 0) {
+            m_answer.nextSegment = kRepeatFromEarlier;
+        }
     }
 }
 

@@ -17,8 +17,9 @@ QString whyRankIsAbsent(const RestoredRanks* saved, RankId rank) {
     if (saved == nullptr) {
         return u"there is no process to replay"_s;
     }
-    return saved->eventsOf(rank) ? u"the saved rank is not restored; select it and ask again"_s
-                                 : u"the rank was not saved"_s;
+    return saved->eventsOf(rank) || saved->hasHistory()
+               ? u"the saved rank is not restored; select it and ask again"_s
+               : u"the rank was not saved"_s;
 }
 
 } // namespace
@@ -45,9 +46,12 @@ Coverage coverageOfHistory(const RankTable& table, const CurrentRecording& recor
         const std::uint64_t first =
             std::ranges::min_element(checkpoints, {}, &trace::CheckpointInfo::event)->event;
         if (first > std::max(kEndOfInit, range.from.after)) {
-            coverage.addGap(Limit::LostStart,
-                            u"the start of the history is lost; a larger --log-size or --last keeps more"_s,
-                            {rank});
+            coverage.addGap(
+                Limit::LostStart,
+                saved != nullptr && saved->hasHistory()
+                    ? u"the earlier time of the history is not replayed; go there, or name its steps"_s
+                    : u"the start of the history is lost; a larger --log-size or --last keeps more"_s,
+                {rank});
         } else if (first != 0 && range.from.before == 0) {
             coverage.addGap(Limit::BeforeInit, u"the history begins at MPI_Init"_s, {rank});
         }

@@ -17,6 +17,7 @@
 #include "replay/debugger/session/core/rank_focus.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/record_system.h"
+#include "replay/debugger/session/search/operation/history_queries.h"
 #include "replay/debugger/session/search/operation/waiting_queries.h"
 #include "replay/debugger/session/stops/command_tracker.h"
 #include "replay/debugger/session/stops/cut_planner.h"
@@ -88,6 +89,9 @@ CommandRefusal SearchOperation::refusalOfLogs() const {
     if (m_pasts.settings().domino) {
         return {NoMessageData, tr("searching the past needs every message, so run without --data=domino")};
     }
+    if (history() != nullptr && !m_ranks.alive()) {
+        return {}; // begin() restores the ranks
+    }
     if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
         return {NoCheckpoints, tr("searching the past needs checkpoints, but %1").arg(why)};
     }
@@ -96,8 +100,9 @@ CommandRefusal SearchOperation::refusalOfLogs() const {
 
 Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole) {
     const CommandRefusal refused = refusal();
-    const bool revives = refused.reason == CommandRefusal::Reason::NoCheckpoints && !m_ranks.anyoneLives() &&
-                         m_recording.hasEvents() && m_pasts.settings().mode != RewindMode::Rerun;
+    const bool revives = history() == nullptr && refused.reason == CommandRefusal::Reason::NoCheckpoints &&
+                         !m_ranks.anyoneLives() && m_recording.hasEvents() &&
+                         m_pasts.settings().mode != RewindMode::Rerun;
     if (refused && !revives) {
         return Error{ErrorCode::Unavailable, refused.text};
     }
@@ -118,7 +123,15 @@ Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<
         });
     };
     m_operation.survey([this, revives, work, whole] {
-        if (revives) {
+        if (history() != nullptr && !m_ranks.alive()) {
+            std::vector<PastNeed> needs;
+            for (const RankId rank : history()->usualRanks()) {
+                needs.push_back(history()->needAtPlace(rank, PastNeed::Extent::Past));
+            }
+            searchAfterSteps(history()->serve(needs), [this, work](const Status& served) {
+                served ? work() : end(served.error().text);
+            });
+        } else if (revives) {
             revive(work, whole);
         } else {
             search(work);
@@ -210,6 +223,10 @@ void SearchOperation::restoreAndSearch(const QVector<RankId>& ranks, const std::
         work();
         return;
     }
+    if (history() != nullptr) {
+        serveAndSearch(ranks, work);
+        return;
+    }
     m_stage = Stage::Reviving;
     const auto goOn = [this, work](bool arrived) {
         if (m_stage == Stage::Reviving) { // the search may have ended meanwhile
@@ -220,6 +237,46 @@ void SearchOperation::restoreAndSearch(const QVector<RankId>& ranks, const std::
         m_stage = Stage::Searching;
         work();
     }
+}
+
+HistoryPast* SearchOperation::history() const {
+    return m_operation.history();
+}
+
+void SearchOperation::serveAndSearch(const QVector<RankId>& ranks, const std::function<void()>& work) {
+    std::vector<PastNeed> needs;
+    for (const RankId rank : ranks) {
+        if (const auto need = m_needs.find(rank); need != m_needs.end()) {
+            needs.push_back(need->second);
+        }
+    }
+    searchAfterSteps(history()->serve(needs), [this, ranks, work](const Status& served) {
+        for (const RankId rank : served ? QVector<RankId>() : ranks) {
+            m_unserved[rank] = served.error().text;
+        }
+        work();
+        m_unserved.clear();
+    });
+}
+
+Future<Status> SearchOperation::runSteps(Task<> steps) const {
+    Future<Status> ended;
+    // The tasks of a search get a constant operation, because they must not begin or end it.
+    const_cast<SearchOperation*>(this)->searchAfterSteps(std::move(steps), ended.handler());
+    return ended;
+}
+
+void SearchOperation::searchAfterSteps(Task<> steps, const std::function<void(const Status&)>& then) {
+    m_stage = Stage::Searching;
+    m_operation.runSteps(m_verb, std::move(steps), [this, then](const Status& status) {
+        if (const std::optional<QString> problem = std::exchange(m_lateEnd, std::nullopt)) {
+            end(*problem);
+        } else if (!status && status.error().code == ErrorCode::Cancelled) {
+            end(status.error().text);
+        } else {
+            search([&] { then(status); });
+        }
+    });
 }
 
 void SearchOperation::searchAfterMove(bool arrived, const std::function<void()>& work) {
@@ -318,15 +375,42 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query)
 
 Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
                                           const SeekClient::Handler& partial) const {
+    const bool mayExchange = history() != nullptr && m_stage == Stage::Searching &&
+                             (m_ranks.live(rank) != nullptr || followsValue(query));
+    return send(rank, query, partial,
+                mayExchange ? std::optional(needOfQuery(*history(), rank, query)) : std::nullopt);
+}
+
+Future<seek::Answer> SearchOperation::askWithin(const PastNeed& need, const seek::Query& query) const {
+    return send(
+        need.rank, query, [](const seek::Answer&) {}, need);
+}
+
+Future<seek::Answer> SearchOperation::askInSpan(RankId rank, const seek::Query& query) const {
+    return send(
+        rank, query, [](const seek::Answer&) {}, std::nullopt);
+}
+
+Future<seek::Answer> SearchOperation::send(RankId rank, const seek::Query& query,
+                                           const SeekClient::Handler& partial,
+                                           const std::optional<PastNeed>& need) const {
     Future<seek::Answer> last;
     WaitingQueries& waiting = *m_waiting;
-    const auto send = [this, &waiting, rank, query, partial, last, done = last.handler()] {
+    const auto sendNow = [this, &waiting, rank, query, partial, last, done = last.handler()] {
         RankProcess* live = m_ranks.live(rank);
+        if (const auto why = m_unserved.find(rank); why != m_unserved.end()) {
+            seek::Answer refusal;
+            refusal.error = "cannot be searched there: " + why->second.toStdString();
+            refusal.dropped = seek::Answer::Dropped::NoProcess;
+            done(refusal);
+            return;
+        }
         if (live == nullptr) {
             done(answerWithoutProcess(m_ranks, m_savedRanks, rank));
             return;
         }
-        const std::shared_ptr<void> sent = followsValue(query) ? waiting.noteSent() : nullptr;
+        const std::shared_ptr<void> sent =
+            followsValue(query) || history() != nullptr ? waiting.noteSent() : nullptr;
         live->seeker().ask(query, [last, partial, done, sent](const seek::Answer& answer) {
             if (!answer.partial) {
                 done(answer);
@@ -335,10 +419,15 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
             }
         });
     };
-    if (waiting.isRestoring(rank) || (followsValue(query) && m_savedRanks.canRestore(rank))) {
-        waiting.add(rank, send);
+    const bool lacksSpan = need && !history()->serves(*need);
+    if (lacksSpan) {
+        m_needs.insert_or_assign(rank, *need);
+    }
+    const bool isAbsent = history() == nullptr && followsValue(query) && m_savedRanks.canRestore(rank);
+    if (waiting.isRestoring(rank) || lacksSpan || isAbsent) {
+        waiting.add(rank, sendNow);
     } else {
-        send();
+        sendNow();
     }
     return last;
 }
@@ -353,6 +442,7 @@ Task<seek::Answer> SearchOperation::require(RankId rank, const seek::Query& quer
 
 void SearchOperation::cancelQueries() {
     m_waiting->clear();
+    m_needs.clear();
     for (RankProcess* live : m_ranks.liveProcesses()) {
         live->seeker().cancel();
     }
@@ -363,7 +453,7 @@ void SearchOperation::moveTo(const Destinations& targets) {
         end(why);
         return;
     }
-    if (const RankId rank = targets.begin()->first; m_savedRanks.canRestore(rank)) {
+    if (const RankId rank = targets.begin()->first; history() == nullptr && m_savedRanks.canRestore(rank)) {
         restoreAndSearch({rank}, [this, rank, targets] {
             if (m_ranks.isLone(rank)) {
                 moveTo(targets);
@@ -392,7 +482,21 @@ void SearchOperation::moveTo(const Destinations& targets) {
 
 void SearchOperation::end(const QString& problem) {
     m_tasks.cancel();
+    if (m_operation.hasSteps()) {
+        m_lateEnd = problem;
+        m_operation.cancelSurvey(problem);
+        return;
+    }
     m_stage = Stage::Moving;
+    if (history() != nullptr && history()->hasDetours()) {
+        cancelQueries();
+        m_operation.runSteps(m_verb, history()->endDetours(), [this, problem](const Status&) {
+            history()->giveUpDetours();
+            end(problem);
+            emit m_events.stopped();
+        });
+        return;
+    }
     m_rewind.cancelSurvey();
     emit m_events.verbsChanged();
     emit m_events.operationFinished(problem.isEmpty(), problem);

@@ -3,6 +3,7 @@
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/job/clients/seek_client.h"
+#include "replay/debugger/job/history/past_need.h"
 #include "replay/debugger/session/api/command_refusal.h"
 #endif
 
@@ -13,6 +14,7 @@ class ControlSystem;
 struct Core;
 class CurrentRecording;
 class CutPlanner;
+class HistoryPast;
 class JobScope;
 class PastProcesses;
 class RankFocus;
@@ -71,6 +73,14 @@ class SearchOperation : public QObject {
     Future<seek::Answer> ask(RankId rank, const seek::Query& query) const;
     /// `partial` gets the answers before the last one, for as long as that is awaited.
     Future<seek::Answer> ask(RankId rank, const seek::Query& query, const SeekClient::Handler& partial) const;
+    /// As ask(), after the rank has got a span of the long history that serves the need.
+    Future<seek::Answer> askWithin(const PastNeed& need, const seek::Query& query) const;
+    /// As ask(), but the rank keeps the span that it has.
+    Future<seek::Answer> askInSpan(RankId rank, const seek::Query& query) const;
+    /// It is null unless a long history is open.
+    [[nodiscard]] HistoryPast* history() const;
+    /// Runs steps of that history within the search. No query may be under way.
+    Future<Status> runSteps(Task<> steps) const;
     /// As ask(), but the answer's error ends the task.
     Task<seek::Answer> require(RankId rank, const seek::Query& query) const;
     [[nodiscard]] Target stopOf(RankId rank) const;
@@ -100,6 +110,11 @@ class SearchOperation : public QObject {
     void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);
     /// Restores the first of these saved ranks and as many others as fit, and goes on with the search.
     void restoreAndSearch(const QVector<RankId>& ranks, const std::function<void()>& work);
+    Future<seek::Answer> send(RankId rank, const seek::Query& query, const SeekClient::Handler& partial,
+                              const std::optional<PastNeed>& need) const;
+    void serveAndSearch(const QVector<RankId>& ranks, const std::function<void()>& work);
+    /// `then` is not called if the search has ended meanwhile.
+    void searchAfterSteps(Task<> steps, const std::function<void(const Status&)>& then);
     void searchAfterMove(bool arrived, const std::function<void()>& work);
     [[nodiscard]] std::vector<Target> presentWith(const Destinations& targets) const;
     /// One of these becomes the shown rank.
@@ -129,6 +144,9 @@ class SearchOperation : public QObject {
     WaitingQueries* m_waiting; ///< A child, so that it outlives the tasks.
     bool m_inHistory = false;  ///< The operation has moved ranks before its search.
     bool m_cancelled = false;
+    mutable std::map<RankId, PastNeed> m_needs; ///< The waiting queries have these.
+    std::map<RankId, QString> m_unserved;       ///< It says why a rank has not got the span for its query.
+    std::optional<QString> m_lateEnd;           ///< The operation ends with this when its steps are over.
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
     QString m_title;

@@ -3,12 +3,14 @@
 #include "replay/debugger/chains/window_route.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/search/operation/history_queries.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/debugger/session/search/origin/input_search.h"
 #include "replay/debugger/session/search/origin/pending_send.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/stored_contributions.h"
 #include "replay/protocol/other_lines.h"
+#include "replay/protocol/past_start.h"
 
 namespace stopline::replay {
 
@@ -120,6 +122,9 @@ Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
     // A sender that still runs may be ahead of the timeline.
     co_await m_search.refreshTrace();
     OriginAnswer answer = co_await m_search.ask(choice.rank, query);
+    while (answer.nextSegment == seek::kRepeatFromEarlier && hasEarlierTime(m_search, choice.rank)) {
+        answer = co_await askFromEarlier(m_search, choice.rank, query);
+    }
     if (query.kind == seek::OriginRequest::Kind::SentOrigin && !draft.startsAtResult &&
         !answer.links.empty() && answer.links.front().value != draft.scalar.cell.bytes &&
         !seek::combinesWithWindow(answer.links.front().by)) {
@@ -135,6 +140,37 @@ Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
             answer = changed;
         }
     }
+    addLinks(draft, answer);
+    while (draft.chain.answer.nextSegment != 0 && hasEarlierTime(m_search, choice.rank)) {
+        co_await searchEarlierSpan(draft);
+    }
+    co_return Unit{};
+}
+
+Task<> ChainSearch::searchEarlierSpan(Draft& draft) const {
+    const RankId rank = draft.rank();
+    const std::uint64_t edge = draft.chain.answer.nextSegment;
+    const OriginLink unwritten = draft.chain.links.takeLast();
+    if (edge == seek::kRepeatFromEarlier) {
+        draft.chain.links.resize(draft.last->linksBefore);
+    } else {
+        const std::function<ImageHint()> read = std::bind_front(
+            findChangeOfCell, m_search.history()->stored(), rank, std::optional(unwritten.cell), edge);
+        // A damaged image gives no hint, and matters only if a replay has to begin with it.
+        const Result<ImageHint> hint = co_await attempt(readInBackground(read));
+        const bool skips = hint && hint.value().segment != 0;
+        if (skips) {
+            draft.addNote(hint.value().text);
+        }
+        OriginChoice choice{rank, draft.scalar, {seek::OriginRequest::Kind::Operand}};
+        choice.scalar.cell = choice.query.cell = draft.scalar.cell = unwritten.cell;
+        choice.query.mark.calls = skips ? hint.value().segment : edge;
+        choice.query.term = draft.last->choice.query.term;
+        choice.query.compares = draft.chain.compares;
+        draft.last = {choice, draft.chain.links.size()};
+    }
+    const seek::Query query = draft.last->choice.query;
+    const OriginAnswer answer = co_await askFromEarlier(m_search, rank, query);
     addLinks(draft, answer);
     co_return Unit{};
 }

@@ -42,6 +42,8 @@ class ChainSearch {
     Task<Outcome> follow(Draft draft, OriginChoice choice) const;
     /// Adds the links in one rank.
     Task<> search(Draft& draft, const OriginChoice& choice) const;
+    /// Replaces the last link, at which the search has reached the start of its span of a long history.
+    Task<> searchEarlierSpan(Draft& draft) const;
     void addLinks(Draft& draft, const OriginAnswer& answer) const;
     /// These two add the links in the rank that the last link's value came from. False if the chain ends.
     Task<bool> followMessage(Draft& draft) const;

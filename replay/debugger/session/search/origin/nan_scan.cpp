@@ -4,6 +4,7 @@
 #include "replay/debugger/job/stored/saved_ranks.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/search/operation/history_queries.h"
 #include "replay/debugger/session/search/operation/past_coverage.h"
 #include "replay/debugger/session/search/operation/search_operation.h"
 #include "replay/model/describe/words.h"
@@ -14,6 +15,7 @@ void NanScan::clear() {
     m_list = {};
     m_unfinished.clear();
     m_doubts.clear();
+    m_hint.clear();
 }
 
 void NanScan::markVisited(qsizetype operation) {
@@ -26,6 +28,9 @@ Task<qsizetype> NanScan::run(NanList::Request request) {
     if (request != NanList::Request::Next || m_list.operations.isEmpty()) {
         clear();
         m_trustsFlags = request != NanList::Request::All;
+        if (m_search.history() != nullptr) {
+            co_await provideTimeOfException();
+        }
         for (const RankProcess* live : m_ranks.liveProcesses()) {
             m_unfinished[live->rank()] = {0, m_trustsFlags, !m_trustsFlags};
         }
@@ -45,6 +50,33 @@ Task<qsizetype> NanScan::run(NanList::Request request) {
     co_return conclude(errors);
 }
 
+/// The flags in the images tell where the first exception lies. If they do not, the search has the time
+/// around the ranks' places.
+Task<> NanScan::provideTimeOfException() {
+    HistoryPast& history = *m_search.history();
+    const std::function<std::optional<ImageHint>()> read =
+        std::bind_front(findFirstException, history.stored());
+    std::optional<ImageHint> hint;
+    if (m_trustsFlags) {
+        hint = co_await readInBackground(read);
+    }
+    std::vector<PastNeed> needs;
+    SpanRequest request;
+    if (hint) {
+        request = {.fromNs = hint->time.fromNs, .toNs = hint->time.toNs, .ranks = hint->ranks};
+        m_hint = hint->text;
+    }
+    for (const RankId rank : history.usualRanks()) {
+        needs.push_back(history.needAtPlace(rank, PastNeed::Extent::Wide));
+        if (!request.ranks.contains(rank)) {
+            request.ranks << rank;
+        }
+    }
+    Future<Status> providing = m_search.runSteps(hint ? history.serveTime(request) : history.serve(needs));
+    const Status provided = co_await providing;
+    co_return provided;
+}
+
 Task<> NanScan::ask(RankId rank, std::map<RankId, std::string>& errors) {
     seek::Query query = m_unfinished.at(rank);
     // A replay would run on beyond a stop between two calls.
@@ -53,7 +85,7 @@ Task<> NanScan::ask(RankId rank, std::map<RankId, std::string>& errors) {
         const Result<Mark> present = co_await m_search.markOf(live);
         query.mark = present ? present.value() : seek::Mark();
     }
-    const seek::Answer answer = co_await m_search.ask(rank, query);
+    const seek::Answer answer = co_await m_search.askInSpan(rank, query);
     add(rank, answer);
     if (!answer.error.empty()) {
         errors[rank] = answer.error;
@@ -107,7 +139,7 @@ quint64 NanScan::depthOf(RankId rank, EventIndex event) const {
 
 Result<qsizetype> NanScan::conclude(const std::map<RankId, std::string>& errors) {
     m_list.complete = m_unfinished.empty();
-    m_list.notes.clear();
+    m_list.notes = m_hint.isEmpty() ? QStringList() : QStringList(m_hint);
     if (const RestoredRanks* saved = RestoredRanks::of(m_recording.execution().spec)) {
         if (const QString advice = saved->saves().adviceForNan(m_ranks.loneRanks()); !advice.isEmpty()) {
             m_list.notes << advice;

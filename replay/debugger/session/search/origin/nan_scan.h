@@ -25,6 +25,7 @@ class NanScan {
     void markVisited(qsizetype operation);
 
   private:
+    Task<> provideTimeOfException();
     /// `errors` gets the rank's error, which completes "rank N ...".
     Task<> ask(RankId rank, std::map<RankId, std::string>& errors);
     void add(RankId rank, const seek::Answer& answer);
@@ -37,6 +38,7 @@ class NanScan {
     NanList m_list;
     std::map<RankId, seek::NanRange> m_unfinished;
     std::map<std::string, QVector<RankId>> m_doubts;
+    QString m_hint; ///< It says how the images of a long history have chosen the time.
     bool m_trustsFlags = true;
 };
 

@@ -179,35 +179,14 @@ Task<Destinations> OriginCommands::followAfresh(OriginChoice choice) {
     co_return co_await search;
 }
 
-Status OriginCommands::resume(const QVector<OriginLink>& links, const OriginChoice& choice) {
-    const RankProcess* process = m_ranks.live(choice.rank);
-    if (process == nullptr || !process->stopped()) {
-        return Error{ErrorCode::NotStopped, rankSentence(choice.rank, "is not restored")};
+Status OriginCommands::resume() {
+    if (!m_chain.unanswered) {
+        return failure(tr("the chain has no link that is still to be searched"));
     }
-    return m_search.begin(Verb::Origin, followInPart(links, choice));
-}
-
-Task<Destinations> OriginCommands::followInPart(QVector<OriginLink> links, OriginChoice choice) {
-    setRepeats(false);
-    m_forks.clear();
-    OriginChain chain;
-    chain.links = std::move(links);
+    OriginChain chain = m_chain;
+    chain.links.removeLast();
     chain.newest = chain.links.size();
-    for (OriginLink& link : chain.links) {
-        link.target.reset();
-    }
-    const Result<Mark> found = co_await m_search.markOf(m_ranks.live(choice.rank));
-    const Mark end = co_await found;
-    if (choice.query.kind == seek::OriginRequest::Kind::Operand && choice.query.mark.calls > end.calls) {
-        choice.query.mark.calls = end.calls;
-        chain.notes
-            << tr("the time between links %1 and %2 was not searched; a later write of the same value "
-                  "would be missed")
-                   .arg(chain.newest)
-                   .arg(chain.newest + 1);
-    }
-    Task<Destinations> search = extend(chain, choice);
-    co_return co_await search;
+    return m_search.begin(Verb::Origin, extend(chain, *m_chain.unanswered));
 }
 
 Status OriginCommands::startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs,

@@ -37,7 +37,7 @@ class OriginCommands final : public QObject, public OriginApi {
                        const GoodRun& good) override;
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
-    Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) override;
+    Status resume() override;
     /// As startAtSent(). `onBegun` is called once the companion has begun the new chain.
     Status startAtDifference(const std::vector<Sender>& senders, const Scalar& scalar, const GoodRun& good,
                              const std::function<void()>& onBegun);
@@ -75,7 +75,6 @@ class OriginCommands final : public QObject, public OriginApi {
     Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
                                   std::function<void()> onBegun);
     Task<Destinations> followAfresh(OriginChoice choice);
-    Task<Destinations> followInPart(QVector<OriginLink> links, OriginChoice choice);
     Task<Destinations> followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good);
     Task<Destinations> followStop(RankId rank, EventIndex call, EventIndex goodCall, GoodRun good);
     Task<Destinations> followNextNan(NanList::Request request);

@@ -7,6 +7,7 @@
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/core/rank_focus.h"
+#include "replay/debugger/session/search/operation/history_queries.h"
 #include "replay/debugger/session/stops/breakpoint_table.h"
 #include "replay/debugger/session/stops/stop_system.h"
 #include "replay/protocol/search_requests.h"
@@ -98,7 +99,7 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
     } else if (verb != Verb::ReverseStep) {
         query = {seek::StepRequest{verb == Verb::ReverseNext ? Way::Over : Way::Out}, from};
     }
-    const seek::Answer answer = co_await m_search.require(rank, query);
+    const seek::Answer answer = co_await requireInWholeRun(m_search, rank, query);
     const seek::LastHit found = query.is<seek::LastHitRequest>()
                                     ? answer.resultOf<seek::LastHitRequest>()
                                     : seek::LastHit{.spot = answer.resultOf<seek::StepRequest>()};
