@@ -58,16 +58,18 @@ bool SelfTest::fail(const QString& subject, const QString& text, const QString& 
     return false;
 }
 
-std::optional<int> SelfTest::runStopline(const QStringList& arguments, const QString& log) const {
+std::optional<int> SelfTest::runStopline(const QStringList& arguments, const QString& log,
+                                         const QStringList& prefix) const {
+    const QStringList command = prefix + QStringList(QCoreApplication::applicationFilePath()) + arguments;
     if (QFile file(pathOf(log)); file.open(QIODevice::WriteOnly)) {
-        file.write(u"$ stopline %1\n"_s.arg(arguments.join(u' ')).toUtf8());
+        file.write(u"$ %1\n"_s.arg(command.join(u' ')).toUtf8());
     }
     QProcess process;
     process.setWorkingDirectory(m_folder);
     process.setProcessChannelMode(QProcess::MergedChannels);
     process.setStandardInputFile(QProcess::nullDevice());
     process.setStandardOutputFile(pathOf(log), QIODevice::Append);
-    process.start(QCoreApplication::applicationFilePath(), arguments);
+    process.start(command.first(), command.mid(1));
     if (!process.waitForFinished(kSelfTestPatienceMs)) {
         process.terminate(); // it ends its job
         process.waitForFinished();
@@ -76,14 +78,24 @@ std::optional<int> SelfTest::runStopline(const QStringList& arguments, const QSt
     return process.exitStatus() == QProcess::NormalExit ? std::optional(process.exitCode()) : std::nullopt;
 }
 
-bool SelfTest::runScript(const QStringList& verbs, const QString& recording, const QString& log) const {
+bool SelfTest::runScript(const QStringList& verbs, const QString& recording, const QString& log,
+                         const QStringList& prefix) const {
     QFile script(pathOf(u"script"_s));
     if (!script.open(QIODevice::WriteOnly) || script.write(verbs.join(u'\n').toUtf8() + '\n') < 0) {
         return false;
     }
     script.close();
-    return runStopline({u"--batch"_s, script.fileName(), u"--wait"_s, u"300"_s, u"open"_s, recording}, log) ==
-           0;
+    return runStopline({u"--batch"_s, script.fileName(), u"--wait"_s, u"300"_s, u"open"_s, pathOf(recording)},
+                       log, prefix) == 0;
+}
+
+/// The launcher's arguments may fit only the job's number of processes. So it starts all of them, and the
+/// first one that creates a folder runs the command.
+QStringList SelfTest::onComputeNode() const {
+    QStringList words = replay::launchWords(m_launch);
+    words.removeLast();
+    return words << u"/bin/sh"_s << u"-c"_s << uR"(mkdir "$0" 2>/dev/null || exit 0; exec "$@")"_s
+                 << pathOf(u"chosen"_s);
 }
 
 bool SelfTest::compile() {
@@ -198,10 +210,14 @@ bool SelfTest::goBack() {
     const QString log = u"debug.log"_s;
     const QStringList verbs{u"verify all "_s + failedRank(), u"focus "_s + failedRank(), u"break endOfStep"_s,
                             u"reverse-continue"_s, u"expect print error rank %1 = 0"_s.arg(failedRank())};
-    if (!runScript(verbs, u"part.stopline"_s, log)) {
-        return fail(subject, u"The replayed rank differs from its image, or cannot go back."_s, log);
+    // The shell of `salloc` stays on the login node, whose kernel and limits can differ.
+    if (!runScript(verbs, u"part.stopline"_s, log, onComputeNode()) || !QDir(pathOf(u"chosen"_s)).exists()) {
+        return fail(subject,
+                    u"On a host of the job, the replayed rank differs from its image, or cannot go back."_s,
+                    log);
     }
-    return pass(subject, u"The replayed rank equals its image, and goes back to a breakpoint"_s);
+    return pass(subject,
+                u"On a host of the job, the replayed rank equals its image, and goes back to a breakpoint"_s);
 }
 
 } // namespace stopline::app

@@ -29,9 +29,13 @@ class SelfTest {
     [[nodiscard]] bool goBack();
 
     /// Returns the exit code, or nothing if the command has crashed or hung. Its output goes to `log`.
-    [[nodiscard]] std::optional<int> runStopline(const QStringList& arguments, const QString& log) const;
-    [[nodiscard]] bool runScript(const QStringList& verbs, const QString& recording,
-                                 const QString& log) const;
+    /// `prefix` is a command that starts Stopline, or empty.
+    [[nodiscard]] std::optional<int> runStopline(const QStringList& arguments, const QString& log,
+                                                 const QStringList& prefix = {}) const;
+    [[nodiscard]] bool runScript(const QStringList& verbs, const QString& recording, const QString& log,
+                                 const QStringList& prefix = {}) const;
+    /// Returns a prefix that runs its command once, on a host of the job.
+    [[nodiscard]] QStringList onComputeNode() const;
     [[nodiscard]] QString pathOf(const QString& name) const { return m_folder + u'/' + name; }
     [[nodiscard]] QString failedRank() const { return QString::number(m_launch.ranks - 1); }
     bool pass(const QString& subject, const QString& text);

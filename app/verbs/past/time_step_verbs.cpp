@@ -120,6 +120,17 @@ QJsonObject jsonOfLoop(const StepLoop& loop, bool isChosen) {
     return json;
 }
 
+/// Gives the last event of each rank that does not depend on this call, if the rank has made it.
+void replyWithFrontier(Context& c, const CallRef& call) {
+    const Timeline& timeline = c.session.recording().timeline();
+    if (call.call.value() < timeline.callCount(call.rank)) {
+        QJsonArray& frontier = c.reply.list(u"frontier");
+        for (const Place& place : timeline.futureFrontier({call, false}).cut) {
+            frontier << qint64(place.event.value());
+        }
+    }
+}
+
 Task<> timeStepsVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
     co_await provideTimeLoop(c, rank);
@@ -130,6 +141,9 @@ Task<> timeStepsVerb(Context& c) {
         const bool chosen = loop == steps.chosen(rank);
         c.print(u"%1 %2: %3"_s.arg(chosen ? u"*"_s : u" "_s, QString::number(list.size() + 1), loop->text()));
         list << jsonOfLoop(*loop, chosen);
+    }
+    if (const StepLoop* loop = steps.chosen(rank); loop != nullptr && loop->exit) {
+        replyWithFrontier(c, {rank, CallIndex{loop->exit->gap}});
     }
     const StepSpan here = steps.stepsOf(c.session.ranks().rank(rank));
     if (here.first == here.last) {
@@ -195,6 +209,7 @@ Task<> goToTimeStep(Context& c) {
     const StepLoop lines{.place = loop->place, .lastLine = loop->lastLine};
     const RunRange::Calls calls = loop->callsOf(*pass, c.session.recording().timeline());
     c.reply.set(u"step", qint64(number));
+    replyWithFrontier(c, {rank, CallIndex{calls.first}});
     if (calls.first == calls.end) {
         co_await goToHeadOfStep(c, rank, *pass->head.spot);
         c.print(rank, u"at the head of %1, in which it makes no MPI call"_s.arg(steps.text(rank, number)));

@@ -3,7 +3,6 @@
 #include "gdbmi/base/process/process_end.h"
 #include "gdbmi/base/process/process_tree.h"
 #include "gdbmi/base/process/shared_block.h"
-#include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/wire.h"
 
 #include <csignal>
@@ -73,8 +72,13 @@ HistoryService::~HistoryService() {
 
 void HistoryService::askForLastBlock() {
     feedWriter();
+    // The writer will take no further flush, so the last one replaces those for which its queue has no room.
+    if (!m_flushes.empty()) {
+        m_shared->lastFlush = m_flushes.back();
+        m_flushes.clear();
+    }
     m_shared->isLast = 1;
-    process::storeAndWake(m_shared->bell, m_shared->bell + 1);
+    ringWriter();
 }
 
 void HistoryService::obey(const history::Order& order) {
@@ -87,6 +91,12 @@ void HistoryService::obey(const history::Order& order) {
         askForLastBlock(); // watchLog() ends the log after the writer
     } else if (m_report.hasEnded) {
         return;
+    } else if (order.kind == Kind::JobEnds || order.kind == Kind::JobGoesOn) {
+        noteActivity();
+        m_countsActivity = order.kind == Kind::JobGoesOn;
+    } else if (order.kind == Kind::ReadCounts && order.set == m_order.set) {
+        m_shared->readableCut = std::uint32_t(order.set);
+        ringWriter();
     } else if (order.kind == Kind::Abandon && order.set == m_order.set) {
         failCut({});
     } else if (order.kind == Kind::Close && order.set == m_order.set) {
@@ -126,17 +136,41 @@ void HistoryService::storeLog() {
     if (m_logWriter) {
         feedWriter();
         ++m_shared->storeRequests;
-        process::storeAndWake(m_shared->bell, m_shared->bell + 1);
+        ringWriter();
     }
     m_reportTime = 0;
 }
 
 void HistoryService::feedWriter() {
     const trace::LogPosition end = m_files.flush();
-    m_shared->flushedBytes[trace::kContentStream] = end.bytes[trace::kContentStream];
-    m_shared->flushedBytes[trace::kCallStream] = end.bytes[trace::kCallStream];
-    m_shared->flushedCalls = end.calls;
+    // While the writer is held up, the time at which the log got so far is the one that counts.
+    if (m_flushes.empty() || m_flushes.back().position.calls != end.calls ||
+        m_flushes.back().position.totalBytes() != end.totalBytes()) {
+        m_flushes.push_back({.timeNs = now(), .position = end});
+    }
+    passFlushes();
+}
+
+void HistoryService::passFlushes() {
+    std::uint64_t given = m_shared->givenFlushes.load();
+    for (; !m_flushes.empty() && given - m_shared->takenFlushes.load() < LogWriterControl::kFlushes;
+         ++given) {
+        m_shared->flushes[given % LogWriterControl::kFlushes] = m_flushes.front();
+        m_flushes.pop_front();
+    }
+    m_shared->givenFlushes = given;
+    ringWriter();
+}
+
+void HistoryService::ringWriter() {
     process::storeAndWake(m_shared->bell, m_shared->bell + 1);
+}
+
+void HistoryService::noteActivity() {
+    const std::uint64_t event = m_mapping.guard().header().eventCount;
+    if (std::exchange(m_seenEvent, event) != event && m_countsActivity) {
+        m_report.activeNs = now();
+    }
 }
 
 void HistoryService::update(std::uint64_t mostBacklogBytes) {
@@ -155,6 +189,7 @@ void HistoryService::watchLog(std::uint64_t mostBacklogBytes) {
     }
     m_report.logSet = m_shared->logSet;
     m_report.logBytes = m_shared->storedBytes;
+    m_report.countsSet = m_shared->storedCut;
     if (m_logWriter->isOver()) {
         m_report.roomRequests += m_logWriter->lackedRoom() ? 1U : 0U;
         const std::string why = m_logWriter->whyFailed();
@@ -173,15 +208,14 @@ void HistoryService::watchLog(std::uint64_t mostBacklogBytes) {
     }
     const bool isCutOpen = m_report.cut != Cut::Stored && m_report.cut != Cut::Failed;
     const bool hasEnded = m_control.limit.load() != trace::DataLimit::None;
-    if (m_feedTicks.takeTick() || isCutOpen || hasEnded) {
+    if (m_feedTicks.takeTick() || isCutOpen || hasEnded || !m_flushes.empty()) {
         feedWriter();
         discardReadLog(read, mostBacklogBytes);
     }
     if (m_control.limit.load() != trace::DataLimit::None) {
         endLog(obstacleText(m_control.history.obstacle));
-    } else if (const std::uint64_t event = m_mapping.guard().header().eventCount; event != m_seenEvent) {
-        m_seenEvent = event;
-        m_report.activeNs = now();
+    } else {
+        noteActivity();
     }
 }
 
@@ -337,6 +371,11 @@ void HistoryService::report() {
 }
 
 void HistoryService::reaped(pid_t pid, int status) {
+    if (pid == m_mapping.guard().header().pid.load() && !m_report.hasEnded) {
+        noteActivity();
+        m_reportTime = 0;
+        report();
+    }
     if (m_logWriter) {
         m_logWriter->reaped(pid, status);
     }

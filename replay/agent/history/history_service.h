@@ -6,8 +6,11 @@
 #include "replay/agent/history/pause_watch.h"
 #include "replay/agent/history/set_image.h"
 #include "replay/agent/plans/common_ticks.h"
+#include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/agent_mapping.h"
 #include "tracelib/files/disk_flag.h"
+
+#include <deque>
 
 namespace stopline::agent {
 
@@ -38,6 +41,9 @@ class HistoryService {
     using Cut = history::RankReport::Cut;
 
     void feedWriter();
+    void passFlushes();
+    void ringWriter();
+    void noteActivity();
     void askForLastBlock();
     void watchLog(std::uint64_t mostBacklogBytes);
     void discardReadLog(const trace::LogPosition& read, std::uint64_t mostBacklogBytes);
@@ -50,7 +56,7 @@ class HistoryService {
     void failCut(const std::string& why);
     void endLog(const std::string& why);
     void report();
-    [[nodiscard]] std::int64_t now() const { return history::timeOfDayNs() - m_settings.startedNs; }
+    [[nodiscard]] std::int64_t now() const { return monotonicNs() - m_settings.originNs; }
 
     history::RankSettings m_settings;
     Connection& m_recorder;
@@ -68,6 +74,8 @@ class HistoryService {
     history::RankReport m_report;
     history::RankReport m_told;
     CommonTicks m_feedTicks{std::chrono::milliseconds(200)};
+    std::deque<FlushedLog> m_flushes; ///< These wait for room in the writer's queue.
+    bool m_countsActivity = true;
     std::uint64_t m_discardedBytes = 0;
     std::uint64_t m_seenEvent = 0;
     std::int64_t m_reportTime = 0;

@@ -53,6 +53,9 @@ void LogWriter::run() {
         const std::uint32_t requests = m_control.storeRequests.load();
         isLast = m_control.isLast.load() != 0;
         takeNewLog();
+        if (isLast && m_control.lastFlush.timeNs > m_read.timeNs) {
+            takeFlush(m_control.lastFlush);
+        }
         if (awaitsCounts()) {
             readCounts();
         } else {
@@ -71,28 +74,38 @@ void LogWriter::run() {
     }
 }
 
-/// The rank announces a cut before it logs more, so no cut that is read after the log's end can be missed.
 void LogWriter::takeNewLog() {
+    const std::uint64_t given = m_control.givenFlushes.load();
+    for (std::uint64_t next = m_control.takenFlushes.load(); next < given; ++next) {
+        takeFlush(m_control.flushes[next % LogWriterControl::kFlushes]);
+        m_control.takenFlushes = next + 1;
+    }
+}
+
+/// The rank announces a cut before it logs more, so no cut that is read after the log's end can be missed.
+void LogWriter::takeFlush(const FlushedLog& flushed) {
     constexpr std::int64_t kShortestMarkPeriodNs = 50'000'000;
     constexpr std::int64_t kLongestMarkPeriodNs = 1'000'000'000;
-    trace::LogPosition end;
-    end.calls = m_control.flushedCalls.load();
-    end.bytes[kCallStream] = m_control.flushedBytes[kCallStream].load();
-    end.bytes[kContentStream] = m_control.flushedBytes[kContentStream].load();
+    const auto isWithin = [](const trace::LogPosition& one, const trace::LogPosition& end) {
+        return one.bytes[kCallStream] <= end.bytes[kCallStream] &&
+               one.bytes[kContentStream] <= end.bytes[kContentStream];
+    };
+    const trace::LogPosition& end = flushed.position;
     const std::uint32_t taken = m_library.takenCut.load();
     const trace::LogPosition at = m_library.cutPosition;
     // The rank overwrites that position for the next cut.
     const bool isNewCut = taken > m_cut && m_library.wantedCut.load() == taken;
-    if (isNewCut && at.bytes[kCallStream] <= end.bytes[kCallStream] &&
-        at.bytes[kContentStream] <= end.bytes[kContentStream]) {
+    if (isNewCut && !isWithin(at, end) && !(isWithin(end, at) && end.calls <= at.calls)) {
+        return; // The rank has made the cut while the agent read the lengths of the streams.
+    }
+    m_read.timeNs = flushed.timeNs;
+    if (isNewCut && isWithin(at, end)) {
         readUpTo(at);
         cut(taken, at);
-    } else if (isNewCut) {
-        return;
     }
     readUpTo(end);
-    const std::int64_t now = history::timeOfDayNs() - m_settings.startedNs;
-    if (now - m_marked.timeNs >= std::clamp(now / 1000, kShortestMarkPeriodNs, kLongestMarkPeriodNs)) {
+    if (m_read.timeNs - m_marked.timeNs >=
+        std::clamp(m_read.timeNs / 1000, kShortestMarkPeriodNs, kLongestMarkPeriodNs)) {
         mark();
     }
 }
@@ -164,7 +177,6 @@ void LogWriter::mark() {
     if (m_packer &&
         (m_read.position.calls != last.calls || m_read.position.totalBytes() != last.totalBytes())) {
         m_marked = m_read;
-        m_marked.timeNs = history::timeOfDayNs() - m_settings.startedNs;
         m_packer->addMark(m_marked);
     }
 }
@@ -194,6 +206,8 @@ void LogWriter::cut(std::uint32_t number, const trace::LogPosition& at) {
     m_accounts.cut(number);
     if (m_control.abandonedCut.load() < number) {
         m_accounts.storeCounts();
+        m_control.storedCut = number;
+        ::kill(::getppid(), SIGCHLD);
     }
 }
 
@@ -202,7 +216,8 @@ void LogWriter::readCounts() {
         monotonicNs() > m_cutTime + 2 * m_settings.longestPauseNs + kCountsPatienceNs) {
         m_accounts.abandonCut();
     }
-    const bool isCounted = m_accounts.settle();
+    // NFS remembers a missing file for a minute, so no rank looks before all hosts have their files.
+    const bool isCounted = m_control.readableCut.load() == m_cut && m_accounts.settle();
     publishOwed();
     if (isCounted) {
         m_control.countedCut = m_cut;

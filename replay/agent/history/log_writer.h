@@ -9,18 +9,30 @@
 
 namespace stopline::agent {
 
+/// The rank's local files were written up to a position at some time since the job's start.
+struct FlushedLog {
+    std::int64_t timeNs = 0;
+    trace::LogPosition position;
+};
+
 /// Shared by the agent (A) and its log writer (W).
 struct LogWriterControl {
+    static constexpr std::uint64_t kFlushes = 64;
+
     std::atomic<std::uint32_t> bell; // A: futex word; it grows after each change below
-    /// A: how far the rank's local files are written. `calls` is stored last.
-    std::atomic<std::uint64_t> flushedBytes[trace::kDataStreams];
-    std::atomic<std::uint64_t> flushedCalls;
+    /// A: This is a queue. The agent takes the times, because a slow disk can hold the writer up.
+    FlushedLog flushes[kFlushes];
+    FlushedLog lastFlush;                    // A: With isLast, it follows the queue unless its time is 0.
+    std::atomic<std::uint64_t> givenFlushes; // A
+    std::atomic<std::uint64_t> takenFlushes; // W
+    std::atomic<std::uint32_t> readableCut;  // A: All ranks have stored their counts for it.
     std::atomic<std::uint32_t>
         storeRequests;                       // A: counts the times that the log is needed on the disk at once
     std::atomic<std::uint32_t> abandonedCut; // A
     std::atomic<std::uint32_t> isLast;       // A: 1: the writer stores the rest, and exits
 
     std::atomic<std::uint64_t> readBytes[trace::kDataStreams]; // W: the local files can go up to here
+    std::atomic<std::uint32_t> storedCut;                      // W: It has stored its own counts.
     std::atomic<std::uint32_t> countedCut;  // W: it has stored its own counts, and knows those of all ranks
     std::atomic<std::uint32_t> logSet;      // W
     std::atomic<std::uint64_t> storedBytes; // W
@@ -42,6 +54,7 @@ class LogWriter {
 
   private:
     void takeNewLog();
+    void takeFlush(const FlushedLog& flushed);
     void readUpTo(const trace::LogPosition& end);
     void readCalls(std::uint64_t end);
     void take(const trace::CallRecord& record);
@@ -58,7 +71,7 @@ class LogWriter {
     const DataLogFiles& m_files;
     std::optional<history::LogPacker> m_packer; ///< It exists from the first cut on.
     history::MessageAccounts m_accounts;
-    history::LogMark m_read; ///< The end of the part that has been read. Its time is not set.
+    history::LogMark m_read; ///< The end of the part that has been read.
     history::LogMark m_marked;
     CommonTicks m_storeTicks{std::chrono::seconds(5)};
     std::uint32_t m_storeRequests = 0;

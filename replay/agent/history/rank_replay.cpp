@@ -72,7 +72,7 @@ class RankReplay {
         std::vector<CheckpointSlot*> checkpoints = usableCheckpoints();
         std::optional<RestoredCut> end;
         if (m_plan.endSet != 0) {
-            checkpoints.insert(checkpoints.begin(), &restoreEnd(end, *checkpoints.front()));
+            checkpoints.insert(checkpoints.begin(), &restoreEnd(end, *checkpoints.front(), log));
             // The log can end at the set, before the call on whose entry the image stands.
             m_goal.event = std::max(m_goal.event, firstEventAfter(end->place()));
         }
@@ -103,6 +103,10 @@ class RankReplay {
         constexpr std::uint64_t kLastEvents = trace::kMostEventsOfCall + 1;
         const trace::CheckpointInfo& start = m_start.place();
         m_goal = log.endOfPart();
+        if (!m_plan.hasFinalState && m_plan.end.event != 0) {
+            const LogMark exact = log.endOfCallAfter(m_plan.end.event).value_or(m_goal);
+            m_goal = exact.position.calls < m_goal.position.calls ? exact : m_goal;
+        }
         m_exchange.own().wantedCalls = m_goal.position.calls - start.position.calls;
         if (!isSaved()) {
             return;
@@ -221,10 +225,12 @@ class RankReplay {
     }
 
     /// The true image that follows `previous`.
-    CheckpointSlot& restoreEnd(std::optional<RestoredCut>& end, const CheckpointSlot& previous) const {
+    CheckpointSlot& restoreEnd(std::optional<RestoredCut>& end, const CheckpointSlot& previous,
+                               const UnpackedLog& log) const {
         const std::uint64_t calls = end.emplace(m_plan, m_plan.endSet).place().position.calls;
         if (calls > m_goal.position.calls) {
-            throw HistoryError("its log ends before set " + std::to_string(m_plan.endSet));
+            throw HistoryError("its log ends before set " + std::to_string(m_plan.endSet) + ": " +
+                               log.whyShortOfEndSet());
         }
         if (calls <= previous.info.position.calls) {
             throw HistoryError("it has made no MPI call in the wanted time (raise --last)");

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/host_limits.h"
+#include "replay/agent/history/host_sum.h"
 #include "replay/agent/history/message_relay.h"
 #include "replay/agent/history/rank_agent.h"
 #include "replay/protocol/history/history_error.h"
@@ -61,7 +62,7 @@ class ReplayGroup {
   public:
     /// `mpi` is null if this is the only group.
     ReplayGroup(const history::JointPlan& plan, std::string folder, const SiteMpi* mpi)
-        : m_plan(plan), m_folder(std::move(folder)),
+        : m_plan(plan), m_folder(std::move(folder)), m_mpi(mpi),
           m_number(mpi != nullptr ? mpi->rank() : 0), m_groups{.ranks = std::int32_t(plan.hostOfRank.size()),
                                                                .groups = mpi != nullptr ? mpi->size() : 1},
           m_file(createExchangeFile(m_groups.ranks)),
@@ -125,9 +126,13 @@ class ReplayGroup {
         }
     }
 
+    /// All groups call it. Each measures its host before any of them starts a rank.
     void checkMemory(std::size_t replayed) const {
-        const std::uint64_t needed = history::replayBytes(m_plan.imageBytes, replayed, m_saved.size());
-        if (const std::uint64_t free = process::HostMemory::read().available; needed > free) {
+        const std::uint64_t free = process::HostMemory::read().available;
+        const std::uint64_t own = history::replayBytes(m_plan.imageBytes, replayed, m_saved.size());
+        const std::uint64_t needed =
+            m_mpi != nullptr ? sumOverHost(*m_mpi, own, [] { return groupIsCancelled != 0; }) : own;
+        if (needed > free) {
             const auto text = [](std::uint64_t bytes) { return std::to_string(bytes >> 20U) + " MiB"; };
             throw HistoryError("the replay needs at least " + text(needed) +
                                " of memory on a host that has " + text(free) +
@@ -266,6 +271,7 @@ class ReplayGroup {
 
     const history::JointPlan& m_plan;
     std::string m_folder;
+    const SiteMpi* m_mpi;
     std::int32_t m_number;
     history::RankGroups m_groups;
     FileDescriptor m_file;

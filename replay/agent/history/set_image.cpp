@@ -2,66 +2,25 @@
 
 #include "gdbmi/base/process/traced_thread.h"
 #include "gdbmi/base/processor/float_flags.h"
+#include "replay/agent/history/piece_file.h"
 #include "replay/agent/history/shared_pieces.h"
 #include "replay/agent/images/checkpoint_description.h"
-#include "replay/protocol/history/history_error.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/positional.h"
 
-#include <fcntl.h>
 #include <sys/wait.h>
 
 namespace stopline::agent {
 
 namespace {
 
-/// Appends pieces to a file that the ranks of a host share. A batch system counts the page cache as memory of
-/// the job, so only a few pieces stay there.
-class PieceAppender {
-  public:
-    PieceAppender(const history::HistoryFolder& folder, const history::SetFile& file)
-        : m_path(folder.pathOf(file)), m_file(folder.openToAppend(file)) {}
-
-    /// Returns their place.
-    ImageRange add(std::string_view bytes) {
-        constexpr std::size_t kCachedPieces = 16;
-        history::appendWhole(m_file.get(), bytes, m_path);
-        const auto end = std::uint64_t(::lseek(m_file.get(), 0, SEEK_CUR));
-        m_pieces.push_back({.begin = end - bytes.size(), .end = end});
-        ::sync_file_range(m_file.get(), off_t(m_pieces.back().begin), std::ssize(bytes),
-                          SYNC_FILE_RANGE_WRITE);
-        if (m_pieces.size() > m_evicted + kCachedPieces) {
-            evictNext();
-        }
-        return m_pieces.back();
+std::uint64_t lentBytesOf(const CheckpointImage& image, const LentMemory& lent) {
+    std::uint64_t bytes = 0;
+    for (const ImageRange& run : image.runs) {
+        bytes += lent.partAt(run.begin) != nullptr ? run.bytes() : 0;
     }
-
-    void finish() {
-        while (m_evicted < m_pieces.size()) {
-            evictNext();
-        }
-        if (::close(::dup(m_file.get())) != 0) { // NFS reports a full disk only then
-            throw history::HistoryError::ofSystem(m_path + " cannot be written");
-        }
-    }
-
-  private:
-    void evictNext() {
-        const ImageRange piece = m_pieces[m_evicted++];
-        if (::sync_file_range(m_file.get(), off_t(piece.begin), off_t(piece.bytes()),
-                              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE |
-                                  SYNC_FILE_RANGE_WAIT_AFTER) != 0 &&
-            (errno == EIO || errno == ENOSPC || errno == EDQUOT)) {
-            throw history::HistoryError::ofSystem(m_path + " cannot be written");
-        }
-        ::posix_fadvise(m_file.get(), off_t(piece.begin), off_t(piece.bytes()), POSIX_FADV_DONTNEED);
-    }
-
-    std::string m_path;
-    FileDescriptor m_file;
-    std::vector<ImageRange> m_pieces;
-    std::size_t m_evicted = 0;
-};
+    return bytes;
+}
 
 /// Of the sleeping copy whose memory is the image, so the rank itself is not touched. Nothing without ptrace.
 std::optional<bool> floatFlagsOf(pid_t copy) {
@@ -105,7 +64,7 @@ void SetImage::write(const Source& source) {
     if (m_shared->imageBytes > m_order.mostImageBytes) {
         return;
     }
-    history::StoredSetImage stored{.pieces = writeData(settings, writer)};
+    history::StoredSetImage stored{.pieces = writeData(settings, writer, lentBytesOf(writer.image(), lent))};
     stored.description = positional::encode(writer.image());
     const history::SetFile states{
         .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
@@ -124,12 +83,13 @@ void SetImage::write(const Source& source) {
     lent.publishChanges(readAgain, source.pause);
 }
 
-std::vector<ImageRange> SetImage::writeData(const history::RankSettings& settings, ImageWriter& writer) {
-    PieceAppender file(settings.folder,
-                       {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
+std::vector<ImageRange> SetImage::writeData(const history::RankSettings& settings, ImageWriter& writer,
+                                            std::uint64_t lentBytes) {
+    PieceFile file(settings, m_order.set,
+                   {.privateBytes = writer.image().dataBytes() - lentBytes, .sharedBytes = lentBytes});
     const auto append = [&](std::string_view bytes) {
         m_shared->storedBytes += bytes.size();
-        return file.add(bytes);
+        return writer.sourceOfPiece().empty() ? file.addPrivate(bytes) : file.addShared(bytes);
     };
     std::vector<ImageRange> pieces;
     std::optional<SharedPieces> shared;

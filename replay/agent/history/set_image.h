@@ -47,7 +47,8 @@ class SetImage {
     };
     void write(const Source& source);
     /// Returns the places of the pieces.
-    std::vector<ImageRange> writeData(const history::RankSettings& settings, ImageWriter& writer);
+    std::vector<ImageRange> writeData(const history::RankSettings& settings, ImageWriter& writer,
+                                      std::uint64_t lentBytes);
 
     history::Order m_order;
     process::SharedBlock<Shared> m_shared{"stopline-image"};

@@ -129,6 +129,9 @@ void UnpackedLog::unpack() {
         if (m_written.totalBytes() != before || missing.empty() || ::access(path.c_str(), F_OK) != 0) {
             missing = path;
         }
+        if (*set < m_plan.endSet) {
+            m_lastFile = missing;
+        }
     }
 }
 
@@ -166,6 +169,27 @@ LogMark UnpackedLog::markBefore(std::int64_t timeNs) const {
 LogMark UnpackedLog::endOfPart() const {
     const LogMark* found = history::endOfPart(m_marks, m_plan.toNs);
     return found != nullptr ? *found : end();
+}
+
+std::optional<LogMark> UnpackedLog::endOfCallAfter(std::uint64_t event) const {
+    const MappedFile file(m_control.streams[kCallStream].descriptor, MappedFile::Access::Read, "its log");
+    const std::uint64_t logEnd = end().position.bytes[kCallStream];
+    for (std::span<std::byte> calls = callsIn(file.bytes(), logEnd); !calls.empty();) {
+        const auto& record = *reinterpret_cast<const trace::CallRecord*>(calls.data());
+        calls = calls.subspan(record.bytes);
+        if (record.event > event && trace::asInput(record) == nullptr &&
+            record.function != trace::kCallbackRecord) {
+            LogMark mark{.event = record.event};
+            mark.position.calls = record.call;
+            mark.position.bytes[kCallStream] = logEnd - calls.size();
+            return mark;
+        }
+    }
+    return std::nullopt;
+}
+
+std::string UnpackedLog::whyShortOfEndSet() const {
+    return m_damage.empty() ? m_lastFile + " is missing or damaged" : m_damage;
 }
 
 std::uint64_t UnpackedLog::lastRelevantEvent() const {

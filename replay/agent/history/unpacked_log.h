@@ -21,6 +21,11 @@ class UnpackedLog {
     /// These fall back on the first and the last mark.
     [[nodiscard]] history::LogMark markBefore(std::int64_t timeNs) const;
     [[nodiscard]] history::LogMark endOfPart() const;
+    /// Returns the end of the call that passes this event, without a time and a position of contents. Returns
+    /// nothing if the log ends before.
+    [[nodiscard]] std::optional<history::LogMark> endOfCallAfter(std::uint64_t event) const;
+    /// Says why the log ends before the plan's last set. The text follows "because".
+    [[nodiscard]] std::string whyShortOfEndSet() const;
     /// No later event of this rank can reach a saved one in time.
     [[nodiscard]] std::uint64_t lastRelevantEvent() const;
 
@@ -50,6 +55,7 @@ class UnpackedLog {
     std::vector<history::LogMark> m_marks; ///< the checkpoint is the first
     trace::LogPosition m_written;
     std::string m_damage;
+    std::string m_lastFile; ///< Of the files before the plan's last set, this one lacks what follows the log.
     Window m_window;
     std::uint64_t m_contentsEnd = 0;
 };

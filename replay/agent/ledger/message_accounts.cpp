@@ -105,7 +105,7 @@ void MessageAccounts::readCounts(OpenCut& open) const {
         open.countedRanks.insert(rank);
         return true;
     };
-    for (std::size_t host = 0; host == 0 || open.offsets[host - 1] != 0; ++host) {
+    for (std::size_t host = 0; std::ssize(open.countedRanks) < m_settings.ranks && (host == 0 || open.offsets[host - 1] != 0); ++host) {
         open.offsets.resize(std::max(open.offsets.size(), host + 1));
         open.offsets[host] = m_settings.folder.read({.set = m_set, .host = host, .kind = FileKind::Counts},
                                                     HistoryFolder::kAllRanks, take, open.offsets[host]);

@@ -7,6 +7,7 @@
 #include "replay/debugger/job/rank_process.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/host/agent_guard.h"
+#include "tracelib/format/control/recorder_holds.h"
 #include "tracelib/format/errors.h"
 
 namespace stopline::replay {
@@ -167,6 +168,9 @@ OwnBreakpoints::Reason OwnBreakpoints::reasonInStopFunction() const {
     const int code = header->stopCode.load();
     switch (static_cast<trace::StopReason>(header->stopReason.load())) {
     case trace::StopReason::Abort:
+        if (code == trace::kExceptionStopCode) {
+            return {StopWhy::Abort, u"uncaught Python exception"_s};
+        }
         return {StopWhy::Abort, u"MPI_Abort, code %1"_s.arg(code)};
     case trace::StopReason::MpiError:
         return {StopWhy::MpiError, mpiErrorText(static_cast<trace::ErrorClass>(code))};

@@ -33,6 +33,10 @@ std::vector<SetFile> handoverFilesIn(const HistoryFolder& folder) {
 
 } // namespace
 
+void createHandoverFolder(const HistoryFolder& folder) {
+    ::mkdir(handoverFolderOf(folder).c_str(), S_IRWXU);
+}
+
 std::uint64_t writeHandovers(const HistoryFolder& folder, std::uint64_t set, std::uint64_t host,
                              const std::vector<SentCounts>& tables) {
     std::string records;
@@ -41,7 +45,7 @@ std::uint64_t writeHandovers(const HistoryFolder& folder, std::uint64_t set, std
             folder.frame(set, RecordKind::Handover, std::int32_t(table.front().receiver), packCounts(table));
     }
     const SetFile file{.set = set, .host = host, .kind = FileKind::Handovers};
-    ::mkdir(handoverFolderOf(folder).c_str(), S_IRWXU);
+    createHandoverFolder(folder);
     appendWhole(folder.openToAppend(file).get(), records, folder.pathOf(file));
     return records.size();
 }

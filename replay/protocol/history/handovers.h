@@ -11,6 +11,9 @@
 
 namespace stopline::history {
 
+/// NFS remembers a missing folder for a minute, so the recorder creates it before any rank looks.
+void createHandoverFolder(const HistoryFolder& folder);
+
 /// Each table has the counts for one receiver. Returns the bytes that it has added. Throws HistoryError.
 std::uint64_t writeHandovers(const HistoryFolder& folder, std::uint64_t set, std::uint64_t host,
                              const std::vector<SentCounts>& tables);

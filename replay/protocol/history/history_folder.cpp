@@ -50,20 +50,42 @@ RecordSignature signRecord(const std::string& key, std::uint64_t place, const Re
                              positional::encode(header.rank) + digest.finish());
 }
 
+/// A write that crosses the size limit is cut short, as one on a full disk is.
+HistoryError writeError(int error, std::uint64_t reached, const std::string& path) {
+    if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && reached >= limit.rlim_cur) {
+        return HistoryError(path + " would exceed the limit on the size of files (raise `ulimit -f`)", EFBIG);
+    }
+    return HistoryError::ofSystem(path + " cannot be written", error);
+}
+
+FileDescriptor createForOwner(const std::string& path, int flags) {
+    FileDescriptor opened(
+        ::open(path.c_str(), flags | O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR));
+    if (!opened.valid()) {
+        throw HistoryError::ofSystem(path + " cannot be created");
+    }
+    return opened;
+}
+
 } // namespace
+
+void writeWholeAt(int file, std::string_view bytes, std::uint64_t offset, const std::string& path) {
+    while (!bytes.empty()) {
+        const ssize_t written = ::pwrite(file, bytes.data(), bytes.size(), off_t(offset));
+        if (written <= 0) {
+            throw writeError(written < 0 ? errno : ENOSPC, offset, path);
+        }
+        bytes.remove_prefix(std::size_t(written));
+        offset += std::uint64_t(written);
+    }
+}
 
 void appendWhole(int file, std::string_view bytes, const std::string& path) {
     const ssize_t written = ::write(file, bytes.data(), bytes.size());
-    if (written == std::ssize(bytes)) {
-        return;
+    if (written != std::ssize(bytes)) {
+        const int error = written < 0 ? errno : ENOSPC;
+        throw writeError(error, std::uint64_t(::lseek(file, 0, SEEK_END)), path);
     }
-    const int error = written < 0 ? errno : ENOSPC;
-    // A write that crosses the size limit is cut short, as one on a full disk is.
-    if (rlimit limit{};
-        ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && rlim_t(::lseek(file, 0, SEEK_END)) >= limit.rlim_cur) {
-        throw HistoryError(path + " would exceed the limit on the size of files (raise `ulimit -f`)", EFBIG);
-    }
-    throw HistoryError::ofSystem(path + " cannot be written", error);
 }
 
 std::string HistoryFolder::pathOf(const SetFile& file) const {
@@ -74,13 +96,11 @@ std::string HistoryFolder::pathOf(const SetFile& file) const {
 }
 
 FileDescriptor HistoryFolder::openToAppend(const SetFile& file) const {
-    const std::string name = pathOf(file);
-    FileDescriptor opened(
-        ::open(name.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR));
-    if (!opened.valid()) {
-        throw HistoryError::ofSystem(name + " cannot be created");
-    }
-    return opened;
+    return createForOwner(pathOf(file), O_APPEND);
+}
+
+FileDescriptor HistoryFolder::openToWrite(const SetFile& file) const {
+    return createForOwner(pathOf(file), 0);
 }
 
 std::string HistoryFolder::frame(std::uint64_t place, RecordKind kind, std::int32_t rank,

@@ -13,7 +13,7 @@ namespace stopline::history {
 /// Each host has one file of each kind in each set. All its ranks append to it.
 enum class FileKind : std::uint8_t {
     Images, ///< only their data, in pieces
-    States, ///< records of the kinds Image, Ledger, FloatFlags and SharedPieces
+    States, ///< records of the kinds Image, Ledger, FloatFlags, SharedPieces and Reservation
     Counts,
     Log, ///< from the set's cut to the next one
     Handovers,
@@ -28,7 +28,8 @@ enum class RecordKind : std::uint32_t {
     FloatFlags,
     Handover,
     HandoverTotals,
-    SharedPieces
+    SharedPieces,
+    Reservation
 };
 
 struct SetFile {
@@ -45,6 +46,8 @@ struct HistoryFolder {
     [[nodiscard]] std::string pathOf(const SetFile& file) const;
     /// Creates the file for its owner alone. Each write goes to its end.
     [[nodiscard]] FileDescriptor openToAppend(const SetFile& file) const;
+    /// Does the same for writes at reserved places.
+    [[nodiscard]] FileDescriptor openToWrite(const SetFile& file) const;
     /// Returns the bytes that it has added. With `flushes`, other hosts can then read them.
     std::uint64_t append(const SetFile& file, RecordKind kind, std::int32_t rank, std::string_view payload,
                          bool flushes) const;
@@ -69,6 +72,8 @@ struct HistoryFolder {
     auto fields() { return std::tie(path, key); }
 };
 
+/// Writes at a place of a file. Throws HistoryError.
+void writeWholeAt(int file, std::string_view bytes, std::uint64_t offset, const std::string& path);
 /// One write, so that the bytes stay together in a file to which others append. Throws HistoryError.
 void appendWhole(int file, std::string_view bytes, const std::string& path);
 

@@ -195,6 +195,23 @@ std::optional<std::int64_t> endTimeOfPart(const HistoryFolder& folder, const His
     return end != nullptr ? std::optional(end->timeNs) : std::nullopt;
 }
 
+std::optional<std::int64_t> timeBeforeEvent(const HistoryFolder& folder, const HistoryIndex& index,
+                                            std::int32_t rank, std::uint64_t event) {
+    const std::vector<ImageSet> earlier = setsBeforeEvent(folder, index, rank, event);
+    if (earlier.empty()) {
+        return std::nullopt;
+    }
+    std::int64_t timeNs = earlier.back().timeNs;
+    readMarks(folder, index, rank, earlier.back().number, [&](const std::vector<LogMark>& marks) {
+        const auto later = std::ranges::lower_bound(marks, event, {}, &LogMark::event);
+        if (later != marks.begin()) {
+            timeNs = std::max(timeNs, std::prev(later)->timeNs);
+        }
+        return later == marks.end();
+    });
+    return timeNs;
+}
+
 std::optional<std::int64_t> lastTimeWithin(const HistoryFolder& folder, const HistoryIndex& index,
                                            std::int32_t rank, std::uint64_t lastEvent) {
     const std::vector<ImageSet> earlier = setsBeforeEvent(folder, index, rank, lastEvent);

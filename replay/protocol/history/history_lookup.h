@@ -54,6 +54,11 @@ struct LogBracket {
 [[nodiscard]] std::optional<std::int64_t>
 endTimeOfPart(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank, std::int64_t timeNs);
 
+/// The last time at which the rank's log lacks the event. Nothing if the history begins after it.
+[[nodiscard]] std::optional<std::int64_t> timeBeforeEvent(const HistoryFolder& folder,
+                                                          const HistoryIndex& index, std::int32_t rank,
+                                                          std::uint64_t event);
+
 /// The latest time whose part needs no event of the rank after `lastEvent`, or INT64_MIN. Nothing if the log
 /// has no later event.
 [[nodiscard]] std::optional<std::int64_t> lastTimeWithin(const HistoryFolder& folder,

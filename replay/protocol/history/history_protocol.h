@@ -4,14 +4,7 @@
 #include "replay/protocol/history/history_folder.h"
 #include "replay/protocol/history/history_records.h"
 
-#include <chrono>
-
 namespace stopline::history {
-
-/// The times of a history are times of day, less the job's start.
-[[nodiscard]] inline std::int64_t timeOfDayNs() {
-    return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-}
 
 /// It travels in messages::DataSettings. The rank makes the cut of set 1 at the end of MPI_Init.
 struct RankSettings {
@@ -19,15 +12,17 @@ struct RankSettings {
     std::int32_t rank = 0;
     std::int32_t ranks = 0;
     std::uint64_t host = 0;
-    std::int64_t startedNs = 0;
+    std::int64_t startedNs = 0; ///< This time of day names the run.
+    /// The times of a history count from the job's start, which has this CLOCK_MONOTONIC on the rank's host.
+    std::int64_t originNs = 0;
     std::int64_t longestPauseNs = 0;
     std::uint64_t mostImageBytes = 0; ///< The limit for the image of set 1.
     bool hashesAll = false;
     bool ignoresTimers = false;
 
     auto fields() {
-        return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll,
-                        ignoresTimers);
+        return std::tie(folder, rank, ranks, host, startedNs, originNs, longestPauseNs, mostImageBytes,
+                        hashesAll, ignoresTimers);
     }
 };
 
@@ -36,7 +31,9 @@ struct Order {
     static constexpr std::string_view kName = "history";
     /// After End the log is stored up to here. After Discard nothing more is written.
     /// Ask precedes Cut, and has a TimerRoom for its answer. After Close no rank pauses for the set any more.
-    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard, Ask, Close };
+    /// ReadCounts says that all ranks have stored their counts for the set. Between JobEnds and JobGoesOn,
+    /// the rank's events do not count as activity.
+    enum class Kind : std::uint8_t { Cut, Abandon, End, Discard, Ask, Close, ReadCounts, JobEnds, JobGoesOn };
     Kind kind = Kind::End;
     std::uint64_t set = 0; ///< For Ask, it is the number of the question.
     std::uint64_t mostImageBytes = 0;
@@ -84,11 +81,12 @@ struct RankReport {
     /// Why the other ranks must end their pauses for `set`, although this one does not pause. It completes
     /// "rank N ...".
     std::string urgency = {};
+    std::uint64_t countsSet = 0; ///< The rank has stored its counts for this set.
 
     friend bool operator==(const RankReport&, const RankReport&) = default;
     auto fields() {
         return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests,
-                        lacksAtomicOrder, hasEnded, why, storedBytes, room, urgency);
+                        lacksAtomicOrder, hasEnded, why, storedBytes, room, urgency, countsSet);
     }
 };
 
@@ -116,7 +114,9 @@ struct ReplayPlan {
     std::string output = {}; ///< It gets the data of the images. It is empty if the rank is not saved.
     std::vector<std::string> keys = {}; ///< for two images
     bool hasFinalState = false;
-    LogMark end = {}; ///< of the final state
+    /// This is the place of the final state. Without one, it has only an event. Unless that is 0, the rank
+    /// ends with the call that passes this event, if that comes before `toNs` would end it.
+    LogMark end = {};
     /// The second checkpoint is taken before this time, or else near the end.
     std::int64_t focusNs = INT64_MAX;
 

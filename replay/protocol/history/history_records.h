@@ -75,6 +75,16 @@ struct StoredSharedPieces {
     auto fields() { return std::tie(source, pieces); }
 };
 
+/// RecordKind::Reservation: a place in the host's file of images. It follows those of the earlier records. A
+/// replay does not need this record.
+struct Reservation {
+    static constexpr std::int32_t kRecordRank = -2; ///< A reader finds all of them under this rank.
+    std::int32_t rank = 0;
+    std::uint64_t bytes = 0;
+
+    auto fields() { return std::tie(rank, bytes); }
+};
+
 /// How far a rank's log had come at some time. A replay can end there.
 struct LogMark {
     std::int64_t timeNs = 0; ///< since the job's start

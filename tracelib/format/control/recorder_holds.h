@@ -12,6 +12,8 @@ inline constexpr std::uint32_t kHoldAtNan = 2;
 
 /// MappingHeader::stopCode of a rank that holds at a NaN. It is Stopping, without a StopReason.
 inline constexpr std::int32_t kNanStopCode = 0x4e614e;
+/// This is the stop code of a script that holds at an uncaught exception. Its reason is StopReason::Abort.
+inline constexpr std::int32_t kExceptionStopCode = 0x457863;
 /// This is the stop code of a rank that holds at a fatal signal, whose number is added.
 inline constexpr std::int32_t kSignalStopCode = 0x536900;
 

@@ -2,7 +2,6 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/debugger/job/history/extracted_file.h"
-#include "replay/debugger/job/history/step_time.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/history/history_error.h"
@@ -82,6 +81,10 @@ QString Extraction::chooseRanks() {
         }
         wanted.resize(std::min(wanted.size(), RestoredRanks::kMostAtOnce));
     }
+    if (wanted.empty()) { // The job has not failed, so it has no suspects.
+        wanted.resize(std::size_t(count) <= RestoredRanks::kMostAtOnce ? std::size_t(count) : 1);
+        std::iota(wanted.begin(), wanted.end(), 0);
+    }
     for (const int rank : wanted) {
         if (rank >= count) {
             return u"the job has no rank %1, only 0 to %2"_s.arg(rank).arg(count - 1);
@@ -90,8 +93,7 @@ QString Extraction::chooseRanks() {
             m_saved.push_back(rank);
         }
     }
-    return m_saved.empty() ? u"the job has not failed, so it has no suspects. Choose ranks with --save"_s
-                           : QString();
+    return {};
 }
 
 QString Extraction::findStep() {
@@ -108,7 +110,8 @@ QString Extraction::findStep() {
         return step.error().text;
     }
     emit said(step.value().text);
-    m_options.at = step.value().end;
+    m_step = step.value();
+    m_options.at = m_step.end;
     return {};
 }
 
@@ -170,7 +173,7 @@ QString Extraction::chooseTime() {
         return u"the history does not have the time %1. It reaches from %2"_s.arg(jobTimeText(atNs),
                                                                                   m_history.rangeText());
     }
-    m_fromNs = atNs - nanosecondsOf(m_options.last);
+    m_fromNs = std::min(atNs, m_step.earliestEndNs) - nanosecondsOf(m_options.last);
     m_toNs = atNs < lastNs ? atNs : INT64_MAX;
     m_set = index.setBefore(m_fromNs).value_or(first);
     if (m_fromNs < m_set.timeNs + kNearSetNs) {
@@ -203,7 +206,8 @@ QString Extraction::startReplays() {
                                         .toNs = m_toNs,
                                         .ranks = m_saved,
                                         .isSnapshot = isSnapshot(),
-                                        .endSet = isSnapshot() ? 0 : m_options.set},
+                                        .endSet = isSnapshot() ? 0 : m_options.set,
+                                        .frontier = m_step.frontier},
                              .folder = m_images,
                              .logDirectory = m_options.logDirectory,
                              .launcher = m_options.launcher,

@@ -3,6 +3,7 @@
 
 #include "replay/debugger/job/history/history_options.h"
 #include "replay/debugger/job/history/span_replay.h"
+#include "replay/debugger/job/history/step_time.h"
 #include "replay/debugger/job/recorder/session_save.h"
 
 namespace stopline::replay {
@@ -43,6 +44,7 @@ class Extraction final : public SessionSave {
     std::shared_ptr<const KeptProgram> m_kept;
     std::vector<SavedRank> m_recorded; ///< The flight recorder has saved these ranks.
     std::vector<std::int32_t> m_saved; ///< The most important rank is first.
+    StepTime m_step;                   ///< It is empty unless the part ends with a time step.
     history::ImageSet m_set;
     std::int64_t m_fromNs = 0;
     std::int64_t m_toNs = 0;

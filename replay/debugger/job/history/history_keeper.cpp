@@ -1,6 +1,8 @@
 #include "replay/debugger/job/history/history_keeper.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/debugger/job/history/replay_wait.h"
+#include "replay/debugger/launcher/launcher.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/recording_reader.h"
 #include "replay/protocol/history/handovers.h"
@@ -17,6 +19,11 @@ namespace {
 constexpr int kRunTimePerPause = 34;
 constexpr std::chrono::milliseconds kShortestSetPeriod = 60s;
 
+/// This is CLOCK_MONOTONIC, for which the agents have measured their offsets. The times of day can differ.
+std::int64_t steadyNs() {
+    return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
 } // namespace
 
 HistoryKeeper::HistoryKeeper(const HistoryOptions& options) : m_options(options) {
@@ -27,7 +34,9 @@ HistoryKeeper::HistoryKeeper(const HistoryOptions& options) : m_options(options)
 }
 
 QString HistoryKeeper::start(const QString& recording, std::int64_t started) {
+    m_recording = recording;
     m_started = started;
+    m_originNs = steadyNs();
     if (const QString why = m_store.create(recording, started, m_options.budgetBytes); !why.isEmpty()) {
         return tr("No history can be kept, because %1.").arg(why);
     }
@@ -55,6 +64,7 @@ void HistoryKeeper::add(RankId rank, agent::AgentLink* link, agent::RankConfig& 
         .ranks = std::int32_t(m_jobSize),
         .host = m_store.addRank(rank.value(), hello.host),
         .startedNs = m_started,
+        .originNs = m_originNs - hello.clockOffsetNs,
         .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
         .mostImageBytes = m_store.roomForImages() / m_jobSize,
         .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL"),
@@ -70,6 +80,10 @@ void HistoryKeeper::add(RankId rank, agent::AgentLink* link, agent::RankConfig& 
                     wire::decode<history::RankReport>(bytes.toStdString()).value_or(m_ranks[rank].report));
             }
         });
+}
+
+std::int64_t HistoryKeeper::now() const {
+    return steadyNs() - m_originNs;
 }
 
 bool HistoryKeeper::pausesJob() const {
@@ -93,6 +107,12 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
         sayOnce(tr("A rank has an atomic operation that runs too often for its order to be logged. If its "
                    "result depends "
                    "on that order, a replay will differ from the job. The images stay true snapshots."));
+    }
+    if (m_openSet != 0 && report.countsSet == m_openSet && before.countsSet != m_openSet &&
+        ++m_ranksWithCounts == m_jobSize) {
+        for (const auto& [other, one] : m_ranks) {
+            order(one, {.kind = Order::Kind::ReadCounts, .set = m_openSet});
+        }
     }
     if (report.hasEnded && report.why.empty()) {
         // The agent's report of the log's limit follows.
@@ -151,7 +171,7 @@ void HistoryKeeper::onTick() {
         m_patience *= 2;
     }
     measureDisk();
-    if (!m_hasEnded && !m_store.makeRoom(0) && m_store.stored().index.bytes() != 0) {
+    if (!m_hasEnded && !m_store.makeRoom() && m_store.stored().index.bytes() != 0) {
         sayOnce(
             m_store.isLimitedByDisk() || !m_store.hasInodesForSet()
                 ? tr("The disk is filling up, so the history is deleted. It starts anew when there is room.")
@@ -247,10 +267,14 @@ void HistoryKeeper::beginSet(std::int64_t mostPauseNs) {
         estimate += estimateOf(rank);
     }
     measureDisk();
-    if (!m_store.makeRoom(estimate)) {
+    const std::size_t setsBefore = m_store.stored().index.completeSets().size();
+    if (!m_store.makeRoomForSet(estimate, now())) {
         sayOnce(tr("No further set of images is written, because %1.").arg(whyNoRoomForSet(estimate)));
         m_nextSet.start(m_period);
         return;
+    }
+    if (m_store.stored().index.completeSets().size() < setsBefore) {
+        adviseOnThinning(estimate);
     }
     const std::uint64_t spare = (m_store.roomForImages() - estimate) / m_ranks.size();
     m_openSet = m_store.beginSet();
@@ -266,6 +290,20 @@ void HistoryKeeper::beginSet(std::int64_t mostPauseNs) {
                      .mostImageBytes = estimateOf(rank) + spare,
                      .mostPauseNs = mostPauseNs});
     }
+}
+
+void HistoryKeeper::adviseOnThinning(std::uint64_t setBytes) {
+    if (std::exchange(m_hasThinned, true)) {
+        return;
+    }
+    const std::int64_t periodNs = std::chrono::nanoseconds(m_period).count();
+    emit said(
+        tr("The history is full, so its sets thin out, and replays take longer. To keep each replay within "
+           "%1, --history needs %2 for each hour of the run.")
+            .arg(jobTimeText(periodNs),
+                 budgetText(budgetForWait(m_store.stored(), {.setBytes = setBytes,
+                                                             .runNs = std::chrono::nanoseconds(1h).count(),
+                                                             .waitNs = periodNs}))));
 }
 
 void HistoryKeeper::completeSet() {
@@ -288,8 +326,10 @@ void HistoryKeeper::completeSet() {
         m_period = std::max(kShortestSetPeriod,
                             std::chrono::ceil<std::chrono::milliseconds>(kRunTimePerPause * pause));
     }
-    emit said(tr("Set %1 is complete, after a pause of %2. The history reaches from %3.")
-                  .arg(QString::number(m_openSet), jobTimeText(pause.count()), m_store.stored().rangeText()));
+    emit said(
+        tr("Set %1 is complete, after a pause of %2. The history reaches from %3. A replay takes up to %4.")
+            .arg(QString::number(m_openSet), jobTimeText(pause.count()), m_store.stored().rangeText(),
+                 jobTimeText(longestWaitNs(m_store.stored()))));
     closeSet();
 }
 
@@ -315,6 +355,7 @@ void HistoryKeeper::abandonSet(const QString& why) {
 void HistoryKeeper::closeSet() {
     m_openSet = 0;
     m_countedRanks = 0;
+    m_ranksWithCounts = 0;
     for (auto& [number, rank] : m_ranks) {
         rank.isCounted = false;
     }
@@ -344,7 +385,7 @@ void HistoryKeeper::giveRoom() {
         return;
     }
     m_store.halveBudget();
-    if (!didNotSuffice && m_store.makeRoom(0)) {
+    if (!didNotSuffice && m_store.makeRoom()) {
         emit said(
             tr("The disk is full, so the history is cut down to %1.").arg(m_store.stored().rangeText()));
         return;
@@ -385,6 +426,12 @@ void HistoryKeeper::stopCutting() {
     }
 }
 
+void HistoryKeeper::setJobEnded(bool hasEnded) {
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = hasEnded ? Order::Kind::JobEnds : Order::Kind::JobGoesOn});
+    }
+}
+
 void HistoryKeeper::onRecordingFinished() {
     m_tick.stop();
     m_cuts = false;
@@ -406,8 +453,11 @@ void HistoryKeeper::onRecordingFinished() {
         emit said(tr("The history's index is not up to date, because %1.").arg(why));
     } else {
         emit said(
-            tr("The history reaches from %1. `stopline replay --at TIME -o FILE` extracts a part of it.")
-                .arg(range));
+            tr("The history reaches from %1. `stopline replay %2 --at TIME -o FILE` extracts a part of it.")
+                .arg(range, agent::joinWords({m_recording})));
+        if (m_hasThinned) {
+            emit said(waitAdvice(m_store.stored(), std::chrono::nanoseconds(m_period).count()));
+        }
     }
 }
 

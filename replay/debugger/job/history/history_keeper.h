@@ -31,6 +31,9 @@ class HistoryKeeper : public QObject {
     void add(RankId rank, agent::AgentLink* link, agent::RankConfig& config);
     /// A rank has ended or the job is being ended, so no further set can be completed.
     void stopCutting();
+    /// The job has failed, or is being ended. Its ranks can still make calls after the save, but the history
+    /// ends before that, unless the job goes on after all.
+    void setJobEnded(bool hasEnded);
     /// The new recording has taken its name, so the history of the one before goes.
     void onRecordingFinished();
     /// There will be no recording.
@@ -70,13 +73,16 @@ class HistoryKeeper : public QObject {
     [[nodiscard]] std::uint64_t averageEstimate() const;
     /// The ranks no longer pause for the open set.
     [[nodiscard]] bool isWritten() const;
-    [[nodiscard]] std::int64_t now() const { return history::timeOfDayNs() - m_started; }
+    [[nodiscard]] std::int64_t now() const;
+    void adviseOnThinning(std::uint64_t setBytes);
 
     HistoryOptions m_options;
     HistoryStore m_store;
     std::optional<files::Store> m_fileStore;
     std::optional<files::DiskFlag> m_holdsDisk; ///< This host may have no agent that raises the flag.
+    QString m_recording;
     std::int64_t m_started = 0;
+    std::int64_t m_originNs = 0; ///< This is CLOCK_MONOTONIC at the job's start.
     std::map<RankId, Rank> m_ranks;
     std::size_t m_jobSize = 0;
     QTimer m_tick;
@@ -85,7 +91,8 @@ class HistoryKeeper : public QObject {
 
     std::uint64_t m_openSet = 0; ///< It is 0 if no set is open.
     std::size_t m_countedRanks = 0;
-    std::int64_t m_lastCutNs = 0; ///< A rank was last seen to begin its cut at this time.
+    std::size_t m_ranksWithCounts = 0; ///< So many have stored their counts for the open set.
+    std::int64_t m_lastCutNs = 0;      ///< A rank was last seen to begin its cut at this time.
     QDeadlineTimer m_setDeadline{QDeadlineTimer::Forever};
     std::chrono::seconds m_patience{30}; ///< Ranks that make no MPI call get this much time.
     std::chrono::milliseconds m_period{0};
@@ -103,6 +110,7 @@ class HistoryKeeper : public QObject {
     bool m_cuts = true;
     bool m_hasEnded = false;
     bool m_hasCompletedSet = false;
+    bool m_hasThinned = false; ///< The budget has cost a complete set.
 };
 
 } // namespace stopline::replay

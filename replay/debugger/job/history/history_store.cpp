@@ -42,6 +42,16 @@ void applySacrifice(history::HistoryIndex& index, const history::Sacrifice& vict
     }
 }
 
+/// The set that is about to be written counts as a neighbour of the newest one.
+std::optional<history::Sacrifice> nextSacrificeBeside(history::HistoryIndex index,
+                                                      const std::optional<ImageSet>& coming) {
+    constexpr std::size_t kSetsThatStay = 2;
+    if (coming && index.completeSets().size() > kSetsThatStay) {
+        index.sets.push_back(*coming);
+    }
+    return index.nextSacrifice();
+}
+
 } // namespace
 
 QString HistoryStore::create(const QString& recording, std::int64_t started, std::uint64_t budgetBytes) {
@@ -58,6 +68,7 @@ QString HistoryStore::create(const QString& recording, std::int64_t started, std
             return u"%1 cannot be created (%2)"_s.arg(fromNative(folder.string()), qt_error_string(errno));
         }
     }
+    history::createHandoverFolder(m_stored.folder);
     m_budget = budgetBytes;
     measureDisk(nullptr);
     return save();
@@ -88,7 +99,12 @@ std::uint64_t HistoryStore::bytesOfFiles(std::uint64_t set, history::FileKind ki
     std::uint64_t bytes = 0;
     for (std::uint64_t host = 0; host < m_stored.index.hosts; ++host) {
         const std::string path = m_stored.folder.pathOf({.set = set, .host = host, .kind = kind});
-        bytes += std::uint64_t(QFileInfo(fromNative(path)).size());
+        // A file of images has holes where places are reserved.
+        if (struct stat status{}; ::stat(path.c_str(), &status) == 0) {
+            bytes += std::uint64_t(kind == history::FileKind::Images
+                                       ? std::min<off_t>(status.st_size, status.st_blocks * S_BLKSIZE)
+                                       : status.st_size);
+        }
     }
     return bytes;
 }
@@ -184,15 +200,25 @@ void HistoryStore::sacrifice(const history::Sacrifice& victim) {
     }
 }
 
-bool HistoryStore::makeRoom(std::uint64_t bytes) {
-    const std::uint64_t newFiles = bytes != 0 ? kFilesOfCompleteSet * m_stored.index.hosts : 0;
+bool HistoryStore::makeRoom() {
+    return makeRoomBeside(std::nullopt);
+}
+
+bool HistoryStore::makeRoomForSet(std::uint64_t bytes, std::int64_t timeNs) {
+    return makeRoomBeside(
+        ImageSet{.number = m_lastSet + 1, .timeNs = timeNs, .isComplete = true, .imageBytes = bytes});
+}
+
+bool HistoryStore::makeRoomBeside(const std::optional<ImageSet>& coming) {
+    const std::uint64_t bytes = coming ? coming->imageBytes : 0;
+    const std::uint64_t newFiles = coming ? kFilesOfCompleteSet * m_stored.index.hosts : 0;
     const auto fits = [&](const history::HistoryIndex& index) {
         return index.bytes() + bytes <= budget() - budget() / kPartsForLog &&
                fileCount(index) + newFiles <= m_inodeShare;
     };
     std::vector<history::Sacrifice> victims;
     for (history::HistoryIndex trial = m_stored.index; !fits(trial);) {
-        const std::optional<history::Sacrifice> victim = trial.nextSacrifice();
+        const std::optional<history::Sacrifice> victim = nextSacrificeBeside(trial, coming);
         if (!victim) {
             return false;
         }

@@ -38,9 +38,12 @@ class HistoryStore {
     void measureLastLog();
     void noteActivity(std::int64_t timeNs);
 
-    /// Deletes old files until the history and a new set of so many bytes fit; 0 stands for no new set. It
-    /// spares the newest complete set and what follows, and deletes nothing if that would not suffice.
-    [[nodiscard]] bool makeRoom(std::uint64_t bytes);
+    /// Deletes old files until the history fits. It spares the newest complete set and what follows, and
+    /// deletes nothing if that would not suffice.
+    [[nodiscard]] bool makeRoom();
+    /// Does the same for a new set at this time. That can take the place of the newest one as long as two old
+    /// ones stay, so that few sets still spread over the whole run.
+    [[nodiscard]] bool makeRoomForSet(std::uint64_t bytes, std::int64_t timeNs);
     /// The budget becomes what the history takes, with some room for the log.
     void freezeBudget();
     /// The budget becomes half of what the history takes.
@@ -53,6 +56,8 @@ class HistoryStore {
   private:
     [[nodiscard]] history::ImageSet* find(std::uint64_t number);
     [[nodiscard]] std::uint64_t bytesOfFiles(std::uint64_t set, history::FileKind kind) const;
+    /// `coming` is the new set, if there is one.
+    [[nodiscard]] bool makeRoomBeside(const std::optional<history::ImageSet>& coming);
     void sacrifice(const history::Sacrifice& victim);
 
     StoredHistory m_stored;

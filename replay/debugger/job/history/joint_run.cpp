@@ -1,6 +1,7 @@
 #include "replay/debugger/job/history/joint_run.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/debugger/job/history/replay_launch.h"
 #include "replay/protocol/wire.h"
 
 #include <QDir>
@@ -48,7 +49,10 @@ QString JointRun::start(const history::JointPlan& plan) {
         return u"%1 cannot be written (%2)"_s.arg(file.fileName(), file.errorString());
     }
     file.close();
-    QStringList command = m_launcher;
+    const ReplayLaunch launch =
+        ReplayLaunch::of(m_launcher, QProcessEnvironment::systemEnvironment(), m_ranks);
+    m_process.setProcessEnvironment(launch.environment);
+    QStringList command = launch.words;
     command << fromNative(plan.agent) << QString::fromLatin1(history::kReplayGroupOption) << m_folder;
     m_process.start(command.first(), command.mid(1));
     return m_process.waitForStarted()

@@ -18,7 +18,8 @@ const SavedRank* finalStateOf(const SpanOrder& order, std::int32_t rank) {
         return one.events.rank.value() == rank && one.images.front().isFinalState();
     });
     const SpanExtent& extent = order.extent;
-    const bool reachesEnd = extent.toNs == INT64_MAX && !extent.isSnapshot && extent.endSet == 0;
+    const bool reachesEnd =
+        extent.toNs == INT64_MAX && !extent.isSnapshot && extent.endSet == 0 && extent.frontier.empty();
     return found != order.recorded.end() && reachesEnd ? &*found : nullptr;
 }
 
@@ -96,6 +97,8 @@ PlannedSpan PlannedSpan::of(SpanOrder order) {
             const agent::CheckpointImage& end = recorded->images.front();
             saved.hasFinalState = true;
             saved.end = {.event = end.lastEvent, .position = end.logEnd};
+        } else if (rank < std::ssize(extent.frontier) && !extent.isSnapshot) {
+            saved.end.event = extent.frontier[std::size_t(rank)];
         }
         plan.saved.push_back(std::move(saved));
         plan.common.unpackNs = std::max(plan.common.unpackNs, endTimeOf(order, rank));

@@ -23,6 +23,7 @@ struct SpanExtent {
     std::vector<std::int32_t> ranks = {}; ///< The most important rank is first.
     bool isSnapshot = false;
     std::uint64_t endSet = 0;
+    std::vector<std::uint64_t> frontier = {}; ///< It is as in StepTime, if the span ends with a time step.
 };
 
 struct SpanOrder {

@@ -30,8 +30,9 @@ struct IntervalSteps {
     QString counter = {};
     QString loop = {};
     bool hasEnded = false;
-    std::uint64_t endEvent =
-        0;                ///< The step after the wanted one begins with it. It is 0 if that is not here.
+    // These are as StepTime::frontier. They are empty if the call is not here.
+    std::vector<std::uint64_t> nextStep = {}; ///< It is for the step after the wanted one.
+    std::vector<std::uint64_t> loopExit = {};
     QString problem = {}; ///< It says why there are no steps.
 };
 
@@ -54,15 +55,24 @@ Result<QByteArray> runStopline(const QStringList& arguments, const QString& inpu
     return stopline.readAllStandardOutput();
 }
 
+std::vector<std::uint64_t> eventsOfJson(const QJsonValue& list) {
+    std::vector<std::uint64_t> events;
+    for (const auto& event : list.toArray()) {
+        events.push_back(std::uint64_t(event.toInteger()));
+    }
+    return events;
+}
+
 IntervalSteps stepsOfReplies(const QByteArray& replies) {
     IntervalSteps steps;
     for (const QByteArray& line : replies.split('\n')) {
         const QJsonObject reply = QJsonDocument::fromJson(line).object();
         const QJsonObject data = reply[u"data"].toObject();
         if (reply[u"verb"] == u"goto-time-step"_s) {
-            steps.endEvent = std::uint64_t(data[u"event"].toInteger());
+            steps.nextStep = eventsOfJson(data[u"frontier"]);
         } else if (reply[u"verb"] == u"time-steps"_s) {
             steps.problem = reply[u"error"][u"message"].toString();
+            steps.loopExit = eventsOfJson(data[u"frontier"]);
         }
         for (const auto& entry : data[u"loops"].toArray()) {
             if (const QJsonObject loop = entry.toObject(); loop[u"chosen"].toBool()) {
@@ -184,18 +194,25 @@ class StepTimeFinder {
     }
 
     [[nodiscard]] Result<StepTime> endOfStep(const IntervalSteps& steps, std::size_t interval) const {
+        const std::vector<std::uint64_t>& frontier = m_step == steps.last ? steps.loopExit : steps.nextStep;
+        std::optional<std::int64_t> earliestNs;
         std::optional<std::int64_t> endNs;
         try {
-            if (steps.endEvent != 0) {
-                endNs =
-                    history::timeOfEvent(m_history.folder, m_history.index, m_search.rank, steps.endEvent);
+            if (m_search.rank < std::ssize(frontier)) {
+                const std::uint64_t event = frontier[std::size_t(m_search.rank)];
+                earliestNs =
+                    history::timeBeforeEvent(m_history.folder, m_history.index, m_search.rank, event);
+                endNs = history::timeOfEvent(m_history.folder, m_history.index, m_search.rank, event);
             }
         } catch (const history::HistoryError& error) {
             return refusal(fromNative(error.what()));
         }
-        const auto end = std::chrono::ceil<std::chrono::milliseconds>(
-            std::chrono::nanoseconds(endNs.value_or(m_borders[interval + 1])));
-        return StepTime{.end = end,
+        const std::int64_t borderNs = m_borders[m_step < steps.first ? interval : interval + 1];
+        const auto end =
+            std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(endNs.value_or(borderNs)));
+        return StepTime{.earliestEndNs = earliestNs.value_or(INT64_MAX),
+                        .end = end,
+                        .frontier = frontier,
                         .text = u"Time step %1 of the loop at %2 ends at %3 on rank %4."_s.arg(
                             QString::number(m_step), steps.loop,
                             jobTimeText(std::chrono::nanoseconds(end).count()),

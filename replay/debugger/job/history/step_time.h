@@ -5,12 +5,18 @@
 
 #include <chrono>
 #include <functional>
+#include <vector>
 
 namespace stopline::replay {
 
 struct StepTime {
-    std::chrono::milliseconds end{0}; ///< It counts from the job's start.
-    QString text;                     ///< This sentence says which loop was counted.
+    // The step has ended between these two times, which count from the job's start.
+    std::int64_t earliestEndNs = INT64_MAX;
+    std::chrono::milliseconds end{0};
+    /// By rank, this is the last event that does not depend on the first call after the step. It is empty if
+    /// the history has no such call.
+    std::vector<std::uint64_t> frontier = {};
+    QString text = {}; ///< This sentence says which loop was counted.
 };
 
 struct StepTimeSearch {

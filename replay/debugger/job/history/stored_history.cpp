@@ -1,6 +1,7 @@
 #include "replay/debugger/job/history/stored_history.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/debugger/job/history/replay_wait.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/recording_reader.h"
@@ -157,7 +158,11 @@ QStringList historyLines(const QString& recording, std::int64_t started) {
                                                  bytesText(set.imageBytes));
         }
     }
-    return lines << u"  Log, %1"_s.arg(bytesText(logBytes));
+    lines << u"  Log, %1"_s.arg(bytesText(logBytes));
+    if (!range.isEmpty()) {
+        lines << u"  A replay takes up to %1"_s.arg(jobTimeText(longestWaitNs(stored.value())));
+    }
+    return lines;
 }
 
 QString jobTimeText(std::int64_t timeNs) {

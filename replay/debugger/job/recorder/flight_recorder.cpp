@@ -126,7 +126,11 @@ void FlightRecorder::onStatus(RankId rank, const agent::RankStatus& now) {
     if (now.state != trace::RankState::Stopping || now.ended) {
         return;
     }
-    if (now.reason == trace::StopReason::Abort || now.reason == trace::StopReason::MpiError) {
+    if (now.reason == trace::StopReason::Abort && now.code == trace::kExceptionStopCode) {
+        request({.cause = tr("Rank %1 has raised an uncaught exception").arg(rankText(rank)),
+                 .failed = rank,
+                 .last = true});
+    } else if (now.reason == trace::StopReason::Abort || now.reason == trace::StopReason::MpiError) {
         const QString what =
             now.reason == trace::StopReason::Abort ? tr("called MPI_Abort") : tr("got a fatal MPI error");
         request({tr("Rank %1 %2").arg(rankText(rank), what), rank, true});
@@ -225,6 +229,9 @@ void FlightRecorder::spareGrace() {
     m_save->unstopRanks();
     if (std::exchange(m_current.last, false)) { // it can still fail on its way out
         m_lastRequested = false;
+        if (m_history) {
+            m_history->setJobEnded(false);
+        }
     }
     if (m_endJob) {
         std::exchange(m_endJob, nullptr)();
@@ -256,6 +263,7 @@ void FlightRecorder::start(const Request& request) {
                   .arg(request.cause));
     if (m_history && request.last) {
         m_history->stopCutting();
+        m_history->setJobEnded(true);
     }
     m_current = request;
     m_nanSaved = m_nanSaved || request.atNan;

@@ -4,6 +4,7 @@
 #include "gdbmi/source/kept_sources.h"
 #include "replay/debugger/job/launch/replay_launch.h"
 #include "replay/model/recording/file_bytes.h"
+#include "replay/protocol/history/history_index.h"
 #include "replay/protocol/host/image_needs.h"
 #include "replay/protocol/sha256.h"
 #include "tracelib/format/installed_copies.h"
@@ -59,8 +60,11 @@ std::shared_ptr<const KeptProgram> KeptProgram::unpack(const QString& path, cons
             used << fromNative(source);
         }
     }
-    const bool restores = std::ranges::any_of(
-        file.ranks, [](const auto& rank) { return !rank.images.empty() || rank.data.version != 0; });
+    const bool hasHistory =
+        QFileInfo::exists(fromNative(history::historyPathOf(toNative(path), file.started)));
+    const bool restores = hasHistory || std::ranges::any_of(file.ranks, [](const auto& rank) {
+                              return !rank.images.empty() || rank.data.version != 0;
+                          });
     for (const StoredCode& code : file.code) {
         if (!restores || !codeHasChanged(code)) {
             continue;

@@ -34,6 +34,7 @@
 #include <sys/utsname.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
+#include <threads.h>
 #include <unistd.h>
 
 #include "resident_memory.inc"
@@ -334,11 +335,12 @@ static long callWait(void) {
     sem_t semaphore;
     int pending = -1;
     sem_init(&semaphore, 0, draw(2));
-    switch (draw(5)) {
+    switch (draw(6)) {
     case 0: return poll(&idle, 1, 0);
     case 1: return nanosleep(&instant, NULL);
     case 2: return sem_timedwait(&semaphore, &instant);
     case 3: return ioctl(idlePipe[0], FIONREAD, &pending) + pending;
+    case 4: return thrd_sleep(&instant, NULL);
     default: return send(idleSockets[0], "ab", draw(3), 0) + recv(idleSockets[1], data, 9, MSG_DONTWAIT);
     }
 }

@@ -23,6 +23,14 @@ void stopAtExit(int code) {
     }
 }
 
+/// No exit handler follows.
+void stopAtImmediateExit(int code) {
+    stopAtExit(code);
+    if (code == 0) {
+        holdAtExit();
+    }
+}
+
 } // namespace
 
 } // namespace stopline::preload
@@ -36,14 +44,14 @@ STOPLINE_EXPORT void exit(int code) {
 }
 
 STOPLINE_EXPORT void _exit(int code) {
-    stopAtExit(code);
+    stopAtImmediateExit(code);
     stopline::preload::files::endOwnWrites();
     STOPLINE_NEXT(_exit)(code);
     __builtin_unreachable();
 }
 
 STOPLINE_EXPORT void _Exit(int code) {
-    stopAtExit(code);
+    stopAtImmediateExit(code);
     STOPLINE_NEXT(_Exit)(code);
     __builtin_unreachable();
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <threads.h>
 #include <unistd.h>
 
 using namespace stopline::preload;
@@ -67,6 +68,11 @@ int takeSignal(Take take) {
 STOPLINE_EXPORT int nanosleep(const timespec* time, timespec* left) {
     const TimedWait wait(TimedWait::lengthOf(time));
     return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(nanosleep)(time, left); });
+}
+
+STOPLINE_EXPORT int thrd_sleep(const timespec* time, timespec* left) {
+    const TimedWait wait(TimedWait::lengthOf(time));
+    return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(thrd_sleep)(time, left); });
 }
 
 #ifndef STOPLINE_DIALECT_OPENMPI // init_openmpi.cpp has one of its own

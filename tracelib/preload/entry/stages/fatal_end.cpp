@@ -99,6 +99,26 @@ void holdAtSignal(int signal) {
     }
 }
 
+void holdAtException() {
+    if (rank.phase == Phase::Live) {
+        awaitRecorder(trace::kHoldAtFailure, trace::StopReason::Abort, trace::kExceptionStopCode);
+    }
+}
+
+bool mustHoldAtExit() {
+    return rank.owner && rank.phase == Phase::Live && kernel(SYS_getpid) == rank.pid &&
+           rank.dataControl != nullptr &&
+           (rank.dataControl->holdsFailure.load() & trace::kHoldAtFailure) != 0;
+}
+
+void holdAtExit() {
+    if (mustHoldAtExit()) {
+        const auto state = static_cast<trace::RankState>(rank.header->state.load());
+        awaitRecorder(trace::kHoldAtFailure, trace::StopReason::ExitNoFinalize, 0);
+        setState(state);
+    }
+}
+
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
     if (thread.stoppedForEnd || rank.header == nullptr || !rank.owner || getpid() != rank.shownPid()) {
         return;
@@ -107,7 +127,7 @@ void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
     noteFatalEnd(reason, code);
     rankChecker != nullptr ? noteEndStack() : noteUncheckedEndStack();
     // MPI is about to have the launcher kill the job, and with it the checkpoints that the recorder wants.
-    // An exit with code 0 is no failure if an exit handler calls MPI_Finalize.
+    // An exit with code 0 is no failure if an exit handler calls MPI_Finalize, so holdAtExit() follows.
     if (reason != trace::StopReason::ExitNoFinalize || code != 0) {
         awaitRecorder(trace::kHoldAtFailure, reason, code);
     }

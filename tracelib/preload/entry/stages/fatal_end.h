@@ -44,5 +44,11 @@ void stopBeforeEnd(trace::StopReason reason, std::int32_t code);
 void holdAtNan();
 /// Does the same for a signal that is about to end the rank.
 void holdAtSignal(int signal);
+/// Does the same for an uncaught exception. The interpreter is gone when the script ends the job.
+void holdAtException();
+/// Returns true if this process has not called MPI_Finalize, and its flight recorder wants it at its end.
+[[nodiscard]] bool mustHoldAtExit();
+/// Call it for an exit with code 0, once no handler can call MPI_Finalize any more.
+void holdAtExit();
 
 } // namespace stopline::preload

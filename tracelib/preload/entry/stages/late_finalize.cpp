@@ -35,6 +35,12 @@ void stopUnlessFinalized(int code, void* /*unused*/) {
     }
 }
 
+void holdAfterHandlers(int code, void* /*unused*/) {
+    if (code == 0) {
+        holdAtExit();
+    }
+}
+
 } // namespace
 
 // A fork may have inherited the loader's lock.
@@ -45,7 +51,11 @@ void stopAfterMain(int code) {
     }
 }
 
+// The handler that is registered last runs first.
 void scheduleDeferredStop() {
+    if (mustHoldAtExit()) {
+        on_exit(holdAfterHandlers, nullptr);
+    }
     if (isExitStopDeferred) {
         on_exit(stopUnlessFinalized, nullptr);
     }

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/files/system.h"
 #include "tracelib/preload/features/checks/checks.h"
@@ -46,6 +47,7 @@ constexpr const char* kVersionString = "stopline-mpi 0.1.0";
 
 constexpr Hooks kHooks{.whileHeld = makeProgress,
                        .beforeStop = [] { sent.mark(); },
+                       .atUncaughtException = holdAtException,
                        .onCommunicator = [](const trace::CommView& comm) {
                            if (ordering.online.on) {
                                ordering.online.addComm(comm);

@@ -163,9 +163,8 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     awaitOwnDescriptors();
     DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
     if (refusal == DataLimit::None && !rank.replays()) {
-        // The checkpoint of a cut forks once more, for its image.
         refusal =
-            askForRoom(control, {.forks = pause != nullptr ? 2U : 1U,
+            askForRoom(control, {.forks = 1,
                                  .copiedBytes = pause != nullptr ? 0 : copiedBytes,
                                  .reservedBytes = rank.mappedFiles.bytes() + WindowCopies::reservedBytes()});
     }
@@ -257,8 +256,10 @@ ForkBlocks Checkpointer::freeze(trace::DataControl& control, CheckpointSlot& slo
     ForkBlocks blocks = serve(control, slot);
     while (blocks.replay->image.wanted != 0) {
         unreadLog.keep();
+        noteUnreadableMemory();
         CheckpointSlot& restored = awaitRestoration(control, blocks.replay->image);
         becomeCheckpoint(control.agent);
+        restoreUnreadableMemory();
         unreadLog.restore(control);
         blocks = serve(control, restored);
     }
@@ -298,14 +299,24 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
         void* block = file < 0 ? nullptr : mapAside(file, bytes, PROT_READ | PROT_WRITE);
         auto* header = static_cast<trace::MappingHeader*>(block); // both kinds begin with it
         kernel(SYS_close, file);
-        const long child = block == nullptr ? -1 : kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
-        if (child >= 0 && &slot == &control.historySlot) { // both tell it, because either may be killed first
-            control.pause.imagePid = static_cast<std::int32_t>(child != 0 ? child : kernel(SYS_getpid));
+        // The checkpoint of a cut serves only its image. It becomes that itself, because a further fork would
+        // count in full against a commit limit.
+        const bool isCut = &slot == &control.historySlot;
+        long child = -1;
+        if (block != nullptr && isCut) {
+            child = 0;
+            header->pid.store(slot.pid.load());
+            slot.request.store(0);
+            futexWake(slot.request);
+        } else if (block != nullptr) {
+            child = kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
         }
         if (child == 0) {
             dieWithAgent(agent);
             kernel(SYS_prctl, PR_SET_PTRACER, agent);
-            kernel(SYS_prctl, PR_SET_NAME, m_name);
+            if (!isCut) {
+                kernel(SYS_prctl, PR_SET_NAME, m_name);
+            }
             if (!rank.mappedFiles.restoreLibraries() || !dropSharedMemory(&control, block)) {
                 kernel(SYS_exit_group, 1);
             }

@@ -39,6 +39,8 @@ namespace {
 
 constinit Pool<AddressRange, 64> droppedMemory;
 constinit std::size_t droppedCount = 0;
+constinit Pool<AddressRange, 64> unreadableMemory;
+constinit std::size_t unreadableCount = 0;
 constinit bool hasFilter = false; ///< a fork inherits it
 constinit std::optional<rlimit> programsCoreLimit;
 __thread LoaderInput* loaderInput __attribute__((tls_model("initial-exec")));
@@ -49,7 +51,33 @@ bool changesUnderReader(const MappedRange& mapping, std::string_view path) {
            path.find("stopline") == std::string_view::npos;
 }
 
+constexpr std::string_view kUnreadablePath = "/memfd:stopline-unreadable";
+
+/// A debugger reads zeros from protected anonymous memory, but nothing beyond the end of a file.
+bool makeUnreadable(AddressRange range) {
+    const long empty = kernel(SYS_memfd_create, "stopline-unreadable", MFD_CLOEXEC);
+    const long address = kernel(SYS_mmap, range.begin, range.bytes, PROT_NONE,
+                                MAP_FIXED | MAP_PRIVATE | MAP_NORESERVE | (empty < 0 ? MAP_ANONYMOUS : 0),
+                                empty < 0 ? -1 : empty, 0);
+    kernel(SYS_close, empty);
+    return address >= 0;
+}
+
 } // namespace
+
+void noteUnreadableMemory() {
+    unreadableCount = 0;
+    forEachMapping([](const MappedRange& mapping, std::string_view path) {
+        if (path.starts_with(kUnreadablePath) && unreadableMemory.reserve(unreadableCount + 1)) {
+            unreadableMemory[unreadableCount++] = mapping.range;
+        }
+        return 0;
+    });
+}
+
+void restoreUnreadableMemory() {
+    std::ranges::for_each(std::span(unreadableMemory.data(), unreadableCount), makeUnreadable);
+}
 
 bool dropSharedMemory(const void* control, const void* past) {
     bool done = true;
@@ -57,8 +85,7 @@ bool dropSharedMemory(const void* control, const void* past) {
         const AddressRange range = mapping.range;
         if (mapping.shared && (mapping.writable || changesUnderReader(mapping, path)) &&
             toWord(range.begin) != toWord(control) && toWord(range.begin) != toWord(past)) {
-            done = done && kernel(SYS_mmap, range.begin, range.bytes, PROT_NONE,
-                                  MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) >= 0;
+            done = done && makeUnreadable(range);
             if (droppedMemory.reserve(droppedCount + 1)) {
                 droppedMemory[droppedCount++] = range;
             }

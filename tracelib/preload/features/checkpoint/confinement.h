@@ -23,6 +23,10 @@ void forgetFilters();
 /// Makes the shared mappings inaccessible that the process could write or that others change, except the two
 /// control blocks.
 bool dropSharedMemory(const void* control, const void* past);
+/// A debugger cannot read such mappings either, but an image makes zeros of them. Call these two before the
+/// process becomes an image, and when it has been restored.
+void noteUnreadableMemory();
+void restoreUnreadableMemory();
 
 /// While it exists in a past process, the loader of this thread gets a given descriptor when it opens a path.
 class LoaderInput {

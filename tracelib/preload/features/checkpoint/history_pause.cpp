@@ -63,7 +63,6 @@ HistoryPause::HistoryPause(trace::DataControl& control, const trace::LogPosition
     : m_control(control), m_cut(control.history.wantedCut.load()), m_begin(kernelTime()),
       m_signalsBefore(control.pause.urgentSignals.load()), m_pendingBefore(pendingSignals()) {
     control.pause.end = PauseEnd::None;
-    control.pause.imagePid = 0;
     control.historySlot.pid = 0;
     control.history.cutPosition = position;
     control.history.takenCut.store(m_cut, std::memory_order_release);
@@ -144,11 +143,10 @@ void HistoryPause::endForks() const {
             continue; // the checkpoint has not told its pid yet
         }
         const int checkpoint = slot.pid.load();
-        if (holdsMemory(checkpoint)) {
-            kernel(SYS_kill, -checkpoint, SIGKILL); // it leads the process group of its forks
-        } else if (!holdsMemory(m_control.pause.imagePid.load())) {
+        if (!holdsMemory(checkpoint)) {
             return;
         }
+        kernel(SYS_kill, checkpoint, SIGKILL);
     }
     trace::reportTimeout("the end of a set's forks");
 }

@@ -29,6 +29,10 @@ int stopAtUncaught(const char* event, PythonObject arguments, void*) {
         python.tupleItem(arguments, 1) != *python.keyboardInterrupt) {
         pythonRank->control.uncaught = 1;
         stopline_python_uncaught();
+        // An extension can print an exception while the script goes on.
+        if (rank.owner && threadPointer() == pythonRank->mainThread && python.currentFrame() == nullptr) {
+            rank.hooks.atUncaughtException();
+        }
         pythonRank->control.uncaught = 0;
     }
     return 0;

@@ -41,6 +41,7 @@ enum class LogMode : std::uint8_t { Off, Log, Replay };
 struct Hooks {
     void (*whileHeld)();                                 ///< called again and again, to keep MPI going
     void (*beforeStop)();                                ///< the debugger is about to stop the thread
+    void (*atUncaughtException)();                       ///< it is about to end the script
     void (*onCommunicator)(const trace::CommView& comm); ///< it has got an index in the trace
 };
 
