@@ -1,11 +1,12 @@
 // `values --reductions`: the logged results of small reductions, which need no replay.
 #include "app/dispatch/rank_lists.h"
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/json_values.h"
-#include "app/verbs/over_time/history_access.h"
 #include "app/verbs/over_time/over_time_verbs.h"
 #include "app/verbs/over_time/reading_wait.h"
 #include "app/verbs/questions/question.h"
 #include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/over_time/set_values.h"
 #include "replay/model/describe/words.h"
 
 #include <cmath>
@@ -31,10 +32,10 @@ struct KnownCurves {
 };
 
 Task<LoggedCurves> curvesOfRank(Context& c, RankId rank) {
-    if (const std::optional<HistoryFiles> history = openHistory(c)) {
+    if (const HistoryApi* history = historyOf(c)) {
         KnownCurves& known = c.dispatcher.state<KnownCurves>();
-        if (const std::pair source(history->stored.folder.path, rank.value()); known.source != source) {
-            Task<states::SetsReply> reading = readCurvesOfHistory(*history, rank);
+        if (const std::pair source(history->stored().folder.path, rank.value()); known.source != source) {
+            Task<states::SetsReply> reading = readCurvesOfHistory(HistoryFiles::of(*history), rank);
             known.reply = co_await awaitReading(c, u"Reading the log"_s, std::move(reading));
             known.source = source;
         }

@@ -24,7 +24,7 @@ struct BorderFinding {
     /// This is the last one before it at which it did not hold on those ranks.
     std::optional<StepNumber> lastFalse = {};
     bool isAdjacent = false; ///< No border lies between the two.
-    std::optional<JobSpan> span = {};
+    std::optional<SpanRequest> span = {};
 };
 
 BorderFinding findingIn(const MomentSamples& samples) {
@@ -55,10 +55,9 @@ class FirstStepSearch {
         : m_context(c), m_line(line), m_reader(c, line.subject, ranks) {}
 
     Task<> run() {
-        const std::optional<HistoryFiles> history = openHistory(m_context);
         BorderFinding finding;
-        if (history && !m_line.hasSteps) {
-            finding = co_await searchHistory(*history);
+        if (historyOf(m_context) != nullptr && !m_line.hasSteps) {
+            finding = co_await searchHistory();
         } else {
             finding = co_await searchPast();
         }
@@ -132,8 +131,8 @@ class FirstStepSearch {
     Task<BorderFinding> examineSets(const std::vector<history::ImageSet>& sets,
                                     IntervalChoice::Span intervals) {
         const bool reachesEnd = intervals.last + 1 == sets.size();
-        const JobSpan span{.fromNs = sets.at(intervals.first).timeNs,
-                           .toNs = reachesEnd ? INT64_MAX : sets.at(intervals.last + 1).timeNs};
+        const SpanRequest span{.fromNs = sets.at(intervals.first).timeNs,
+                               .toNs = reachesEnd ? INT64_MAX : sets.at(intervals.last + 1).timeNs};
         m_reader.setSpan(span);
         const StepSpan reach = co_await m_reader.measure();
         if (const StepLoop* loop = m_context.session.timeSteps().chosen(m_reader.leader());
@@ -148,14 +147,14 @@ class FirstStepSearch {
         co_return std::move(finding);
     }
 
-    Task<BorderFinding> searchHistory(HistoryFiles history) {
-        const MomentSamples hints = co_await m_reader.atSets(history);
+    Task<BorderFinding> searchHistory() {
+        const MomentSamples hints = co_await m_reader.atSets();
         std::vector<bool> suspects(hints.size(), true);
         for (std::size_t set = 1; set < hints.size(); ++set) {
             suspects[set - 1] = !hints[set].isFalseEverywhere();
         }
         m_hints = u"sets"_s;
-        const std::vector<history::ImageSet> sets = history.stored.index.completeSets();
+        const std::vector<history::ImageSet> sets = historyOf(m_context)->stored().index.completeSets();
         for (const RankId rank : m_reader.ranks()) {
             m_coverage.addRank(rank);
         }

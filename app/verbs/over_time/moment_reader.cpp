@@ -6,6 +6,7 @@
 #include "app/verbs/questions/question.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/over_time/set_values.h"
 #include "replay/model/describe/words.h"
 
 namespace stopline::app {
@@ -109,7 +110,8 @@ Task<> MomentReader::addValues(MomentSamples& samples, QVector<RankId> ranks,
     co_return Unit{};
 }
 
-Task<MomentSamples> MomentReader::atSets(HistoryFiles history) {
+Task<MomentSamples> MomentReader::atSets() {
+    const HistoryFiles history = HistoryFiles::of(*historyOf(m_context));
     const states::Question question =
         questionInLoop(m_expression, m_context.session.timeSteps().chosen(m_leader));
     Task<SetReadings> reading = readSets(history, m_ranks, question);
@@ -194,7 +196,8 @@ Task<QVector<RankId>> MomentReader::takeRanks(QVector<RankId>& waiting) {
     }
     std::ranges::stable_partition(waiting, [this](RankId rank) { return rank == m_leader; });
     QVector<RankId> taken = waiting.mid(0, kMostRestored);
-    co_await provideRanks(m_context, *m_span, taken);
+    m_span->ranks = taken;
+    co_await provideSpan(m_context, *m_span);
     const RankId first = taken.first(); // it is taken in any case, so that each round makes progress
     taken.removeIf(
         [&](RankId rank) { return rank != first && !m_context.session.searches().hasSeeker(rank); });

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "app/verbs/over_time/history_access.h"
+#include "app/dispatch/saved_rank_wait.h"
+#include "replay/debugger/session/over_time/rank_reductions.h"
 #include "replay/debugger/session/steps/time_steps.h"
 
 namespace stopline::app {
@@ -40,13 +41,13 @@ class MomentReader {
     [[nodiscard]] bool isShortRun() const;
     [[nodiscard]] const QStringList& notes() const { return m_notes; }
 
-    /// Gives one sample for each complete set.
-    Task<MomentSamples> atSets(replay::HistoryFiles history);
+    /// Gives one sample for each complete set of the open history.
+    Task<MomentSamples> atSets();
     /// Gives the samples of one rank after the other, each with only that rank.
     Task<MomentSamples> atCheckpoints();
 
     /// In a history, the following functions replay this span first.
-    void setSpan(JobSpan span) { m_span = span; }
+    void setSpan(replay::SpanRequest span) { m_span = std::move(span); }
     /// Finds the time loop, and gives the borders that all its ranks have. The result is empty if there is no
     /// loop.
     Task<replay::StepSpan> measure();
@@ -80,7 +81,7 @@ class MomentReader {
     QVector<RankId> m_ranks; ///< They ascend.
     RankId m_leader;
     QString m_loopPlace; ///< This is the lineText() of the leader's loop.
-    std::optional<JobSpan> m_span;
+    std::optional<replay::SpanRequest> m_span;
     QStringList m_notes;
 };
 

@@ -133,8 +133,8 @@ Task<> listValuesOverTime(Context& c, QuestionLine line) {
     const QVector<RankId> ranks = co_await readJobRanks(c.session, named);
     MomentReader reader(c, line.subject, ranks);
     SampledValues values;
-    if (const std::optional<HistoryFiles> history = openHistory(c); history && !line.hasSteps) {
-        values.samples = co_await reader.atSets(*history);
+    if (historyOf(c) != nullptr && !line.hasSteps) {
+        values.samples = co_await reader.atSets();
         values.axis = u"seconds"_s;
         if (reader.joinsRanks()) {
             values.notes

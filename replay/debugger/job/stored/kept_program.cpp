@@ -100,8 +100,12 @@ std::string KeptProgram::sourceFolder() const {
     return toNative(m_folder.path()) + "/sources";
 }
 
+QString KeptProgram::codeFolder() const {
+    return m_folder.path() + u"/code"_s;
+}
+
 QString KeptProgram::copyOf(const std::string& path) const {
-    return m_folder.path() + u"/code/"_s + QFileInfo(fromNative(path)).fileName();
+    return codeFolder() + u'/' + QFileInfo(fromNative(path)).fileName();
 }
 
 std::string KeptProgram::placeOf(const std::string& program) const {

@@ -34,6 +34,7 @@ class KeptProgram {
     /// Where the copy of a program or library is, if there is one.
     [[nodiscard]] QString copyOf(const std::string& path) const;
     [[nodiscard]] bool hasCode() const { return m_hasCode; }
+    [[nodiscard]] QString codeFolder() const;
     [[nodiscard]] std::string sourceFolder() const;
 
   private:

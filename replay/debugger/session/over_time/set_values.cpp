@@ -1,8 +1,10 @@
 #include "replay/debugger/session/over_time/set_values.h"
 
+#include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/tasks/task_group.h"
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/debugger/job/stored/kept_program.h"
 #include "replay/debugger/session/over_time/seeker_tool.h"
 #include "replay/debugger/session/steps/loop_choice.h"
 #include "replay/debugger/session/steps/rank_past.h"
@@ -16,7 +18,8 @@ namespace {
 states::SetsRequest requestFor(const HistoryFiles& history, const QVector<RankId>& ranks) {
     states::SetsRequest request{.folder = history.stored.folder,
                                 .index = history.stored.index,
-                                .keptPrograms = history.keptPrograms,
+                                .keptPrograms =
+                                    history.kept ? toNative(history.kept->codeFolder()) : std::string(),
                                 .keptSources = source::keptSources()};
     std::ranges::transform(ranks, std::back_inserter(request.ranks), &RankId::value);
     return request;

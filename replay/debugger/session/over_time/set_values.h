@@ -1,7 +1,7 @@
 // Reads an expression in each set of a long history, and the curves in its log. No rank is restored.
 #pragma once
 
-#include "replay/debugger/job/history/stored_history.h"
+#include "replay/debugger/session/api/history_api.h"
 #include "replay/debugger/session/over_time/loop_question.h"
 #include "replay/debugger/session/over_time/rank_reductions.h"
 #include "replay/protocol/history/set_reading_protocol.h"
@@ -10,7 +10,11 @@ namespace stopline::replay {
 
 struct HistoryFiles {
     StoredHistory stored;
-    std::string keptPrograms = {}; ///< See states::SetsRequest.
+    std::shared_ptr<const KeptProgram> kept = {}; ///< It is null if the program has not changed.
+
+    [[nodiscard]] static HistoryFiles of(const HistoryApi& history) {
+        return {.stored = history.stored(), .kept = history.keptProgram()};
+    }
 };
 
 struct SetReadings {
