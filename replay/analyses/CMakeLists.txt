@@ -11,7 +11,7 @@ stopline_component(stopline_analysis_system session GROUPED EXCEPT api QT core U
 
 stopline_component(stopline_explain_results explain/results QT core USES stopline_differences PRIVATE ZLIB::ZLIB)
 stopline_component(stopline_explain explain GROUPED APART "growth|inputs|reruns" "plans|comparison" EXCEPT results QT core
-    USES stopline_analyses_api stopline_explain_results stopline_report stopline_inspect stopline_steps)
+    USES stopline_analyses_api stopline_explain_results stopline_report stopline_session_over_time)
 
 stopline_component(stopline_session assembly QT core USES stopline_analysis_system stopline_explain)
 

@@ -136,6 +136,12 @@ class Tests(LedgerCase):
         self.assertRegex(self.debug("explain"), cause)
         self.assertRegex(self.stopline("explain", "run.stopline", code=1), cause)
 
+    def test_explain_finds_an_early_blow_up(self):
+        """The growth lasts longer than the time that `explain` searches without a hint."""
+        self.record("--checkpoint-interval", "3s", *job(PROGRAMS / "slow_growth"), code=None)
+        self.assertRegex(self.stopline("explain", "--yes", "run.stopline", code=1),
+                         r"`u\[7\]` on rank 1 grows.* from step 100 on")
+
     def test_explain_of_a_good_run_starts_no_job(self):
         self.record_ledger(40)
         self.assertNotIn("re-executed", self.stopline("explain", "run.stopline"))

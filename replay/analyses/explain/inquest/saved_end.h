@@ -5,7 +5,8 @@
 
 namespace stopline::replay {
 
-/// Gives the ranks of a long history a past before its end. Without such a history, it does nothing.
+/// Gives the ranks of a long history a past before its end, which includes the start of a blow-up of the
+/// logged reductions. Without such a history, it does nothing.
 Task<> replayEndOfHistory(Inquest& inquest);
 
 /// Returns true if the job has failed only after the saved time. The explanation then says so, because the
