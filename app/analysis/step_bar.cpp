@@ -107,7 +107,7 @@ bool StepBar::eventFilter(QObject* /*watched*/, QEvent* event) {
     return false;
 }
 
-void StepBar::warnOfUnsavedStep(int number, const StepLoop& loop) {
+void StepBar::warnOfUnsavedStep(const StepLoop& loop) {
     const SavedRankApi* saved = m_session.savedRanks();
     QString remedy;
     if (saved != nullptr && saved->savedEvents(loop.rank)) {
@@ -136,7 +136,7 @@ void StepBar::refresh() {
         } else if (loop == nullptr || *number == m_number->minimum()) {
             present();
         } else if (*number < loop->firstWhole()) {
-            warnOfUnsavedStep(*number, *loop);
+            warnOfUnsavedStep(*loop);
             present();
         } else if (*number == loop->last() &&
                    loop->passes.back().head.gap == m_session.recording().timeline().callCount(loop->rank)) {

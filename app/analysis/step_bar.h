@@ -38,7 +38,7 @@ class StepBar : public QWidget {
     void announceLoop();
     void fillMenu();
     void moveTo(int number);
-    void warnOfUnsavedStep(int number, const replay::StepLoop& loop);
+    void warnOfUnsavedStep(const replay::StepLoop& loop);
 
     Access m_session;
     Look* m_look;

@@ -26,6 +26,11 @@ Task<> checkAndPerform(Context& c) {
             c.dispatcher.frontEnd().historySequel().set({.line = c.line});
         }
     });
+    const auto joinMoves = qScopeGuard([&c, first = c.session.history().entries().size()] {
+        if (!verbsAreFrozen && historyOf(c) != nullptr) {
+            historyOf(c)->joinSpanMoves(first);
+        }
+    });
     co_await restoreRankOfExpression(c);
     if (command.prepare) {
         co_await command.prepare(c);

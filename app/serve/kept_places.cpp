@@ -1,5 +1,6 @@
 #include "app/serve/kept_places.h"
 
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/operations.h"
 
 namespace stopline::app {
@@ -16,8 +17,11 @@ KeptPlaces::KeptPlaces(UsesAll session)
 Task<> KeptPlaces::restore(Context& c) const {
     const UsesAll session = c.session;
     // In a served window, the user's own commands can lie in between.
-    while (session.history().entries().size() > m_commands &&
-           session.history().entries().last().verb == Verb::Origin) {
+    const auto endsWithOwnMove = [&] {
+        return session.history().entries().last().verb == Verb::Origin ||
+               (historyOf(c) != nullptr && historyOf(c)->endsWithSpanMove());
+    };
+    while (session.history().entries().size() > m_commands && endsWithOwnMove()) {
         const OperationWatch undoing(c);
         c.tracker().expectOperation();
         session.travel().undo();

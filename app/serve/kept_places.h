@@ -7,8 +7,8 @@
 namespace stopline::app {
 
 /// The places, frames and shown rank before a read-only request. `origin` names operands by taking a rank to
-/// their statement, so the ranks must return afterwards. RequestPerformer keeps it for the time of that
-/// request.
+/// their statement, and a question can need another span of a history, so the ranks must return afterwards.
+/// RequestPerformer keeps it for the time of that request.
 class KeptPlaces {
   public:
     explicit KeptPlaces(replay::UsesAll session);

@@ -23,6 +23,12 @@ class Tests(LedgerCase):
         self.assertEqual(output.split("ARRIVED")[0].count(REPLAYING), 1)
         self.assertNotIn(REPLAYING, output.split("ARRIVED")[-1])
 
+    def test_one_undo_takes_a_search_back(self):
+        self.record_ledger(150)
+        output = self.debug(f"{go_to(140)}; when allmax(step) > 20; expect print step rank 1 = 21; "
+                            f"undo; {stands(140, 0)}; redo; expect print step rank 0 = 21")
+        self.assertIn("first holds at the end of time step 20", output)
+
     def test_bookmark_outlasts_its_span_in_the_cache(self):
         self.record_ledger(150)
         output = self.debug(f"{go_to(20)}; focus 0; break {line('SUM')}; continue; wait; delete all; focus all; "

@@ -70,6 +70,12 @@ class HistoryApi : public Interface {
     /// The time before the rank's span in which a search goes on. With a cell, the images choose it.
     virtual Task<SpanRequest> earlierTime(RankId rank, std::optional<seek::Cell> cell) = 0;
 
+    /// A search can move the ranks to several spans. From this position of the undo history on, such moves
+    /// become a part of the next one, so that one undo takes a verb back.
+    virtual void joinSpanMoves(qsizetype first) = 0;
+    /// Returns true if the next undo takes back only a move to another span.
+    [[nodiscard]] virtual bool endsWithSpanMove() const = 0;
+
     /// While the result exists, a replay begins without a question.
     [[nodiscard]] virtual std::shared_ptr<const void> allowReplays() = 0;
     /// So many replays have not begun, or not ended, because they needed the user.

@@ -491,10 +491,19 @@ void HistoryPast::stayOnDetours() {
     if (hasDetours()) {
         m_stops.tracker.begin(Verb::Go);
         m_record.history.close();
+        m_record.history.markForSpan();
         giveUpDetours();
         m_record.history.setLastResult(m_stops.views.places());
         m_stops.tracker.listStop();
     }
+}
+
+void HistoryPast::joinSpanMoves(qsizetype first) {
+    m_record.history.joinSpanMoves(std::size_t(first));
+}
+
+bool HistoryPast::endsWithSpanMove() const {
+    return !m_record.history.done().empty() && m_record.history.done().back().isForSpan;
 }
 
 void HistoryPast::dropProbes() {

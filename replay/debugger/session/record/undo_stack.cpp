@@ -46,6 +46,25 @@ void UndoStack::setLastResult(const Cut& places) {
     }
 }
 
+void UndoStack::joinSpanMoves(std::size_t first) {
+    const std::size_t count = m_commands.size();
+    for (std::size_t i = first; i + 1 < m_commands.size();) {
+        if (!m_commands[i].isForSpan) {
+            ++i;
+            continue;
+        }
+        Command& next = m_commands[i + 1];
+        next.before = m_commands[i].before;
+        next.shown.before = m_commands[i].shown.before;
+        next.hits = m_commands[i].hits;
+        next.stood = m_commands[i].stood;
+        m_commands.erase(m_commands.begin() + std::ptrdiff_t(i));
+    }
+    if (m_commands.size() != count) {
+        emit m_events.historyChanged();
+    }
+}
+
 Command UndoStack::undo(const Command& present) {
     return transfer(m_commands, m_redoList, present);
 }

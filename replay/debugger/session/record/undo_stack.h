@@ -23,6 +23,7 @@ struct Command {
     std::map<int, int> hits; ///< These were the breakpoints' hit counts before the command, by id.
     int execution = 0;       ///< `before` belongs to this execution. 0 means the one on show.
     bool stood = true;       ///< There was a job to bring back.
+    bool isForSpan = false;  ///< The ranks have moved only because a search needed another span of a history.
 };
 
 /// Holds the undo and redo stacks, and the numbered stops. RecordSystem owns it.
@@ -44,6 +45,10 @@ class UndoStack final : public UndoApi {
     /// Ends the command under way without a result.
     void close() { m_open = false; }
     void setLastResult(const Cut& places);
+    /// Sets Command::isForSpan of the last command.
+    void markForSpan() { m_commands.back().isForSpan = true; }
+    /// From this position on, each command for a span becomes a part of the command after it.
+    void joinSpanMoves(std::size_t first);
     /// Moves the last command to the redo stack, where it leads back to `present`. Returns it as it was.
     Command undo(const Command& present);
     Command redo(const Command& present);
