@@ -9,7 +9,7 @@ add_custom_target(over_time_programs DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/shift)
 stopline_window_test(over_time_window_test window_test.cpp)
 add_dependencies(over_time_window_test over_time_programs)
 stopline_for_long_tests(over_time_window_test)
-target_compile_definitions(over_time_window_test PRIVATE SHIFT="${CMAKE_CURRENT_BINARY_DIR}/shift")
+target_compile_definitions(over_time_window_test PRIVATE SHIFT_PROGRAM="${CMAKE_CURRENT_BINARY_DIR}/shift")
 add_test(NAME e2e.over_time.window COMMAND over_time_window_test)
 set_tests_properties(e2e.over_time.window PROPERTIES LABELS "over_time;long" TIMEOUT 600
     ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto")

@@ -54,7 +54,7 @@ class OverTimeWindowTest : public QObject {
         m_session = std::make_unique<Session>();
         m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()));
         LaunchSpec launch;
-        launch.program = QStringLiteral(SHIFT);
+        launch.program = QStringLiteral(SHIFT_PROGRAM);
         launch.ranks = 2;
         m_window->setLaunch(launch);
         m_window->show();

@@ -2,6 +2,7 @@
 
 #include "replay/debugger/session/api/interface.h"
 #include "replay/debugger/session/api/session_types.h"
+#include "replay/protocol/seek_protocol.h"
 #include "replay/protocol/visit_protocol.h"
 
 namespace stopline::replay {
