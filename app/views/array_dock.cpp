@@ -58,14 +58,18 @@ QString ownedSliceOf(const QString& array, const WholeArray& whole, bool isPytho
         const QVector<ArrayLayout::Axis> axes = replay::rangesOf(*block.data);
         for (std::size_t axis = 0; axis < whole.dimensions; ++axis) {
             const qint64 first = axes.at(qsizetype(axis)).first + block.ghosts.at(axis);
-            const QString range =
+            QString range =
                 u"%1:%2"_s.arg(first).arg(first + block.extent.at(axis) - (whole.fortran ? 1 : 0));
+            if (const qint64 width = axes.at(qsizetype(axis)).width; width != 0) {
+                range += u" of %1"_s.arg(width);
+            }
             ranges.insert(whole.fortran ? ranges.size() : 0, range);
             hasGhosts = hasGhosts || block.lengthWithGhosts(axis) != block.extent.at(axis);
         }
         slices.insert(ranges);
     }
-    const bool isUsable = hasGhosts && slices.size() == 1 && !array.contains(u':');
+    const bool isPythonSlice = isPython && array.contains(u':'); // Its elements count from 0.
+    const bool isUsable = hasGhosts && slices.size() == 1 && !isPythonSlice;
     return isUsable ? withSubscripts(array, *slices.begin(), whole.fortran, isPython) : QString();
 }
 
@@ -189,6 +193,7 @@ QWidget* ArrayDock::buildOverTimeButton() {
             if (!m_ranks.isEmpty()) {
                 words << u"rank"_s << m_ranks;
             }
+            emit look().viewWanted(u"values"_s, {});
             emit look().commandWanted(u"values"_s, words);
         });
         action->setObjectName(name);

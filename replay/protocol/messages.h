@@ -207,10 +207,11 @@ struct LogState {
     std::string forkHazard = {};    ///< Why a shadow takes the checkpoints. It completes "the rank ...".
     std::string shadowFailure = {}; ///< Why that shadow has failed. It completes "the rank ...".
     Replay alone = {};              ///< The end of a rank that replays a stored log.
+    std::uint64_t storedCalls = 0;  ///< That log has so many calls.
 
     auto fields() {
         return std::tie(limit, refusal, diskError, directory, logBytes, memoryBudget, diskBudget, replayBytes,
-                        forkHazard, shadowFailure, alone);
+                        forkHazard, shadowFailure, alone, storedCalls);
     }
 };
 

@@ -3,6 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/over_time/moment_reader.h"
 #include "app/verbs/over_time/over_time_verbs.h"
+#include "app/verbs/past/history_steps.h"
 #include "app/verbs/past/step_waits.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/state/rank_report.h"
@@ -148,6 +149,7 @@ class FirstStepSearch {
     }
 
     Task<BorderFinding> searchHistory() {
+        co_await readTimeLoopOfSets(m_context, m_reader.leader());
         const MomentSamples hints = co_await m_reader.atSets();
         std::vector<bool> suspects(hints.size(), true);
         for (std::size_t set = 1; set < hints.size(); ++set) {

@@ -3,6 +3,7 @@
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/verb_freeze.h"
 #include "app/verbs/past/step_waits.h"
+#include "replay/debugger/session/over_time/set_values.h"
 #include "replay/model/describe/words.h"
 
 #include <QScopeGuard>
@@ -26,15 +27,20 @@ Task<> measureSteps(Context& c, RankId rank) {
 /// The events at which some steps of a rank begin. It tells where to look for the others.
 class KnownSteps {
   public:
-    explicit KnownSteps(const Timeline& timeline, RankId rank) : m_timeline(timeline), m_rank(rank) {}
-
-    void add(const StepLoop& loop) {
+    void add(const StepLoop& loop, const Timeline& timeline) {
         for (const StepPass* pass :
              {&loop.passes.front(), loop.find(loop.firstWhole()), &loop.passes.back()}) {
             if (pass != nullptr && (pass->head.spot || !m_events.contains(pass->number))) {
-                m_events[pass->number] = double(m_timeline.firstEvent(m_rank).value()) + 2.0 * pass->head.gap;
+                m_events[pass->number] =
+                    double(timeline.firstEvent(loop.rank).value()) + 2.0 * pass->head.gap;
             }
         }
+    }
+
+    void add(StepNumber step, std::uint64_t event) { m_events.try_emplace(step, double(event)); }
+    [[nodiscard]] bool isEmpty() const { return m_events.empty(); }
+    [[nodiscard]] StepSpan reach() const {
+        return {.first = m_events.begin()->first, .last = m_events.rbegin()->first};
     }
 
     /// It takes the steps between the nearest known ones for equally long.
@@ -51,10 +57,49 @@ class KnownSteps {
     }
 
   private:
-    const Timeline& m_timeline;
-    RankId m_rank;
     std::map<StepNumber, double> m_events;
 };
+
+/// The sets of a history never change, so each rank's are read once.
+struct StepsInSets {
+    explicit StepsInSets(Dispatcher& /*dispatcher*/) {}
+
+    std::string folder;
+    std::map<RankId, SetReadings> ranks;
+};
+
+/// Tells the time steps the loop in which the rank's sets lie, and gives its steps there. The result is empty
+/// unless several sets have its counter, and also if the user has chosen a loop.
+Task<KnownSteps> stepsOfSets(Context& c, RankId rank) {
+    if (c.session.timeSteps().choice() != LoopChoice()) {
+        co_return KnownSteps();
+    }
+    const HistoryFiles files = HistoryFiles::of(*historyOf(c));
+    StepsInSets& cache = c.dispatcher.state<StepsInSets>();
+    if (std::exchange(cache.folder, files.stored.folder.path) != files.stored.folder.path) {
+        cache.ranks.clear();
+    }
+    if (!cache.ranks.contains(rank)) {
+        const QVector<RankId> ranks(1, rank);
+        const states::Question onlyCounter{.expression = "0"};
+        const Result<SetReadings> read = co_await c.complete(attempt(readSets(files, ranks, onlyCounter)));
+        cache.ranks[rank] = read ? read.value() : SetReadings(); // A replay reports a damaged set.
+    }
+    const SetReadings& read = cache.ranks.at(rank);
+    KnownSteps known;
+    for (const MomentReadings& set : read.sets) {
+        const states::Reading& reading = set.front();
+        if (const auto step =
+                reading.integers.empty() ? std::nullopt : integerOf(reading.integers.front().value)) {
+            known.add(*step, reading.event);
+        }
+    }
+    if (known.isEmpty() || known.reach().first == known.reach().last) {
+        co_return KnownSteps();
+    }
+    c.session.timeSteps().setLoopOfHistory(rank, read.loopPlace);
+    co_return known;
+}
 
 bool hasStartOf(const StepLoop& loop, const ReadySpan& span, StepNumber step) {
     return span.startsRun || (!loop.countsFromLateStart() && step >= loop.firstWhole());
@@ -72,10 +117,43 @@ Error stepOutsideRun(const StepLoop& loop, bool isLater) {
 
 } // namespace
 
+Task<> readTimeLoopOfSets(Context& c, RankId rank) {
+    if (historyOf(c) != nullptr) {
+        co_await stepsOfSets(c, rank);
+    }
+    co_return Unit{};
+}
+
+Task<> probeTimeLoop(Context& c, RankId rank, StepSpan steps) {
+    HistoryApi* history = historyOf(c);
+    if (history == nullptr) {
+        co_return Unit{};
+    }
+    const KnownSteps known = co_await stepsOfSets(c, rank);
+    if (known.isEmpty()) {
+        co_return co_await provideTimeLoop(c, rank);
+    }
+    if (history->spanOf(rank)) {
+        co_await attempt(measureSteps(c, rank)); // A final state alone has no past to measure.
+        if (c.session.timeSteps().chosen(rank) != nullptr) {
+            co_return Unit{};
+        }
+    }
+    // The span must have a part of the loop, so it begins no later than the last set in it.
+    const StepSpan reach = known.reach();
+    const auto last = double(c.session.recording().timeline().lastEvent(rank).value());
+    const double from = known.eventOf(std::min(steps.first - 1, reach.last));
+    const double to = known.eventOf(std::clamp(steps.last, reach.first, StepNumber{INT32_MAX}) + 2);
+    co_await awaitHistory(c, history->probe(rank, EventIndex(std::uint64_t(std::clamp(from, 1.0, last))),
+                                            EventIndex(std::uint64_t(std::clamp(to, 1.0, last)))));
+    co_return Unit{};
+}
+
 Task<> provideTimeLoop(Context& c, RankId rank) {
     if (historyOf(c) == nullptr) {
         co_return Unit{};
     }
+    co_await readTimeLoopOfSets(c, rank);
     co_await providePast(c, rank);
     co_await measureSteps(c, rank);
     // The last interval of a run can be too short for a pass, or lie behind the loop.
@@ -103,7 +181,7 @@ Task<> probeTimeSteps(Context& c, RankId rank, StepSpan steps) {
     const auto eventNear = [last = double(timeline.lastEvent(rank).value())](double event) {
         return EventIndex(std::uint64_t(std::clamp(event, 1.0, last)));
     };
-    KnownSteps known(timeline, rank);
+    KnownSteps known = co_await stepsOfSets(c, rank);
     const StepLoop* loop = co_await timeLoopOfRank(c, rank);
     const bool hasCounter = !loop->counter.isEmpty();
     constexpr double kFirstMarginEvents = 8;
@@ -111,7 +189,7 @@ Task<> probeTimeSteps(Context& c, RankId rank, StepSpan steps) {
     for (double margin = kFirstMarginEvents; !hasStepsInSpan(c, rank, steps); margin *= 2) {
         loop = c.session.timeSteps().chosen(rank);
         if (loop != nullptr && !loop->countsFromLateStart()) {
-            known.add(*loop);
+            known.add(*loop, timeline);
         }
         const ReadySpan span = history->spanOf(rank).value();
         if (span.startsRun && span.reachesEnd) {
@@ -167,7 +245,7 @@ Task<> settleAtTimeSteps(Context& c, QVector<RankId> ranks, StepSpan steps) {
     ranks.resize(std::min(ranks.size(), kMostRanks));
     // The probes for the first rank take the others along, so these seldom need any of their own.
     for (const RankId rank : std::as_const(ranks)) {
-        co_await provideTimeLoop(c, rank);
+        co_await probeTimeLoop(c, rank, steps);
         co_await measureSteps(c, rank);
         co_await probeTimeSteps(c, rank, steps);
         co_await awaitHistory(c, history.endProbes(false));

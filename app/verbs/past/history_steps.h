@@ -7,6 +7,11 @@
 
 namespace stopline::app {
 
+/// Lets the sets choose the rank's time loop; see TimeSteps::setLoopOfHistory().
+Task<> readTimeLoopOfSets(Context& c, RankId rank);
+/// Gives the rank a span with its time loop. If it needs another, the sets tell where these steps lie. It
+/// must be awaited within withProbes().
+Task<> probeTimeLoop(Context& c, RankId rank, replay::StepSpan steps);
 /// Gives the rank a span at its place in which its time loop can be found.
 Task<> provideTimeLoop(Context& c, RankId rank);
 /// Returns true if no other span is needed for these steps. The rank's time steps must be up to date.

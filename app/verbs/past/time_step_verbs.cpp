@@ -189,7 +189,11 @@ Task<> goToTimeStep(Context& c) {
     const TimeSteps& steps = c.session.timeSteps();
     const QVector<RankId> ranks(1, rank);
     StepNeeds needs{.isPatient = true};
-    co_await provideTimeLoop(c, rank);
+    bool isNumber = false;
+    const StepNumber given = c.line.words.first().toLongLong(&isNumber);
+    const StepSpan givenSteps{.first = given, .last = given};
+    Task<> providing = isNumber ? probeTimeLoop(c, rank, givenSteps) : provideTimeLoop(c, rank);
+    co_await providing;
     co_await awaitTimeSteps(c, ranks, needs);
     const StepLoop* loop = co_await timeLoopOfRank(c, rank);
     const StepNumber number = co_await wantedStep(c, *loop);

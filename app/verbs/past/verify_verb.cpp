@@ -1,4 +1,5 @@
 // Comparing replays with the live run.
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/search_coverage.h"
@@ -87,10 +88,7 @@ Coverage coverageOfVerdicts(const Context& c, const VerdictsByRank& verdicts, bo
     return coverage;
 }
 
-Task<> verifyVerb(Context& c) {
-    const bool whole = c.line.words.value(0) == u"all";
-    const QString named = c.line.words.mid(whole ? 1 : 0).join(u' ');
-    const QVector<RankId> ranks = co_await readRanks(c.session, named);
+Task<VerdictsByRank> verifyRanks(Context& c, QVector<RankId> ranks, bool whole) {
     const auto stop = qScopeGuard([&c] { c.session.searches().stopVerifying(); });
     std::vector<Task<std::vector<Verdict>>> requests;
     for (const RankId rank : ranks) {
@@ -103,6 +101,40 @@ Task<> verifyVerb(Context& c) {
         std::vector<Verdict> found = co_await answers[std::size_t(i)];
         verdicts[ranks[i]] = std::move(found);
     }
+    co_return std::move(verdicts);
+}
+
+/// Only the sets and the final states are true, so it replays whole intervals: that of the first rank's
+/// place, or all.
+Task<VerdictsByRank> verifyHistory(Context& c, QVector<RankId> ranks, bool whole) {
+    HistoryApi& history = *historyOf(c);
+    std::vector<history::ImageSet> sets = history.stored().index.completeSets();
+    if (!whole) {
+        const RankId shown = c.session.ranks().shownRank();
+        const history::ImageSet set =
+            co_await c.complete(history.setBefore(ranks.contains(shown) ? shown : ranks.first()));
+        sets.assign(1, set);
+    }
+    VerdictsByRank verdicts;
+    for (const history::ImageSet& set : sets) {
+        SpanRequest interval = SpanRequest::afterSet(history.stored(), set);
+        interval.ranks = ranks;
+        co_await provideSpan(c, interval);
+        const VerdictsByRank found = co_await verifyRanks(c, ranks, true);
+        for (const auto& [rank, intervals] : found) {
+            std::ranges::copy(intervals, std::back_inserter(verdicts[rank]));
+        }
+    }
+    co_return std::move(verdicts);
+}
+
+Task<> verifyVerb(Context& c) {
+    const bool whole = c.line.words.value(0) == u"all";
+    const QString named = c.line.words.mid(whole ? 1 : 0).join(u' ');
+    const QVector<RankId> ranks = co_await readRanks(c.session, named);
+    const bool usesSets = historyOf(c) != nullptr && !ranks.isEmpty() && !(whole && historyOf(c)->isPart());
+    Task<VerdictsByRank> verifying = usesSets ? verifyHistory(c, ranks, whole) : verifyRanks(c, ranks, whole);
+    const VerdictsByRank verdicts = co_await verifying;
 
     c.reply.set(u"coverage", coverageOfVerdicts(c, verdicts, whole).toJson());
     QJsonArray& list = c.reply.list(u"ranks");
@@ -145,7 +177,10 @@ void addVerifyVerb(Registry& registry) {
          .example = u"verify all 0",
          .arguments = {arg::optional(arg::Ranks), arg::optional(arg::Ranks)},
          .waits = true,
-         .whyNot = [](const Context& c) { return c.session.searches().whyNotVerify(); },
+         .whyNot =
+             [](const Context& c) {
+                 return historyOf(c) != nullptr ? QString() : c.session.searches().whyNotVerify();
+             },
          .handler = verifyVerb});
 }
 

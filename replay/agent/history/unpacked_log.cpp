@@ -130,7 +130,7 @@ void UnpackedLog::unpack() {
             missing = path;
         }
         if (*set < m_plan.endSet) {
-            m_lastFile = missing;
+            m_lastFile = m_written.totalBytes() == before && wantsMore ? path : missing;
         }
     }
 }

@@ -30,18 +30,18 @@ void RewindReport::send() {
         m_rank.sendData({DataHeader::Kind::Checkpoints, 0}, checkpoints);
     }
     const trace::DataControl& control = m_rank.control;
-    messages::LogState state{
-        .limit = control.limit.load(),
-        .refusal = control.refusal.load(),
-        .diskError = control.diskError.load(),
-        .directory = m_log.space().directory(),
-        .logBytes = m_rank.files.diskBytes(),
-        .memoryBudget = m_budgets.memory().share(),
-        .diskBudget = m_log.space().share(),
-        .replayBytes = m_budgets.memory().replayBytes(),
-        .forkHazard = hazardText(control.forkHazard.load()),
-        .shadowFailure = m_follower.failure(),
-        .alone = {.ended = control.replay.ended.load(), .why = reasonOf(control.replay)}};
+    messages::LogState state{.limit = control.limit.load(),
+                             .refusal = control.refusal.load(),
+                             .diskError = control.diskError.load(),
+                             .directory = m_log.space().directory(),
+                             .logBytes = m_rank.files.diskBytes(),
+                             .memoryBudget = m_budgets.memory().share(),
+                             .diskBudget = m_log.space().share(),
+                             .replayBytes = m_budgets.memory().replayBytes(),
+                             .forkHazard = hazardText(control.forkHazard.load()),
+                             .shadowFailure = m_follower.failure(),
+                             .alone = {.ended = control.replay.ended.load(), .why = reasonOf(control.replay)},
+                             .storedCalls = control.replay.end.calls};
     if (control.replay.differs.load() != 0) {
         const trace::Difference& difference = control.replay.difference;
         state.alone.differsSince = difference.event;

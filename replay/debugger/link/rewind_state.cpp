@@ -53,6 +53,7 @@ void RewindState::update(const messages::LogState& state) {
     forkHazard = fromNative(state.forkHazard);
     shadowFailure = fromNative(state.shadowFailure);
     alone = ReplayStatus::from(state.alone, {});
+    storedCalls = state.storedCalls;
 }
 
 QString RewindState::explain(trace::DataLimit reason) const {

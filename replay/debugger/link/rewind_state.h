@@ -68,6 +68,7 @@ struct RewindState {
     QString forkHazard;      ///< It completes "the rank ..." if a shadow takes its checkpoints.
     QString shadowFailure;   ///< It completes "the rank ..." if that shadow has failed.
     ReplayStatus alone;      ///< It describes the end of a rank that replays a stored log.
+    quint64 storedCalls = 0; ///< That log has so many calls.
 
     void update(const messages::LogState& state);
     /// Completes "rank N ...".

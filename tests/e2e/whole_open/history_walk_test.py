@@ -43,7 +43,7 @@ class Tests(LedgerCase):
         for verbs, expected in moves:
             last = [next(replies) for _ in verbs][-1]
             _, history, ranks, *printed = [next(replies) for _ in looks]
-            values = [int(reply["data"]["ranks"][0]["value"]) for reply in printed]
+            values = [int(reply["data"]["values"][0]["value"]) for reply in printed]
             places = [(one["event"], one["side"], one["location"]["line"]) for one in ranks["data"]["ranks"]]
             state = list(zip(places, values[::2], values[1::2]))
             context = f"seed {seed}, {verbs}: {state}"

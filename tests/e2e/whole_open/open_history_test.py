@@ -29,6 +29,20 @@ class Tests(LedgerCase):
                             f"undo; {stands(140, 0)}; redo; expect print step rank 0 = 21")
         self.assertIn("first holds at the end of time step 20", output)
 
+    def test_verify_compares_with_the_next_set(self):
+        self.record_ledger(150)
+        output = self.debug(f"{go_to(40)}; verify; {stands(40, 0)}; goto-time-step 45")
+        self.assertEqual(re.findall(r"(?m)^\[(\d)\] verified", output), ["0", "1"], output)
+        self.assertRegex(output, r"(?m)^\[0\] in time step 45$")
+
+    def test_final_loop_is_not_the_time_loop(self):
+        """The last interval has only the loop that follows the time steps."""
+        self.environment["LEDGER_OUTPUT"] = "1"
+        self.record_ledger(150)
+        output = self.debug(f"goto-time-step 30; {stands(30, 0)}")
+        self.assertEqual(output.count(REPLAYING), 1, output)
+        self.debug(f"print step; goto-time-step 149; {stands(149, 1)}")
+
     def test_bookmark_outlasts_its_span_in_the_cache(self):
         self.record_ledger(150)
         output = self.debug(f"{go_to(20)}; focus 0; break {line('SUM')}; continue; wait; delete all; focus all; "
@@ -58,12 +72,13 @@ class Tests(LedgerCase):
                    "expect print step = 140")
 
     def test_steps_cross_the_start_and_the_end_of_a_span(self):
+        """The part ends after a call, so the first rollback stays in its step."""
         self.record_ledger(150)
         self.extract("--at", "set:3", "--last", "50ms", "--save", "0")
         step = int(re.findall(r"step = (\d+)", self.debug("print step rank 0", file="part.stopline"))[0])
         self.debug(f"focus 0; break {line('MINE')} if step == {step + 40}; continue; wait; {stands(step + 40, 0)}; "
                    f"delete all; undo; expect print step = {step}; "
-                   + "rollback; " * 12 + f"expect print step = {step - 12}", file="part.stopline")
+                   + "rollback; " * 13 + f"expect print step = {step - 12}", file="part.stopline")
 
     def test_chain_keeps_its_start(self):
         self.record_ledger(150)
@@ -132,7 +147,7 @@ class Tests(LedgerCase):
         self.stopline("do", "quit")
 
     def serve(self, *arguments: object) -> str:
-        self.environment["XDG_RUNTIME_DIR"] = str(self.gates)
+        self.environment["STOPLINE_RUNS"] = str(self.gates / "runs")
         self.addCleanup(self.end_processes)
         return self.stopline("serve", *arguments)
 

@@ -86,23 +86,25 @@ class Tests(ClaimsCase):
         self.expect_numbers({
             "sum(ages)": 1280, "min(table)": -10, "max(table[0:3])": 49, "count(isnan(table[:][:]))": 1,
             "sum(abs(table[0][0:20]))": 100, "sum(table[0:2][1:20:2])": 200, "count(table[1][:] > 25.5)": 4,
-            "sum(rows[1:3][0:20])": 380, "sum(ages[0:4][0:8])": 1280, "sum(particles[:].mass)": 95,
+            "sum(rows[1:3][0:20])": 380, "sum(ages[0:4][0:8])": 1280,
+            "sum(rows[2][1:3][1:3 of 5])": -2, "sum(particles[:].mass)": 95,
             "sum(particles[2:5].kind)": 3, "max(table[1][:] - table[0][:] * 2)": 30, "sum(ages[3:3])": 0,
             "allcount(u[1:n+1] != 1)": 2, "allmax(u[1:n+1])": 1.5, "allmin(rank + 3)": 3, "allsum(ages) / 512": 5,
             "allsum(ages) / 1024": 2.5, "abs(allmin(table) + 9.5)": 0.5, "count": 7, "allsum(count) + rank": 14})
 
     def test_reductions_in_fortran(self):
+        """At the end, rank 0 has both the cell with 1.25 and that with 1.5."""
         self.build("shift.f90")
         self.expect_numbers({
-            "count(u(:,1:n) > 1)": 1, "max(u(1,1:n))": 1.25, "min(abs(u - 2))": 0.75, "allcount(isnan(u))": 0,
+            "count(u(:,1:n) > 1)": 2, "max(u(1,1:n))": 1.25, "min(abs(u - 2))": 0.5, "allcount(isnan(u))": 0,
             "allmax(u)": 1.5, "allsum(ages) / 1024": 2.5, "allmin(2)": 6})
 
     def test_reductions_in_python(self):
         self.build("shift.py")
         self.expect_numbers({
-            "sum(ring.u[1:])": 32.25, "count(u[1:, 0] > 1)": 1, "max(abs(u - 2))": 1, "min(listed)": -4,
+            "sum(ring.u[1:])": 32.75, "count(u[1:, 0] > 1)": 1, "max(abs(u - 2))": 1, "min(listed)": -4,
             "sum(listed[:2])": 3.5, "allcount(isnan(u))": 0, "allmax(u[1:-1:1])": 1.5, "allsum(ages) / 1024": 2.5,
-            "-allsum(len(ages)) // 5": -13, "count((u[1:] > 0) & (u[1:] < 1.1))": 31})
+            "-allsum(len(ages)) // 5": -13, "count((u[1:] > 0) & (u[1:] < 1.1))": 30})
 
     def test_names_and_refusals(self):
         self.build("shift.c")
@@ -128,6 +130,13 @@ class Tests(ClaimsCase):
         self.assertEqual((first["step"], first["fromStart"]), (None, True))
         self.assertEqual((single["step"], single["holding"]), (23, [1]))
         self.assertEqual((passing["step"], [one["value"] for one in step["values"]]), (7, ["8", "8"]))
+
+    def test_cell_of_a_flat_matrix(self):
+        self.build("shift.c")
+        verbs = ["when allmax(u[0:4][2:6 of 8]) > 1.4", "whole-array u[0:4][2:6 of 8] change"]
+        when, change = map(self.all_replies("; ".join([self.to_last(), *verbs]), *self.command()).get, verbs)
+        self.assertEqual(when["data"]["step"], 23)
+        self.assertEqual(change["data"]["largest"][0]["element"], "u[20]")
 
     def expect_curves(self, replies, steps):
         mass, number = replies["values --reductions"]["data"]["curves"]
@@ -170,7 +179,7 @@ class Tests(ClaimsCase):
     def test_sets_in_c(self):
         self.build("shift.c")
         self.record_history(*self.command(40, 80000))
-        steps = {step: age for step, age in by_step(self.expect_true_sets("ages")).items() if step is not None}
+        steps = {step: age for step, age in by_step(self.expect_true_sets("ages[0:n]")).items() if step is not None}
         self.assertGreater(len(steps), 0, self.output)
         self.assertEqual(steps, {step: str(step) for step in steps})
         self.expect_curves(self.all_replies(self.CURVES, *OPEN), 40)

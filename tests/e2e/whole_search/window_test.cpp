@@ -20,7 +20,7 @@ using namespace stopline::app;
 using namespace stopline::replay;
 using namespace Qt::StringLiterals;
 
-#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 120000), #condition)
+#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 60000), #condition)
 
 class OverTimeWindowTest : public QObject {
     Q_OBJECT

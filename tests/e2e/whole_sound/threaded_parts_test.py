@@ -37,6 +37,7 @@ class Tests(HistoryCase):
         self.expect_true_past("posix")
 
     def test_helpers(self):
+        self.environment["STOPLINE_HISTORY_IGNORE_TIMERS"] = "1"  # The helpers sleep for less than a pause.
         self.expect_true_past("helpers")
 
 

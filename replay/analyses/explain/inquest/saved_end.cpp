@@ -96,7 +96,7 @@ bool refuseEarlyEnd(Inquest& inquest) {
     inquest.setSymptom(inquest.ending.kind, inquest.ending.text);
     inquest.ending = {};
     inquest.findings.clear();
-    inquest.leaveUndecided(text);
+    inquest.note(text);
     return true;
 }
 

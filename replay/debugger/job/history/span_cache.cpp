@@ -72,6 +72,9 @@ bool Span::covers(const PastNeed& need) const {
 
 bool Span::covers(const TimeRange& time, const QVector<RankId>& wanted) const {
     const SpanExtent& extent = choice.extent;
+    if (time.endSet != 0 && (extent.endSet != time.endSet || extent.fromNs != INT64_MIN)) {
+        return false;
+    }
     return (choice.startsRun || std::max(extent.fromNs, extent.set.timeNs) <= time.fromNs) &&
            (choice.reachesEnd || extent.toNs >= time.toNs) &&
            std::ranges::all_of(wanted,

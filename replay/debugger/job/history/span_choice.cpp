@@ -111,7 +111,10 @@ SpanExtent extentOfTime(const StoredHistory& history, const TimeRange& time) {
     const history::ImageSet set =
         history.index.setBefore(time.fromNs).value_or(history.index.completeSets().front());
     const bool beginsWithSet = time.fromNs <= set.timeNs + kSavedWindowNs;
-    return {.set = set, .fromNs = beginsWithSet ? INT64_MIN : time.fromNs, .toNs = time.toNs};
+    return {.set = set,
+            .fromNs = beginsWithSet ? INT64_MIN : time.fromNs,
+            .toNs = time.toNs,
+            .endSet = time.endSet};
 }
 
 /// The wanted ranks, and then their neighbours for as long as that is cheap.
@@ -169,7 +172,7 @@ SpanChoice chooseSpan(const StoredHistory& history, const RecordingFile& file, c
     extent.ranks = ranksToSave(history, wish, limits, imageBytes);
     choice.startsRun =
         extent.fromNs == INT64_MIN && extent.set.number == history.index.completeSets().front().number;
-    choice.reachesEnd = extent.toNs >= history.endNs();
+    choice.reachesEnd = extent.endSet == 0 && extent.toNs >= history.endNs();
     choice.waitNs = std::int64_t(slowdownOf(history) *
                                  double(std::min(extent.toNs, history.endNs()) - extent.set.timeNs));
     if (choice.reachesEnd) {

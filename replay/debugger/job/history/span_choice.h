@@ -9,6 +9,7 @@ namespace stopline::replay {
 struct TimeRange {
     std::int64_t fromNs = 0;
     std::int64_t toNs = INT64_MAX;
+    std::uint64_t endSet = 0; ///< It is as in SpanExtent.
 };
 
 struct SpanWish {

@@ -18,6 +18,19 @@ struct SpanRequest {
     std::int64_t fromNs = 0;
     std::int64_t toNs = INT64_MAX;
     QVector<RankId> ranks = {}; ///< If it is empty, all ranks are wanted, as far as they fit.
+    /// Unless it is 0, the span ends with the true images of this set, and begins with those of the set
+    /// before.
+    std::uint64_t endSet = 0;
+
+    /// The time from this complete set to the next one, or to the end of the run.
+    [[nodiscard]] static SpanRequest afterSet(const StoredHistory& history, const history::ImageSet& set) {
+        for (const history::ImageSet& next : history.index.completeSets()) {
+            if (next.number > set.number) {
+                return {.fromNs = set.timeNs, .toNs = next.timeNs, .endSet = next.number};
+            }
+        }
+        return {.fromNs = set.timeNs};
+    }
 };
 
 /// The events of a rank that need no further joint replay.
@@ -69,6 +82,9 @@ class HistoryApi : public Interface {
     virtual void dropProbes() = 0;
     /// The time before the rank's span in which a search goes on. With a cell, the images choose it.
     virtual Task<SpanRequest> earlierTime(RankId rank, std::optional<seek::Cell> cell) = 0;
+
+    /// Gives the last set before the rank's place.
+    virtual Task<history::ImageSet> setBefore(RankId rank) = 0;
 
     /// A search can move the ranks to several spans. From this position of the undo history on, such moves
     /// become a part of the next one, so that one undo takes a verb back.

@@ -443,7 +443,9 @@ Task<> HistoryPast::serveTime(SpanRequest request) {
         }
     }
     ranks = ranks.mid(0, RestoredRanks::kMostOnDemand);
-    const SpanWish wish{.time = TimeRange{.fromNs = request.fromNs, .toNs = request.toNs}, .ranks = ranks};
+    const SpanWish wish{
+        .time = TimeRange{.fromNs = request.fromNs, .toNs = request.toNs, .endSet = request.endSet},
+        .ranks = ranks};
     SpanPointer span = m_supply->cache().find(*wish.time, ranks);
     if (!span) {
         span = co_await m_supply->replay(wish, std::nullopt);
@@ -496,6 +498,14 @@ void HistoryPast::stayOnDetours() {
         m_record.history.setLastResult(m_stops.views.places());
         m_stops.tracker.listStop();
     }
+}
+
+Task<history::ImageSet> HistoryPast::setBefore(RankId rank) {
+    const PastNeed need = needAtPlace(rank, PastNeed::Extent::Moment);
+    const history::LogPoint point{.event = need.place == PastNeed::Place::End ? UINT64_MAX : need.firstEvent};
+    return readInBackground<history::ImageSet>([history = stored(), rank, point] {
+        return history::bracketOf(history.folder, history.index, rank.value(), point).set;
+    });
 }
 
 void HistoryPast::joinSpanMoves(qsizetype first) {

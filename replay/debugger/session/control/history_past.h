@@ -38,6 +38,7 @@ class HistoryPast final : public QObject, public HistoryApi {
     Task<> endProbes(bool returns) override;
     void dropProbes() override;
     Task<SpanRequest> earlierTime(RankId rank, std::optional<seek::Cell> cell) override;
+    Task<history::ImageSet> setBefore(RankId rank) override;
     void joinSpanMoves(qsizetype first) override;
     [[nodiscard]] bool endsWithSpanMove() const override;
     [[nodiscard]] std::shared_ptr<const void> allowReplays() override { return m_supply->allowReplays(); }

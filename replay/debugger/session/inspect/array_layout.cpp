@@ -28,7 +28,8 @@ Result<ArrayLayout> ArrayLayout::fromJson(const QJsonObject& json) {
     for (const QJsonValue axis : json[u"axes"].toArray()) {
         bytes *= std::max(1.0, axis[u"length"].toDouble());
         layout.axes.append({axis[u"first"].toInteger(), std::max<qint64>(0, axis[u"length"].toInteger()),
-                            axis[u"step"].toInteger(), axis[u"stride"].toInteger(), axis[u"fixed"].toBool()});
+                            axis[u"step"].toInteger(), axis[u"stride"].toInteger(), axis[u"fixed"].toBool(),
+                            axis[u"width"].toInteger()});
     }
     if (bytes > double(kMaxArrayBytes)) {
         return Error{ErrorCode::Unavailable,

@@ -18,6 +18,7 @@ struct ArrayLayout {
         qint64 step = 1;
         qint64 stride = 0;  ///< It counts bytes. It is 0 on the slowest axes if they select among `blocks`.
         bool fixed = false; ///< The axis has a single index.
+        qint64 width = 0;   ///< This is the length of the rows, if they only give flat storage a shape.
     };
     enum class Element { Real, Signed, Unsigned };
 

@@ -98,6 +98,8 @@ Task<SetReadings> readSets(HistoryFiles history, QVector<RankId> ranks, states::
     read.sets = co_await readImages(history, ranks, question);
     if (loop) {
         read.counter = counterInSets(*loop, read.sets);
+        read.loopPlace =
+            lineText(SourceLocation{QString::fromStdString(loop->head.file), loop->head.line, {}, {}});
     } else if (!question.integers.empty()) {
         read.counter = QString::fromStdString(question.integers.front());
     }

@@ -21,6 +21,7 @@ struct SetReadings {
     /// There is one entry for each complete set. The readings have only the integer that counts the steps.
     std::vector<MomentReadings> sets = {};
     QString counter = {};
+    QString loopPlace = {}; ///< This is the lineText() of the loop, if the sets have chosen it.
 };
 
 /// If `question` has no loop, this takes the likely time loop around the stacks of the first rank in the

@@ -129,11 +129,20 @@ QString nameOfCell(const QString& expression, const ArrayLayout& layout, qint64 
         if (std::size_t(i) < read.origins.size()) {
             const states::SliceOrigin& origin = read.origins[std::size_t(i)];
             varying << QString::number(origin.first + all[i].toLongLong() * origin.step);
-        } else if (!layout.axes[layout.fortran ? i : all.size() - 1 - i].fixed) {
+            continue;
+        }
+        const ArrayLayout::Axis& axis = layout.axes[layout.fortran ? i : all.size() - 1 - i];
+        if (axis.fixed) {
+            continue;
+        }
+        if (axis.width != 0 && !varying.isEmpty()) { // Flat storage has only one subscript.
+            varying << QString::number(std::exchange(varying.last(), QString()).toLongLong() * axis.width +
+                                       all[i].toLongLong());
+        } else {
             varying << all[i];
         }
     }
-    return withSubscripts(expression, varying, layout.fortran, read.isPython);
+    return withSubscripts(expression, varying, layout.fortran, read.isPython).remove(u"[]"_s);
 }
 
 /// Replaces the block's values by their changes, and adds its largest ones.

@@ -69,7 +69,7 @@ Task<StepSearch::Scanners> StepSearch::survey(PastReach reach, LoopChoice choice
 Task<std::shared_ptr<LoopScanner>> StepSearch::choose(Scanners scanners, PastReach reach, LoopChoice choice,
                                                       bool isPatient) {
     const auto isNamed = [&choice](const auto& one) { return lineText(one->loop().place) == choice.place; };
-    if (std::ranges::any_of(scanners, isNamed)) {
+    if (choice.isOnly || std::ranges::any_of(scanners, isNamed)) {
         std::erase_if(scanners, std::not_fn(isNamed));
     } else if (choice.counter.isEmpty()) {
         std::erase_if(scanners, [](const auto& one) { return one->loop().isSetup; });

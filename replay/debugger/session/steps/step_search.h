@@ -11,6 +11,8 @@ namespace stopline::replay {
 struct LoopChoice {
     QString place = {};   ///< This is the lineText() of the loop's head.
     QString counter = {}; ///< Without a place, the loop is the likeliest one that this expression counts.
+    bool isOnly =
+        false; ///< A past without this place has no time loop, because it is only a part of the run.
 
     friend bool operator==(const LoopChoice&, const LoopChoice&) = default;
 };

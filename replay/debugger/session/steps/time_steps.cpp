@@ -1,5 +1,6 @@
 #include "replay/debugger/session/steps/time_steps.h"
 
+#include "replay/debugger/session/api/history_api.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/wire.h"
@@ -82,23 +83,47 @@ void TimeSteps::update(RankId rank, StepNeeds needs) {
     }
 }
 
+const HistoryApi* TimeSteps::history() const {
+    return m_session.savedRanks() != nullptr ? m_session.savedRanks()->history() : nullptr;
+}
+
+void TimeSteps::setLoopOfHistory(RankId rank, const QString& place) {
+    const std::string& folder = history()->stored().folder.path;
+    if (std::exchange(m_historyFolder, folder) != folder) {
+        m_loopsOfHistory.clear();
+    }
+    m_loopsOfHistory[rank] = place;
+}
+
+/// A rank whose sets have not been read prefers the loop of another one.
+LoopChoice TimeSteps::choiceFor(RankId rank) const {
+    if (m_choice != LoopChoice() || m_loopsOfHistory.empty() || history() == nullptr ||
+        history()->stored().folder.path != m_historyFolder) {
+        return m_choice;
+    }
+    const auto own = m_loopsOfHistory.find(rank);
+    return own != m_loopsOfHistory.end() ? LoopChoice{.place = own->second, .isOnly = true}
+                                         : LoopChoice{.place = m_loopsOfHistory.begin()->second};
+}
+
 void TimeSteps::start(OfRank& state, RankId rank, StepNeeds needs) {
     if (m_session.ranks().rank(rank).phase == RankPhase::Running) {
         state.problem = u"rank %1 is running; pause it"_s.arg(rankText(rank));
         return;
     }
     state.busy = true;
-    state.tasks.start(state.search.run(m_choice, std::move(needs)), [this, &state, rank](const Status& done) {
-        state.problem = done ? QString() : done.error().text;
-        state.busy = false;
-        if (!done && done.error().code == ErrorCode::Cancelled) {
-            state.askedMoments.clear();
-        }
-        if (std::optional<StepNeeds> next = std::exchange(state.next, std::nullopt)) {
-            start(state, rank, std::move(*next));
-        }
-        emit changed();
-    });
+    state.tasks.start(state.search.run(choiceFor(rank), std::move(needs)),
+                      [this, &state, rank](const Status& done) {
+                          state.problem = done ? QString() : done.error().text;
+                          state.busy = false;
+                          if (!done && done.error().code == ErrorCode::Cancelled) {
+                              state.askedMoments.clear();
+                          }
+                          if (std::optional<StepNeeds> next = std::exchange(state.next, std::nullopt)) {
+                              start(state, rank, std::move(*next));
+                          }
+                          emit changed();
+                      });
 }
 
 Task<> TimeSteps::prepare(RankId rank, StepNeeds needs) {
@@ -212,7 +237,12 @@ QString TimeSteps::numberText(RankId rank, const StepMoment& moment) {
 
 QString TimeSteps::text(RankId rank, std::optional<StepNumber> step) const {
     const StepLoop* loop = chosen(rank);
-    return loop != nullptr && step ? u"time step %1 of %2"_s.arg(*step).arg(loop->last()) : QString();
+    if (loop == nullptr || !step) {
+        return {};
+    }
+    const std::optional<ReadySpan> span = history() != nullptr ? history()->spanOf(rank) : std::nullopt;
+    const bool knowsLast = !span || span->reachesEnd || loop->exit;
+    return knowsLast ? u"time step %1 of %2"_s.arg(*step).arg(loop->last()) : u"time step %1"_s.arg(*step);
 }
 
 Task<seek::ScanRange> TimeSteps::limit(RankId rank, seek::ScanRange range, StepSpan steps) const {

@@ -14,6 +14,8 @@
 
 namespace stopline::replay {
 
+class HistoryApi;
+
 /// A range of time steps. It is empty if `last` is below `first`.
 struct StepSpan {
     StepNumber first = 1;
@@ -48,6 +50,10 @@ class TimeSteps : public QObject {
     void choose(LoopChoice choice);
     [[nodiscard]] const LoopChoice& choice() const { return m_choice; }
 
+    /// A span of the open history shows only the loops of its own time. This is the lineText() of the loop in
+    /// which the rank spends the whole run. The user's choice takes precedence.
+    void setLoopOfHistory(RankId rank, const QString& place);
+
     /// Returns nothing outside the loop, and for a moment that no update has located.
     [[nodiscard]] std::optional<StepNumber> stepAt(RankId rank, const StepMoment& moment) const;
     [[nodiscard]] std::optional<StepNumber> stepOf(const RankView& view) const;
@@ -81,12 +87,16 @@ class TimeSteps : public QObject {
     };
 
     [[nodiscard]] const OfRank* find(RankId rank) const;
+    [[nodiscard]] const HistoryApi* history() const;
+    [[nodiscard]] LoopChoice choiceFor(RankId rank) const;
     void start(OfRank& state, RankId rank, StepNeeds needs);
 
     StepSearch::Access m_session;
     const Timeline* m_timeline = nullptr; ///< `m_ranks` refers to this timeline.
     std::map<RankId, OfRank> m_ranks;
     LoopChoice m_choice;
+    std::string m_historyFolder; ///< `m_loopsOfHistory` belongs to this history.
+    std::map<RankId, QString> m_loopsOfHistory;
 };
 
 /// Returns "5" or "5–6", and an empty text for an empty span.

@@ -176,8 +176,9 @@ Mark MarkBuilder::hopsInCall(const RankProcess& rank) const {
     const EventIndex event = rank.view().place.event;
     const Timeline& timeline = m_recording.timeline();
     const agent::AgentLink& live = *m_core.ranks.live(rank.rank())->link();
-    if (!rank.view().past || event > timeline.lastEvent(rank.rank()) ||
-        event < timeline.firstEvent(rank.rank()) || timeline.isBegin(rank.rank(), event) ||
+    const bool isLogged = rank.view().past || calls < live.rewindState().storedCalls;
+    if (!isLogged || event > timeline.lastEvent(rank.rank()) || event < timeline.firstEvent(rank.rank()) ||
+        timeline.isBegin(rank.rank(), event) ||
         !timeline.details(rank.rank(), timeline.eventDetails(rank.rank(), event)).flag) {
         return Mark::endOf(calls);
     }

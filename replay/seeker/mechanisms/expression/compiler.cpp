@@ -178,7 +178,7 @@ class Compiler {
             const FortranArray array = Compiler(m_scope).object(operands[1]).fortranArray(m_scope.point);
             const auto index = std::size_t(operands[2].integer - 1);
             if (index >= array.dimensions.size()) {
-                throw Unsupported("an array has another rank");
+                throw Unsupported("an array has another number of dimensions");
             }
             return (name == "lbound" ? array.dimensions[index].lower : array.dimensions[index].upper)
                 .provided(array.exists, "not allocated");
@@ -227,7 +227,7 @@ class Compiler {
     /// An element. For a section, that at the reduction's position.
     [[nodiscard]] Object subscripted(FortranArray array, std::span<const Syntax> subscripts) const {
         if (array.dimensions.size() != subscripts.size()) {
-            throw Unsupported("an array has another rank");
+            throw Unsupported("an array has another number of dimensions");
         }
         const auto valueOr = [this](const Syntax& syntax, const Term& omitted) {
             return syntax.kind == Syntax::Kind::Omitted ? omitted
@@ -298,8 +298,10 @@ class Compiler {
         for (; array->kind == Syntax::Kind::Index && array->operands[1].kind == Syntax::Kind::Range;
              array = &array->operands.front()) {
             const std::vector<Syntax>& parts = array->operands[1].operands;
-            ranges.insert(ranges.begin(),
-                          {.from = bound(parts[0]), .to = bound(parts[1]), .step = bound(parts[2])});
+            ranges.insert(ranges.begin(), {.from = bound(parts[0]),
+                                           .to = bound(parts[1]),
+                                           .step = bound(parts[2]),
+                                           .width = parts.size() > 3 ? bound(parts[3]) : std::nullopt});
         }
         return sliceOf(object(*array), ranges, m_scope.point, *m_ranges);
     }

@@ -28,11 +28,16 @@ SliceAxis addSliceAxis(const SliceRange& range, const Term& end, std::vector<Ter
 
 /// Further ranges give flat storage a shape.
 SliceAxis withColumns(SliceAxis rows, const SliceRange& columns, std::vector<Term>& extents) {
-    if (!columns.to || columns.step || (columns.from && columns.from->integer() != 0)) {
-        throw Unsupported("give the rows of a flat array whole, as in p[2:5][0:columns]");
+    if (!columns.width && (!columns.to || columns.step || (columns.from && columns.from->integer() != 0))) {
+        throw Unsupported("a part of the rows of a flat array needs their length, as in p[2:5][1:9 of 10]");
     }
-    const Term& width = *columns.to;
-    const Term column = addSliceAxis(columns, width, extents).subscript;
+    const Term& width = columns.width ? *columns.width : columns.to.value();
+    const SliceAxis part = addSliceAxis(columns, columns.to.value_or(width), extents);
+    const Term column =
+        columns.width ? part.subscript.provided(
+                            part.first.apply(">=", Term::word(0)).apply("&&", part.end.apply("<=", width)),
+                            "subscript out of bounds")
+                      : part.subscript;
     return {.first = rows.first.apply("*", width),
             .end = rows.end.apply("*", width),
             .subscript = rows.subscript.apply("*", width).apply("+", column)};

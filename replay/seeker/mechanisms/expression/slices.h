@@ -12,6 +12,7 @@ struct SliceRange {
     std::optional<Term> from = {};
     std::optional<Term> to = {};
     std::optional<Term> step = {};
+    std::optional<Term> width = {}; ///< It follows `of`, and gives the length of the rows of a flat array.
 };
 
 /// Returns the element at the reduction's position, and appends the extent of each range. Throws Unsupported.

@@ -65,7 +65,10 @@ class Parser {
     }
 
   private:
-    [[noreturn]] void fail() const { throw Unsupported("unknown syntax at `" + m_text.substr(m_at) + "`"); }
+    [[noreturn]] void fail() const {
+        throw Unsupported(m_at >= m_text.size() ? "it ends too early"
+                                                : "it has unknown syntax at `" + m_text.substr(m_at) + "`");
+    }
 
     std::string_view rest() {
         m_at = std::min(m_text.find_first_not_of(" \t", m_at), m_text.size());
@@ -193,6 +196,9 @@ class Parser {
         Syntax range = node(Syntax::Kind::Range, ":", std::move(first));
         range.operands.push_back(part());
         range.operands.push_back(accept(":") ? binary(0) : Syntax{Syntax::Kind::Omitted});
+        if (!m_fortran && !m_python && accept("of")) {
+            range.operands.push_back(binary(0));
+        }
         return range;
     }
 

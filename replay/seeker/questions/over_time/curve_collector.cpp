@@ -18,7 +18,9 @@ std::string_view reductionNamed(std::uint32_t function) {
         std::map<std::uint32_t, std::string_view> all;
         for (const std::string_view name :
              {"MPI_Allreduce", "MPI_Reduce", "MPI_Allreduce_c", "MPI_Reduce_c"}) {
-            all[std::uint32_t(crc32_z(0, reinterpret_cast<const Bytef*>(name.data()), name.size()))] = name;
+            const std::string_view logged = name.substr(std::string_view("MPI_").size());
+            all[std::uint32_t(crc32_z(0, reinterpret_cast<const Bytef*>(logged.data()), logged.size()))] =
+                name;
         }
         return all;
     }();

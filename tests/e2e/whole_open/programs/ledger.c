@@ -30,5 +30,9 @@ int main(int argc, char** argv) {
         }
         usleep(10000);
     }
+    for (long record = 0; getenv("LEDGER_OUTPUT") != NULL && record < 40; record++) {
+        MPI_Barrier(MPI_COMM_WORLD);
+        usleep(10000);
+    }
     return MPI_Finalize();
 }

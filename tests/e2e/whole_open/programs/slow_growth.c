@@ -10,7 +10,7 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     for (int i = 0; i < CELLS; i++) u[i] = 1;
-    for (int step = 1;; step++) {
+    for (int step = 1; step < 5000; step++) {
         double mine = 0;
         double largest;
         for (int i = 0; i < CELLS; i++) {
@@ -22,4 +22,5 @@ int main(int argc, char** argv) {
         MPI_Allreduce(&mine, &largest, 1, MPI_DOUBLE, MPI_MAX, MPI_COMM_WORLD);
         if (largest > 1e9) MPI_Abort(MPI_COMM_WORLD, 3);
     }
+    return MPI_Finalize();
 }

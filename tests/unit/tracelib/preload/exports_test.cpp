@@ -149,7 +149,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
     // The checkpoint signal, and threads that sleep during a checkpoint.
     allowed.insert({
         "epoll_pwait", "epoll_wait", "nanosleep", "pause", "pthread_sigmask", "recvmsg", "sigaction", "signal",
-        "sigprocmask", "sigtimedwait", "sigwait", "sigwaitinfo", "sleep", "usleep"});
+        "sigprocmask", "sigtimedwait", "sigwait", "sigwaitinfo", "sleep", "thrd_sleep", "usleep"});
     // Logged inputs: descriptors, sockets, child processes and look-ups.
     allowed.insert({
         "__fxstat", "__fxstat64", "__getcwd_chk", "__gethostname_chk", "__poll_chk", "__pread64_chk", "__pread_chk",

@@ -34,6 +34,7 @@ int stopAtUncaught(const char* event, PythonObject arguments, void*) {
             rank.hooks.atUncaughtException();
         }
         pythonRank->control.uncaught = 0;
+        pythonRank->stops.refresh();
     }
     return 0;
 }

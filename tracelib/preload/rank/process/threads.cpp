@@ -201,6 +201,12 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
         }
     }
     const auto canStop = [&](int tid) { return holdSleeper(tid) || canInterrupt(tid); };
+    // A thread that has just been recreated takes no signal until it has had a core.
+    constexpr timespec kPause{0, 200'000};
+    while (!signalled && (m_gate == nullptr || *m_gate != 0) && kernelTime() < m_restartedUntil &&
+           !allOtherThreads(control, canStop)) {
+        kernel(SYS_nanosleep, &kPause, 0);
+    }
     const auto signal = [&](int tid) { return holdSleeper(tid) || CheckpointSignal::send(tid); };
     if (!signalled && !(allOtherThreads(control, canStop) && allOtherThreads(control, signal))) {
         return false;
@@ -346,6 +352,7 @@ bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
         }
     }
     m_restarted = 0;
+    m_restartedUntil = kernelTime() + kCapturePatience;
     Parked* volatile main = nullptr;
     for (Parked* next = std::exchange(m_parked, nullptr); next != nullptr;) {
         if (Parked* parked = std::exchange(next, next->next); parked->isMain) {

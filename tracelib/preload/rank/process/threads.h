@@ -5,6 +5,7 @@
 #pragma once
 
 #include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/format/types.h"
 #include "tracelib/preload/base/function_ref.h"
 
 #include <optional>
@@ -108,6 +109,7 @@ class ProgramThreads {
     /// It has handed its task to the main thread, which must start it again.
     std::atomic<bool> m_takerLeft{false};
     std::size_t m_restarted = 0;
+    TimeNs m_restartedUntil = 0; ///< Until then, a capture waits for the threads of recreate().
     std::atomic<std::uint32_t>* m_gate = nullptr;
     std::atomic<void*> m_admitted{nullptr}; ///< This is the thread that need not wait for the gate.
     void* m_admittedLater = nullptr;

@@ -30,6 +30,7 @@ class Axis(NamedTuple):
     step: int
     stride: int  # bytes
     fixed: bool  # a single index, not a range
+    width: int = 0  # the length of the rows, if they only give flat storage a shape
 
 
 # The address of each separately allocated block, the axes in source order, and the element type.

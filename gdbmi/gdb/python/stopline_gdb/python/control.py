@@ -104,9 +104,12 @@ def _call(thread: Any, function: str) -> int:
 
 
 def announce_change(wake: bool = True) -> None:
-    """The library looks at the block when it leaves a line's stop or an MPI call. Elsewhere it has to be woken."""
+    """The library looks at the block when it leaves a line's stop, an MPI call or an uncaught exception.
+
+    Elsewhere it has to be woken.
+    """
     put("generation", get("generation") + 1)
-    if wake and not get("atLine") and not get("inCall"):
+    if wake and not get("atLine") and not get("inCall") and not get("uncaught"):
         _call(min(gdb.selected_inferior().threads(), key=lambda thread: int(thread.num)), "wakeFunction")
 
 

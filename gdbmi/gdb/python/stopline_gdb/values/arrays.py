@@ -39,6 +39,16 @@ def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
     return None if pointer is None else (pointer, None, False)
 
 
+def _flat_columns(subscript: str, stride: int) -> Axis:
+    """The rows are as long as the range, unless `of` gives their length."""
+    part, *given = re.split(r"\sof\s", subscript, maxsplit=1)
+    width = int(READER.evaluate(given[0])) if given else None
+    axis = select(READER, part, 0, None if width is None else width - 1, stride, False)
+    if width is None and (axis.fixed or axis.first != 0 or axis.step != 1):
+        raise ValueError("A part of the rows of a flat array needs their length, as in p[2:5][1:9 of 10].")
+    return axis._replace(width=axis.length if width is None else width)
+
+
 def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     sequence = sequence_of(value)
     if sequence is None:
@@ -50,17 +60,17 @@ def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     stride = first.type.sizeof
     inner = sequence_of(first) if length != 0 else None
     columns: List[Axis] = []
+    offset = 0
     if inner is None:  # further ranges give flat storage a shape
         for subscript in reversed(rest):
-            columns.insert(0, select(READER, subscript, 0, None, stride, False))
-            if columns[0].fixed or columns[0].first != 0 or columns[0].step != 1:
-                raise ValueError("Give the rows of a flat array whole, as in p[2:5][0:columns].")
-            stride *= columns[0].length
+            columns.insert(0, _flat_columns(subscript, stride))
+            offset += columns[0].first * stride
+            stride *= columns[0].width
         length = None if length is None else length * first.type.sizeof // max(stride, 1)
     upper = None if length is None else length - 1
     axis = select(READER, subscripts[0] if subscripts else ":", 0, upper, stride, False)
     if inner is None:
-        return [int(pointer) + axis.first * stride], [axis] + columns, first.type.strip_typedefs()
+        return [int(pointer) + axis.first * stride + offset], [axis] + columns, first.type.strip_typedefs()
 
     def row(index: int) -> Shape:
         address = int(pointer) + axis.first * stride + index * axis.stride
