@@ -48,6 +48,23 @@ QStringList callersOf(const QString& function, const QVector<mi::Frame>& stack) 
     return names.mid(std::max<qsizetype>(names.indexOf(function), 0) + 1);
 }
 
+/// This slice suits a Fortran array whose bounds differ between the ranks. It is empty if its ghost cells do
+/// too.
+QString innerSliceOf(const QString& array, const WholeArray& whole) {
+    const ArrayBlock& first = whole.blocks.front();
+    const auto isAlike = [&first](const ArrayBlock& one) {
+        return one.ghosts == first.ghosts && one.upperGhosts == first.upperGhosts;
+    };
+    QStringList ranges;
+    for (std::size_t axis = 0; axis < whole.dimensions; ++axis) {
+        ranges << u"lbound(%1,%2)+%3:ubound(%1,%2)-%4"_s.arg(array, QString::number(axis + 1),
+                                                             QString::number(first.ghosts.at(axis)),
+                                                             QString::number(first.upperGhosts.at(axis)));
+    }
+    return std::ranges::all_of(whole.blocks, isAlike) ? withSubscripts(array, ranges, true, false)
+                                                      : QString();
+}
+
 /// Returns the array's slice without ghost cells. It is empty if there are none, or if the ranks differ in
 /// it.
 QString ownedSliceOf(const QString& array, const WholeArray& whole, bool isPython) {
@@ -67,6 +84,9 @@ QString ownedSliceOf(const QString& array, const WholeArray& whole, bool isPytho
             hasGhosts = hasGhosts || block.lengthWithGhosts(axis) != block.extent.at(axis);
         }
         slices.insert(ranges);
+    }
+    if (hasGhosts && slices.size() > 1 && whole.fortran && !array.contains(u'(')) {
+        return innerSliceOf(array, whole);
     }
     const bool isPythonSlice = isPython && array.contains(u':'); // Its elements count from 0.
     const bool isUsable = hasGhosts && slices.size() == 1 && !isPythonSlice;

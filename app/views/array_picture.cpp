@@ -236,24 +236,41 @@ void ArrayPicture::drawStaleGhosts(QPainter& painter, const QRectF& plot) const 
     }
 }
 
-void ArrayPicture::drawSelection(QPainter& painter, const QRectF& plot) const {
-    constexpr double kRadius = 9;
+std::optional<QPointF> ArrayPicture::pointOfMark(const QRectF& plot) const {
     if (!m_mark) {
-        return;
+        return std::nullopt;
     }
     const QPointF at = pointAt(plot, double(m_mark->point.at(m_scan->axis(0))) + 0.5,
                                double(m_mark->point.at(m_scan->axis(1))) + 0.5);
     const std::size_t fixed = 3 - m_scan->axis(0) - m_scan->axis(1);
-    if (cellAt(at).point.at(fixed) != m_mark->point.at(fixed)) {
+    return cellAt(at).point.at(fixed) == m_mark->point.at(fixed) ? std::optional(at) : std::nullopt;
+}
+
+/// If the cells are too small to be hit, the whole ring of the mark stands for its cell.
+ArrayCell ArrayPicture::cellPickedAt(const QPointF& position) const {
+    const std::optional<QPointF> mark = m_scan ? pointOfMark(plotRect()) : std::nullopt;
+    if (mark && QLineF(*mark, position).length() <= kMarkRadius) {
+        const QPointF cell = pointAt(plotRect(), 1, 1) - pointAt(plotRect(), 0, 0);
+        if (std::min(std::abs(cell.x()), std::abs(cell.y())) < kMarkRadius) {
+            return cellAt(*mark);
+        }
+    }
+    return cellAt(position);
+}
+
+void ArrayPicture::drawSelection(QPainter& painter, const QRectF& plot) const {
+    const std::optional<QPointF> mark = pointOfMark(plot);
+    if (!mark) {
         return;
     }
+    const QPointF at = *mark;
     painter.setBrush(Qt::NoBrush);
     for (const QPen& pen : {QPen(Qt::white, 4), QPen(Qt::black, 1.5)}) {
         painter.setPen(pen);
-        painter.drawEllipse(at, kRadius, kRadius);
+        painter.drawEllipse(at, kMarkRadius, kMarkRadius);
     }
     QRectF box(QPointF(), fontMetrics().size(0, m_mark->text) + QSize(8, 2));
-    const double aside = box.width() / 2 + 2 * kRadius;
+    const double aside = box.width() / 2 + 2 * kMarkRadius;
     box.moveCenter(at + QPointF(at.x() > plot.center().x() ? -aside : aside, 0));
     painter.fillRect(box, palette().base());
     painter.setPen(palette().color(QPalette::Text));
@@ -285,7 +302,7 @@ void ArrayPicture::paintEvent(QPaintEvent* /*event*/) {
 
 bool ArrayPicture::event(QEvent* event) {
     if (const auto* help = event->type() == QEvent::ToolTip ? dynamic_cast<QHelpEvent*>(event) : nullptr) {
-        if (const ArrayCell cell = cellAt(help->pos()); cell.block != nullptr) {
+        if (const ArrayCell cell = cellPickedAt(help->pos()); cell.block != nullptr) {
             const ArrayData& slice = *cell.block->data;
             QToolTip::showText(help->globalPos(),
                                tr("%1 = %2\n%3 on rank %4\nClick to see where it came from")
@@ -296,7 +313,7 @@ bool ArrayPicture::event(QEvent* event) {
         }
     } else if (const auto* mouse =
                    event->type() == QEvent::MouseButtonPress ? dynamic_cast<QMouseEvent*>(event) : nullptr) {
-        if (const ArrayCell cell = cellAt(mouse->position());
+        if (const ArrayCell cell = cellPickedAt(mouse->position());
             cell.block != nullptr && mouse->button() == Qt::LeftButton) {
             emit cellClicked(cell);
         }

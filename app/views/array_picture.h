@@ -54,6 +54,11 @@ class ArrayPicture : public QWidget {
     void drawAxes(QPainter& painter, const QRectF& plot) const;
     void drawScale(QPainter& painter, const QRectF& plot) const;
     void drawBorders(QPainter& painter, const QRectF& plot) const;
+    static constexpr double kMarkRadius = 9;
+
+    /// There is no result unless the mark lies in the shown plane.
+    [[nodiscard]] std::optional<QPointF> pointOfMark(const QRectF& plot) const;
+    [[nodiscard]] replay::ArrayCell cellPickedAt(const QPointF& position) const;
     void drawSelection(QPainter& painter, const QRectF& plot) const;
     void drawStaleGhosts(QPainter& painter, const QRectF& plot) const;
     void drawMarks(QPainter& painter, const QRectF& plot) const;

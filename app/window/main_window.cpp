@@ -248,9 +248,11 @@ void MainWindow::connectSession() {
     // These can fail after a wait, and without an operation that would report it.
     connect(m_actions->commands(), &CommandLauncher::replied, this,
             [this](const QString& verb, const Reply& reply) {
-                if (reply.error &&
-                    (verb == u"keep-good" || verb == u"extract" || verb == u"time-steps" || verb == u"goto-time-step")) {
+                if (reply.error && (verb == u"keep-good" || verb == u"extract" || verb == u"time-steps" ||
+                                    verb == u"goto-time-step" || verb == u"values" || verb == u"when")) {
                     m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
+                } else if (verb == u"when" && !reply.text.isEmpty()) {
+                    m_bar->show(Severity::Info, reply.text.first() + u'.', {});
                 } else if (verb == u"extract" && !m_session.origin().chain().links.isEmpty()) {
                     m_inspection->open(QStringLiteral("origin"), {}, {}); // the new part has shown its summary
                 }

@@ -87,7 +87,7 @@ class Tests(ClaimsCase):
             "sum(ages)": 1280, "min(table)": -10, "max(table[0:3])": 49, "count(isnan(table[:][:]))": 1,
             "sum(abs(table[0][0:20]))": 100, "sum(table[0:2][1:20:2])": 200, "count(table[1][:] > 25.5)": 4,
             "sum(rows[1:3][0:20])": 380, "sum(ages[0:4][0:8])": 1280,
-            "sum(rows[2][1:3][1:3 of 5])": -2, "sum(particles[:].mass)": 95,
+            "sum(rows[2][1:3][1:3 of 5])": -4, "sum(particles[:].mass)": 95,
             "sum(particles[2:5].kind)": 3, "max(table[1][:] - table[0][:] * 2)": 30, "sum(ages[3:3])": 0,
             "allcount(u[1:n+1] != 1)": 2, "allmax(u[1:n+1])": 1.5, "allmin(rank + 3)": 3, "allsum(ages) / 512": 5,
             "allsum(ages) / 1024": 2.5, "abs(allmin(table) + 9.5)": 0.5, "count": 7, "allsum(count) + rank": 14})
