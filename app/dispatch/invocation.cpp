@@ -3,6 +3,7 @@
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/reply_trust.h"
 #include "app/dispatch/saved_rank_wait.h"
+#include "app/dispatch/undo_frames.h"
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
@@ -31,6 +32,9 @@ Task<> checkAndPerform(Context& c) {
             historyOf(c)->joinSpanMoves(first);
         }
     });
+    if (command.waits) {
+        c.dispatcher.state<UndoFrames>().note(c.session);
+    }
     co_await restoreRankOfExpression(c);
     if (command.prepare) {
         co_await command.prepare(c);

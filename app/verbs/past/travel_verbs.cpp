@@ -1,4 +1,5 @@
 // Taking the ranks to recorded places.
+#include "app/dispatch/undo_frames.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/past/source_call_move.h"
@@ -58,6 +59,12 @@ Task<> moveVerb(Context& c) {
     return performMove(c, [&c] { (c.session.travel().*kRequest)(); });
 }
 
+template <void (TravelApi::*kRequest)()>
+Task<> returnVerb(Context& c) {
+    co_await moveVerb<kRequest>(c);
+    co_return co_await c.dispatcher.state<UndoFrames>().restore(c);
+}
+
 template <Verb kVerb, void (TravelApi::*kRequest)()>
 Task<> callMoveVerb(Context& c) {
     bool moved = false;
@@ -88,13 +95,13 @@ void addTravelVerbs(Registry& registry) {
                   .example = u"undo",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Undo>,
-                  .handler = moveVerb<&TravelApi::undo>});
+                  .handler = returnVerb<&TravelApi::undo>});
     registry.add({.usage = u"redo",
                   .help = u"repeat the command that was undone; waits",
                   .example = u"redo",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Redo>,
-                  .handler = moveVerb<&TravelApi::redo>});
+                  .handler = returnVerb<&TravelApi::redo>});
     registry.add({.usage = u"rollback [source]",
                   .help = u"move the shown rank back one call; `source` takes the calls of one Python line "
                           u"together; waits",

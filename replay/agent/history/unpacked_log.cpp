@@ -7,6 +7,7 @@
 #include "replay/protocol/history/mapped_file.h"
 #include "replay/protocol/positional.h"
 
+#include <filesystem>
 #include <set>
 
 namespace stopline::agent {
@@ -116,7 +117,7 @@ void UnpackedLog::unpack() {
         const history::SetFile file{.set = *set, .host = m_plan.host, .kind = history::FileKind::Log};
         const std::string path = m_plan.folder.pathOf(file);
         const std::uint64_t before = m_written.totalBytes();
-        m_plan.folder.read(
+        const std::uint64_t readBytes = m_plan.folder.read(
             file, m_plan.rank, [&](history::RecordKind, std::int32_t, std::string_view payload) {
                 const auto block =
                     positional::decode<history::LogBlock>(payload).value_or(history::LogBlock());
@@ -126,11 +127,13 @@ void UnpackedLog::unpack() {
             });
         // A rank that has not made this cut has no log here. If the next block does not fit, this file had
         // more.
-        if (m_written.totalBytes() != before || missing.empty() || ::access(path.c_str(), F_OK) != 0) {
+        std::error_code absent;
+        const bool isWhole = std::filesystem::file_size(path, absent) == readBytes;
+        if (m_written.totalBytes() != before || missing.empty() || !isWhole) {
             missing = path;
         }
         if (*set < m_plan.endSet) {
-            m_lastFile = m_written.totalBytes() == before && wantsMore ? path : missing;
+            m_lastFile = missing;
         }
     }
 }

@@ -53,7 +53,12 @@ void QueryService::ask(std::uint64_t number, std::string_view query, pid_t live)
     if (asked.mark.build != 0) {
         m_replays.debugBuild.get()->ask({number, m_rank.files.flush(), 0, past, samples}, asked);
     } else {
-        m_replays.seeker.ask({number, m_rank.files.flush(), live, past, samples}, wire::encode(asked));
+        // A rank that replays a stored log can hold at the end of a call, which it has not counted yet.
+        trace::LogPosition end = m_rank.files.flush();
+        if (asked.mark.calls == end.calls + 1 && end.calls < m_rank.control.replay.end.calls) {
+            ++end.calls;
+        }
+        m_replays.seeker.ask({number, end, live, past, samples}, wire::encode(asked));
     }
 }
 

@@ -153,7 +153,7 @@ class Tests(LedgerCase):
 
     def test_explain_uses_the_history(self):
         self.record(*job(PROGRAMS / "gain"), code=None)
-        cause = rf"{line('GAIN', 'gain.c')}\b"
+        cause = r"(?s)Lead: .* on rank 1 grows from step 10 on, by a factor of about 2 .*\| level \*= gain;"
         self.assertRegex(self.debug("explain"), cause)
         self.assertRegex(self.stopline("explain", "run.stopline", code=1), cause)
 

@@ -131,6 +131,12 @@ class Tests(ClaimsCase):
         self.assertEqual((single["step"], single["holding"]), (23, [1]))
         self.assertEqual((passing["step"], [one["value"] for one in step["values"]]), (7, ["8", "8"]))
 
+    def test_undo_brings_the_frame_back(self):
+        self.build("shift.c")
+        verbs = [self.to_last(), "point 0 5 before", "go alone", "up", "rollback", "undo", "print step rank 0"]
+        replies = self.all_replies("; ".join(verbs), *self.command())
+        self.assertEqual(replies["print step rank 0"]["data"]["values"], [{"rank": 0, "value": "1"}])
+
     def test_cell_of_a_flat_matrix(self):
         self.build("shift.c")
         verbs = ["when allmax(u[0:4][2:6 of 8]) > 1.4", "whole-array u[0:4][2:6 of 8] change"]
@@ -148,7 +154,7 @@ class Tests(ClaimsCase):
         self.assertEqual([point["value"] for point in points], [str(2 * point["visit"]) for point in points])
         self.assertEqual(replies["print step rank 0"]["data"]["values"][0]["value"], "1")
 
-    CURVES = "values --reductions; values --reductions 2; goto-visit 1; frame main; print step rank 0"
+    CURVES = "values --reductions; values --reductions 2; goto-visit 1; frame 1; print step rank 0"
 
     def test_curves(self):
         self.build("shift.c")

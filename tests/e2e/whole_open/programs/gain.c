@@ -10,7 +10,7 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     for (int step = 0; step < 5000; step++) {
-        if (step == 10 && rank == 1) gain = 2; /* GAIN */
+        if (step == 10 && rank == 1) gain = 2;
         level *= gain;
         usleep(20000);
         MPI_Allreduce(&level, &largest, 1, MPI_DOUBLE, MPI_MAX, MPI_COMM_WORLD);

@@ -99,6 +99,15 @@ CommandRefusal SearchOperation::refusalOfLogs() const {
 }
 
 Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole) {
+    return beginTask(verb, std::move(task), whole, true);
+}
+
+Status SearchOperation::beginMove(Destinations targets) {
+    return beginTask(Verb::Go, finishedTask(std::move(targets)), std::nullopt, false);
+}
+
+Status SearchOperation::beginTask(Verb verb, Task<Destinations> task, std::optional<RankId> whole,
+                                  bool asksRanks) {
     const CommandRefusal refused = refusal();
     const bool revives = history() == nullptr && refused.reason == CommandRefusal::Reason::NoCheckpoints &&
                          !m_ranks.anyoneLives() && m_recording.hasEvents() &&
@@ -122,8 +131,8 @@ Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<
             }
         });
     };
-    m_operation.survey([this, revives, work, whole] {
-        if (history() != nullptr && !m_ranks.alive()) {
+    m_operation.survey([this, revives, work, whole, asksRanks] {
+        if (asksRanks && history() != nullptr && !m_ranks.alive()) {
             std::vector<PastNeed> needs;
             for (const RankId rank : history()->usualRanks()) {
                 needs.push_back(history()->needAtPlace(rank, PastNeed::Extent::Past));
@@ -449,7 +458,8 @@ void SearchOperation::cancelQueries() {
 }
 
 void SearchOperation::moveTo(const Destinations& targets) {
-    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
+    const bool restoresRanks = history() != nullptr && !m_ranks.alive();
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty() && !restoresRanks) {
         end(why);
         return;
     }

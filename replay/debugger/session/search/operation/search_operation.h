@@ -55,6 +55,8 @@ class SearchOperation : public QObject {
     /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
     /// keep the job alive.
     Status begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole = {});
+    /// Like begin(), for places that are known. A history then restores no rank before the move.
+    Status beginMove(Destinations targets);
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
     /// Cancels the search under way, and fails the operation.
     void abort(const QString& problem);
@@ -105,6 +107,7 @@ class SearchOperation : public QObject {
     void cancelling();
 
   private:
+    Status beginTask(Verb verb, Task<Destinations> task, std::optional<RankId> whole, bool asksRanks);
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
     void revive(const std::function<void()>& work, std::optional<RankId> whole);
     void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/search/values/past_value_search.h"
 
 #include "replay/debugger/queries/rank_sentence.h"
+#include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/stops/stop_system.h"
 #include "replay/model/describe/words.h"
@@ -13,6 +14,10 @@ PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& s
       m_scans(core, record.recording, stops, search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_scan.cancel();
+        // The first ranks of a history come with a new job, which shows the same run.
+        if (m_search.history() != nullptr && m_search.history()->recording() == m_historyOfValues) {
+            return;
+        }
         m_values = {};
         emit m_signals.pastValuesChanged();
     });
@@ -52,6 +57,7 @@ Status PastValueSearch::scan(const VisitQuery& query) {
 void PastValueSearch::adopt(PastValues rows) {
     if (!searching()) {
         m_values = std::move(rows);
+        m_historyOfValues = m_search.history() != nullptr ? m_search.history()->recording() : QString();
         emit m_signals.pastValuesChanged();
     }
 }
@@ -98,7 +104,8 @@ Task<Destinations> PastValueSearch::searchAll(VisitQuery query) {
                               ? failed->error
                               : tr("the condition held at no past visit of that line"));
     }
-    co_return co_await chooseVisit(first->rank, 0);
+    m_destination = {first->rank, 0};
+    co_return targetsOfVisit(*first, 0);
 }
 
 /// The lowest rank whose visit no other rank's visit happened before.
@@ -130,19 +137,23 @@ Status PastValueSearch::goTo(RankId rank, std::size_t index) {
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Go, chooseVisit(rank, index));
+    const Destinations targets = targetsOfVisit(*found, index);
+    m_destination = {rank, index};
+    Status begun = m_search.beginMove(targets);
+    if (!begun) {
+        m_destination.reset();
+    }
+    return begun;
 }
 
-Task<Destinations> PastValueSearch::chooseVisit(RankId rank, std::size_t index) {
-    const RankVisits& own = *std::ranges::find(m_values.ranks, rank, &RankVisits::rank);
+Destinations PastValueSearch::targetsOfVisit(const RankVisits& own, std::size_t index) const {
     const seek::Visit& visit = own.visits[index];
     const int line = own.summary ? own.summary->line : 0;
-    m_destination = {rank, index};
     if (index < own.moments.size() && !own.moments[index].places.empty()) {
-        co_return targetsOfSpots(own.moments[index].places);
+        return targetsOfSpots(own.moments[index].places);
     }
-    co_return Destinations{
-        {rank, m_search.targetOf({visit.moment, visit.event, visit.pc, {}, line}, StopWhy::Step)}};
+    return Destinations{
+        {own.rank, m_search.targetOf({visit.moment, visit.event, visit.pc, {}, line}, StopWhy::Step)}};
 }
 
 Destinations PastValueSearch::targetsOfSpots(const std::map<RankId, seek::Spot>& places) const {

@@ -30,7 +30,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     Task<Destinations> searchAll(VisitQuery query);
     [[nodiscard]] const RankVisits* causallyFirst() const;
     [[nodiscard]] Destinations targetsOfSpots(const std::map<RankId, seek::Spot>& places) const;
-    Task<Destinations> chooseVisit(RankId rank, std::size_t index);
+    [[nodiscard]] Destinations targetsOfVisit(const RankVisits& own, std::size_t index) const;
     Task<Destinations> findLines(std::map<RankId, LineDestination> destinations);
     Task<> findLine(RankId rank, LineDestination destination, Target& target);
 
@@ -41,6 +41,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     VisitCollector m_collector;
     Scans m_scans;
     PastValues m_values;
+    QString m_historyOfValues; ///< They were read from the history of this recording.
     Status m_result = Unit{};
     bool m_searching = false;
     std::optional<std::pair<RankId, std::size_t>> m_destination;
