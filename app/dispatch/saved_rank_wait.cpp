@@ -1,5 +1,7 @@
 #include "app/dispatch/saved_rank_wait.h"
 
+#include "app/dispatch/rank_lists.h"
+#include "replay/debugger/job/stored/saved_ranks.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 
 #include <algorithm>
@@ -35,6 +37,23 @@ Task<> restoreIfSaved(Context& c, RankId rank) {
     co_return *outcome;
 }
 
+namespace {
+
+/// A large focus does not fit, so only its shown rank is restored.
+Task<> restoreFocus(Context& c) {
+    QVector<RankId> ranks = focusRanks(c.session);
+    if (std::size_t(ranks.size()) > replay::RestoredRanks::kMostAtOnce) {
+        ranks = {c.session.ranks().shownRank()};
+    }
+    ranks.removeIf([&c](RankId rank) { return !c.session.savedRanks()->canRestore(rank); });
+    if (!ranks.isEmpty()) {
+        co_await awaitHistory(c, historyOf(c)->providePast(ranks, PastNeed::Extent::Moment));
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
 Task<> restoreRankOfExpression(Context& c) {
     const std::vector<Argument>& arguments = c.line.command->arguments;
     QString text = u' ' + c.line.rest;
@@ -46,7 +65,7 @@ Task<> restoreRankOfExpression(Context& c) {
             co_return Unit{};
         }
         if (named.isEmpty() && (hasExpression || isAmong(u"locals stack frame up down threads thread"))) {
-            co_return co_await restoreIfSaved(c, c.session.ranks().shownRank());
+            co_return co_await restoreFocus(c);
         }
     }
     if (named.isEmpty() || !hasExpression) {

@@ -32,7 +32,7 @@ class Tests(LedgerCase):
     def test_verify_compares_with_the_next_set(self):
         self.record_ledger(150)
         output = self.debug(f"{go_to(40)}; verify; {stands(40, 0)}; goto-time-step 45")
-        self.assertEqual(re.findall(r"(?m)^\[(\d)\] verified", output), ["0", "1"], output)
+        self.assertEqual(re.findall(r"(?m)^\[(\d)\] is verified between", output), ["0", "1"], output)
         self.assertRegex(output, r"(?m)^\[0\] in time step 45$")
 
     def test_final_loop_is_not_the_time_loop(self):
