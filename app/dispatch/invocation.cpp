@@ -21,14 +21,16 @@ namespace {
 Task<> checkAndPerform(Context& c) {
     const Command& command = *c.line.command;
     co_await failureIfAny(command.whyWrong(c.line.words));
+    // A front end can wrap several verbs in a command of its own, which must not be repeated.
+    const bool isVerb = c.dispatcher.registry().find(c.line.name) == c.line.command;
     const auto postponed = [&c] { return historyOf(c) != nullptr ? historyOf(c)->postponedReplays() : 0; };
     const auto keepLine = qScopeGuard([&, before = postponed()] {
-        if (!verbsAreFrozen && postponed() > before && c.line.name != u"extract") {
+        if (isVerb && !verbsAreFrozen && postponed() > before && c.line.name != u"extract") {
             c.dispatcher.frontEnd().historySequel().set({.line = c.line});
         }
     });
-    const auto joinMoves = qScopeGuard([&c, first = c.session.history().entries().size()] {
-        if (!verbsAreFrozen && historyOf(c) != nullptr) {
+    const auto joinMoves = qScopeGuard([&c, isVerb, first = c.session.history().entries().size()] {
+        if (isVerb && !verbsAreFrozen && historyOf(c) != nullptr) {
             historyOf(c)->joinSpanMoves(first);
         }
     });

@@ -6,7 +6,6 @@
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/symbols/function_label.h"
-#include "replay/protocol/past_start.h"
 
 namespace stopline::replay {
 
@@ -264,10 +263,6 @@ QStringList OriginChain::lines(qsizetype first) const {
 
 OriginAnswer::OriginAnswer(const seek::Answer& answer)
     : seek::Provenance(answer.resultOf<seek::OriginRequest>()), error(answer.error), doubts(answer.doubts),
-      dropped(answer.dropped) {
-    if (answer.result.as<seek::PastStart>()) {
-        nextSegment = seek::kRepeatFromEarlier;
-    }
-}
+      dropped(answer.dropped) {}
 
 } // namespace stopline::replay

@@ -140,7 +140,7 @@ class Tests(LedgerCase):
         self.assertIn("you can work on meanwhile", self.stopline("do", "--yes", "go nearest", code=1))
         self.assertIn("sleep", self.processes().values())
         self.assertIn("MPI_Sendrecv", self.stopline("do", "events 0"))
-        self.stopline("do", "--wait", "1", "extract", code=None)
+        self.stopline("do", "--wait", "1", "extract", code=3)
         self.stopline("do", "cancel")
         self.wait_until(lambda: "sleep" not in self.processes().values() and not list(self.folder.glob("*.span-*")))
         self.assertIn("nothing to undo", self.stopline("do", "undo", code=1))

@@ -134,7 +134,12 @@ void OriginSearch::followPendingSend(const PendingSendRequest& request) {
 
 void OriginSearch::followOperand(const Mark& moment, const Cell& cell) {
     if (isPythonReference(m_search, moment, cell)) {
-        m_answer.links.push_back(findPythonBinding(m_search, m_operands, moment, cell));
+        try {
+            m_answer.links.push_back(findPythonBinding(m_search, m_operands, moment, cell));
+        } catch (const SearchError& error) {
+            m_answer.nextSegment = error.isAtStartOfPast ? kRepeatFromEarlier : 0;
+            throw;
+        }
         return;
     }
     m_moment = moment;
