@@ -9,13 +9,17 @@
 namespace stopline::replay {
 
 void Matcher::touchProbes(const OpenChannel& ch, std::int64_t receive) {
-    for (std::size_t i = ch.probes.size(); i > 0; --i) {
-        const ProbeHalf& probe = m_data.probes[ch.probes[i - 1]];
-        if (probe.position < receive) {
-            break;
-        }
-        m_data.touch(probe.rank, probe.call);
+    if (ch.probes.empty() || m_data.digest.empty()) {
+        return;
     }
+    const PackedArray<ProbeHalf>& probes = m_data.probes;
+    const auto isBefore = [&](std::uint32_t probe) { return probes[probe].position < receive; };
+    if (isBefore(ch.probes[ch.probes.size() - 1])) {
+        return;
+    }
+    // All probes of a channel are calls of one rank, and a touch also covers that rank's later calls.
+    const ProbeHalf first = probes[*std::partition_point(ch.probes.begin(), ch.probes.end(), isBefore)];
+    m_data.touch(first.rank, first.call);
 }
 
 void Matcher::touchMessage(std::uint32_t message) {

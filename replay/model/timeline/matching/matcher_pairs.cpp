@@ -89,8 +89,9 @@ void Matcher::withdrawRecv(std::uint32_t half) {
 }
 
 void Matcher::repair(OpenChannel& ch, std::int64_t from) {
-    if (!ch.probes.empty()) {
-        m_data.touchAll(); // they may see other sends now
+    if (!ch.probes.empty()) { // They may see other sends now.
+        m_data.rank(ch.source).touched = 0;
+        m_data.rank(ch.destination).touched = 0;
     }
     const auto sends = static_cast<std::int64_t>(ch.sends.size());
     const auto recvs = static_cast<std::int64_t>(ch.recvs.size());
