@@ -21,6 +21,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <set>
 #include <tuple>
 
 namespace stopline::replay {
@@ -70,21 +71,28 @@ bool isOpen(const Message& message) {
 
 /// Whether a cancel succeeded is known only after a wait, so such a message stays open.
 void markCancelled(const Timeline& timeline, const MadeEvents& made, std::vector<OpenMessage>& open) {
-    for (std::int32_t i = 0; made.allMade() && !open.empty() && i < timeline.rankCount(); ++i) {
-        const auto uses = timeline.chanceCalls(RankId(i)).uses;
-        constexpr std::uint32_t kMostCalls = 100'000; // the window waits for one pass over them
-        if (timeline.callCount(RankId(i)) > kMostCalls || std::ranges::none_of(uses, [](const auto& use) {
-                return use.function == trace::FunctionId::Cancel;
-            })) {
+    if (!made.allMade() || open.empty()) {
+        return;
+    }
+    constexpr std::uint32_t kMostCalls = 100'000; // the window waits for one pass over them
+    const auto isCancel = [](const trace::EventDetails& details) {
+        return details.function == trace::FunctionId::Cancel && details.kind == trace::EventKind::End;
+    };
+    std::set<CallRef> cancelled;
+    for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
+        if (timeline.callCount(RankId(i)) > kMostCalls || !timeline.anyDetails(RankId(i), isCancel)) {
             continue;
         }
         for (const OpenRequest& request : openRequests(timeline, RankId(i))) {
-            for (OpenMessage& one : open) {
-                if (request.cancelled && (one.message.post == MaybeCall(request.madeBy) ||
-                                          one.message.send == MaybeCall(request.madeBy))) {
-                    one.message.state = MessageState::Cancelled;
-                }
+            if (request.cancelled) {
+                cancelled.insert(request.madeBy);
             }
+        }
+    }
+    const auto isCancelled = [&cancelled](MaybeCall call) { return call && cancelled.contains(*call); };
+    for (OpenMessage& one : open) {
+        if (isCancelled(one.message.post) || isCancelled(one.message.send)) {
+            one.message.state = MessageState::Cancelled;
         }
     }
 }
