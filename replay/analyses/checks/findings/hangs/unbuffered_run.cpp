@@ -1,5 +1,6 @@
 #include "replay/analyses/checks/findings/hangs/unbuffered_run.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/analyses/checks/findings/hangs/wait_graph.h"
 #include "tracelib/format/functions/function_forms.h"
 #include "tracelib/format/logs/check_log.h"
@@ -18,10 +19,9 @@ UnbufferedRun::UnbufferedRun(const Evidence& evidence, const std::vector<RankSca
     }
 }
 
-void UnbufferedRun::addNeeds(CallRef call, std::vector<Need>& needs) const {
+void UnbufferedRun::begin(CallRef call) {
     using enum trace::FunctionId;
     using trace::CallClass;
-    const Timeline& timeline = m_evidence.timeline;
     const trace::FunctionId function = m_evidence.arguments(call).function;
     const CallClass kind = trace::functionClass(function);
     const bool collective = kind == CallClass::Collective || kind == CallClass::CommCreate;
@@ -31,14 +31,41 @@ void UnbufferedRun::addNeeds(CallRef call, std::vector<Need>& needs) const {
     if (!(collective || transfers) || !m_evidence.finished(call)) {
         return;
     }
-    if (const auto index = collective ? timeline.collectiveOf(call) : std::nullopt) {
-        for (const MaybeCall member : timeline.collectives()[index->value()].arrived) {
-            if (member) {
-                needs.push_back({*member, true});
-            }
-        }
-        return;
+    if (const auto index = collective ? m_evidence.timeline.collectiveOf(call) : std::nullopt) {
+        join(call.rank, *index);
+    } else {
+        addMessageNeeds(call, at(call.rank).needs);
     }
+}
+
+std::vector<CallRef> UnbufferedRun::absentFrom(CollectiveIndex collective) {
+    std::vector<CallRef> absent;
+    for (const MaybeCall member : m_evidence.timeline.collectives()[collective.value()].arrived) {
+        if (member && !hasBegun(*member)) {
+            absent.push_back(*member);
+        }
+    }
+    return absent;
+}
+
+void UnbufferedRun::join(RankId rank, CollectiveIndex collective) {
+    if (!m_meetings.contains(collective)) {
+        const std::vector<CallRef> absent = absentFrom(collective);
+        if (absent.empty()) {
+            return;
+        }
+        for (const CallRef member : absent) {
+            at(member.rank).waiters.push({.call = member.call.value(), .who = collective});
+        }
+        m_meetings[collective].absent = absent.size();
+    }
+    m_meetings[collective].present.push_back(rank);
+    at(rank).meeting = collective;
+}
+
+void UnbufferedRun::addMessageNeeds(CallRef call, std::vector<Need>& needs) const {
+    using enum trace::FunctionId;
+    const Timeline& timeline = m_evidence.timeline;
     for (const MessageIndex index : timeline.messagesOf(call)) {
         const Message message = timeline.messages()[index.value()];
         if (message.state != MessageState::Matched || !message.send || !message.post) {
@@ -69,30 +96,52 @@ void UnbufferedRun::wake(RankId rank) {
     }
 }
 
+void UnbufferedRun::wakeWaiters(Rank& state) {
+    for (; !state.waiters.empty() && state.waiters.top().call <= state.call; state.waiters.pop()) {
+        if (const auto* rank = std::get_if<RankId>(&state.waiters.top().who)) {
+            wake(*rank);
+            continue;
+        }
+        const auto meeting = m_meetings.find(std::get<CollectiveIndex>(state.waiters.top().who));
+        STOPLINE_ASSERT(meeting != m_meetings.end(), "a meeting lasts until all its members have come");
+        if (--meeting->second.absent > 0) {
+            continue;
+        }
+        for (const RankId member : meeting->second.present) {
+            if (at(member).meeting == meeting->first) {
+                at(member).meeting.reset();
+                wake(member);
+            }
+        }
+        m_meetings.erase(meeting);
+    }
+}
+
+void UnbufferedRun::awaitLastNeed(RankId rank) {
+    const CallRef call = at(rank).needs.back().call;
+    at(call.rank).waiters.push({.call = call.call.value(), .who = rank});
+}
+
 void UnbufferedRun::run(RankId rank) {
     constexpr std::uint32_t kCallsAtOnce = 256;
     Rank& state = at(rank);
     const std::uint32_t first = state.call;
     state.queued = false;
-    while (state.call < state.end) {
-        while (!state.needs.empty() &&
-               at(state.needs.back().call.rank).call >= state.needs.back().call.call.value()) {
+    while (state.call < state.end && !state.meeting) {
+        while (!state.needs.empty() && hasBegun(state.needs.back().call)) {
             state.needs.pop_back();
         }
         if (!state.needs.empty() || state.call - first == kCallsAtOnce) {
             break;
         }
         if (++state.call < state.end) {
-            addNeeds({rank, CallIndex(state.call)}, state.needs);
+            begin({rank, CallIndex(state.call)});
         }
     }
-    if (state.call != first) {
-        std::ranges::for_each(state.waiters, [this](RankId waiter) { wake(waiter); });
-        state.waiters.clear();
-    }
+    wakeWaiters(state);
     if (!state.needs.empty()) {
-        at(state.needs.back().call.rank).waiters.push_back(rank);
-    } else if (state.call < state.end) {
+        awaitLastNeed(rank);
+    } else if (state.call < state.end && !state.meeting) {
         wake(rank);
     }
 }
@@ -110,15 +159,30 @@ bool UnbufferedRun::advance(FindingList& findings) {
     return false;
 }
 
+RankId UnbufferedRun::blockerOf(RankId rank) {
+    Rank& state = at(rank);
+    if (const std::optional<CollectiveIndex> collective = std::exchange(state.meeting, std::nullopt)) {
+        for (const CallRef member : absentFrom(*collective)) {
+            state.needs.push_back({.call = member, .optional = true});
+        }
+        awaitLastNeed(rank);
+    }
+    return state.needs.back().call.rank;
+}
+
 bool UnbufferedRun::breakCycle(FindingList& findings) {
-    const auto blocked = std::ranges::find_if(m_ranks, [](const Rank& rank) { return !rank.needs.empty(); });
-    if (blocked == m_ranks.end()) {
+    // No rank can run now, so each one that is not at its end is blocked.
+    while (m_firstUnfinished < m_ranks.size() &&
+           m_ranks[m_firstUnfinished].call == m_ranks[m_firstUnfinished].end) {
+        ++m_firstUnfinished;
+    }
+    if (m_firstUnfinished == m_ranks.size()) {
         return false;
     }
     ++m_visits;
     std::vector<RankId> cycle;
-    RankId rank(std::int32_t(blocked - m_ranks.begin()));
-    for (; std::exchange(at(rank).visit, m_visits) != m_visits; rank = at(rank).needs.back().call.rank) {
+    RankId rank(static_cast<std::int32_t>(m_firstUnfinished));
+    for (; std::exchange(at(rank).visit, m_visits) != m_visits; rank = blockerOf(rank)) {
         cycle.push_back(rank);
     }
     cycle.erase(cycle.begin(), std::ranges::find(cycle, rank));
