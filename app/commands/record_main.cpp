@@ -113,7 +113,7 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     replay::HangClock still;
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
-            const quint64 now = job.eventsSeen();
+            const quint64 now = job.progress();
             if (job.mayHideProgress() || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
                 still.restart();
             } else if (still.observe(now) > std::chrono::seconds(line.hangSeconds)) {

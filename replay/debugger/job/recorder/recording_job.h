@@ -70,7 +70,10 @@ class RecordingJob : public QObject {
     [[nodiscard]] const agent::AgentLink* link(RankId rank) const;
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
-    /// eventsSeen() may stand still in a healthy job, because of an outage, an unrecorded rank, or a launcher that
+    /// A number that changes whenever a rank makes a call. It includes what the agents report by themselves, because a
+    /// large job or a full disk can delay the fetch of a rank for minutes.
+    [[nodiscard]] quint64 progress() const;
+    /// progress() may stand still in a healthy job, because of an outage, an unrecorded rank, or a launcher that
     /// waits for its nodes. Call it regularly.
     [[nodiscard]] bool mayHideProgress();
     /// A rank has an MPI whose calls cannot be recorded.

@@ -35,9 +35,17 @@ quint64 RecordingJob::eventsSeen() const {
         const trace::RankImage& image = rank->link.isNull() ? rank->image : rank->link->image();
         if (image.header.size() >= sizeof(trace::MappingHeader)) {
             const auto* header = reinterpret_cast<const trace::MappingHeader*>(image.header.data());
-            // The status is ahead of a rank that is not fetched, because the file has no room.
-            const quint64 told = rank->unwritten && rank->link ? rank->link->status().event.value() : 0;
-            sum += std::max<quint64>(header->eventCount.load(std::memory_order_relaxed), told);
+            sum += header->eventCount.load(std::memory_order_relaxed);
+        }
+    }
+    return sum;
+}
+
+quint64 RecordingJob::progress() const {
+    quint64 sum = eventsSeen();
+    for (const auto& rank : m_ranks) {
+        if (rank != nullptr && rank->link) {
+            sum += rank->link->status().event.value();
         }
     }
     return sum;
