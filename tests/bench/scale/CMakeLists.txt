@@ -7,7 +7,7 @@ target_link_libraries(bench_wide PRIVATE stopline_recordings)
 stopline_precompile(bench_wide core)
 
 add_executable(bench_hosts bench_hosts.cpp)
-target_link_libraries(bench_hosts PRIVATE stopline_replay)
+target_link_libraries(bench_hosts PRIVATE stopline_replay stopline_simulated_hosts)
 stopline_precompile(bench_hosts core)
 
 add_executable(bench_history bench_history.cpp)

@@ -1,0 +1,35 @@
+// Plays the relays and agents of a large job, so that the real debugger can be tried at sizes that no test
+// machine can run. There is no TLS, gdb or checkpoint.
+#pragma once
+
+#include "tracelib/reader/reader.h"
+
+#include <chrono>
+#include <string>
+
+namespace stopline::simulated {
+
+inline constexpr int kRanksPerHost = 128;
+
+/// What the ranks of a simulated job have done. All of them start and end together.
+class Job {
+  public:
+    virtual ~Job() = default;
+
+    [[nodiscard]] virtual int ranks() const = 0;
+    /// Lets the job run until this time since its start. Returns false when the ranks have exited.
+    virtual bool advance(std::chrono::milliseconds time) = 0;
+    /// The rank's trace, after packImage(). An odd count of events means that the rank is inside a call.
+    [[nodiscard]] virtual const trace::RankImage& imageOf(int rank) = 0;
+    /// The encoded peek::Answer of a paused rank.
+    [[nodiscard]] virtual std::string stackOf(int rank) const = 0;
+};
+
+/// Drops the unused part of the staging area, as an agent does.
+void packImage(trace::RankImage& image);
+
+/// Connects to the debugger that has started this process as its launcher, and returns the launcher's exit
+/// code. It needs a QCoreApplication.
+int playHosts(Job& job);
+
+} // namespace stopline::simulated
