@@ -51,13 +51,15 @@ QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
         options.ranks = Ranks::Listed;
     }
     for (const QString& part : options.ranks == Ranks::Listed ? text.split(u',') : QStringList()) {
-        const auto bounds = QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6}))?\\z"_s).match(part);
+        const auto bounds =
+            QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6})(?:/([1-9][0-9]{0,5}))?)?\\z"_s).match(part);
         const int first = bounds.captured(1).toInt();
         const int last = bounds.captured(2).isEmpty() ? first : bounds.captured(2).toInt();
         if (!bounds.hasMatch() || last < first || last >= replay::kMaxFileRank) {
             return u"--save needs suspects, all or ranks such as 0-3,7, not `%1`."_s.arg(text);
         }
-        for (int rank = first; rank <= last; ++rank) {
+        const int stride = bounds.captured(3).isEmpty() ? 1 : bounds.captured(3).toInt();
+        for (int rank = first; rank <= last; rank += stride) {
             options.listed.push_back(rank);
         }
     }

@@ -106,7 +106,7 @@ ScriptLine makeScriptLine(const Registry::Entry& command, const QString& rest) {
 }
 
 QString takeRankSuffix(QString& text, const QString& otherwise) {
-    static const QRegularExpression suffix(u"\\srank\\s+([A-Za-z_]\\w*|[0-9][0-9:,.\\-]*)\\s*$"_s);
+    static const QRegularExpression suffix(u"\\srank\\s+([A-Za-z_]\\w*|[0-9][0-9:,./\\-]*)\\s*$"_s);
     const auto match = suffix.match(text);
     QString ranks = match.hasMatch() ? match.captured(1) : otherwise;
     text = text.left(match.capturedStart()).trimmed();

@@ -27,7 +27,12 @@ std::optional<QVector<int>> parseRankSet(const QString& text) {
     QVector<int> ranks;
     for (QString part : text.split(u',')) {
         part.replace(QStringLiteral(".."), QStringLiteral("-"));
-        const QStringList ends = part.split(u'-');
+        const qsizetype slash = part.indexOf(u'/');
+        const int stride = slash < 0 ? 1 : part.mid(slash + 1).toInt();
+        const QStringList ends = part.left(slash).split(u'-');
+        if (stride < 1 || stride > kMostInRange || (slash >= 0 && ends.size() == 1)) {
+            return std::nullopt;
+        }
         // A range is of one job, which is named once: 1:0-3.
         const QString job = ends.first().left(ends.first().indexOf(u':') + 1);
         const auto first = replay::rankOfName(ends.first().trimmed().toStdString());
@@ -35,8 +40,8 @@ std::optional<QVector<int>> parseRankSet(const QString& text) {
         if (ends.size() > 2 || !first || !last || *last < *first || last->value() - first->value() >= kMostInRange) {
             return std::nullopt;
         }
-        for (int rank = first->value(); rank <= last->value(); ++rank) {
-            ranks << rank;
+        for (qint64 rank = first->value(); rank <= last->value(); rank += stride) {
+            ranks << int(rank);
         }
     }
     std::sort(ranks.begin(), ranks.end());

@@ -18,7 +18,7 @@ using replay::hasCall;
 using replay::messageStateText;
 using replay::placeText;
 
-/// Reads "3", "0-3,7" or "0..3"; sorted, without duplicates. Nothing when malformed or a range has more than
+/// Reads "3", "0-3,7", "0-14/2" or "0..3"; sorted, without duplicates. Nothing when malformed or a range has more than
 /// 1,048,576 ranks.
 [[nodiscard]] std::optional<QVector<int>> parseRankSet(const QString& text);
 

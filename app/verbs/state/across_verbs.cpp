@@ -11,6 +11,7 @@
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/inspect/array_reader.h"
+#include "replay/model/describe/counted_ranks.h"
 
 #include <QScopeGuard>
 
@@ -63,7 +64,7 @@ Task<> listCommunicators(Context& c, QString expression, QVector<AnswerGroup> gr
     }
     std::ranges::sort(answers, {}, &RankAnswer::rank);
     for (const AnswerGroup& group : groupAnswers(answers)) {
-        c.print(u"[%1] %2"_s.arg(ranksText(group.ranks), group.text));
+        c.print(u"[%1] %2"_s.arg(countedRanksText(group.ranks), group.text));
         QJsonObject object = objects[group.ranks.first()];
         object.insert(u"ranks", toJson(group.ranks));
         c.reply.list(u"communicators") << object;
@@ -79,7 +80,7 @@ Task<> acrossVerb(Context& c) {
     c.reply.set(u"expression", expression);
     co_await listAnswers(c, groups);
     for (const AnswerGroup& group : groups) {
-        c.print(u"[%1] %2%3"_s.arg(ranksText(group.ranks), c.tidy(group.text),
+        c.print(u"[%1] %2%3"_s.arg(countedRanksText(group.ranks), c.tidy(group.text),
                                    group.mark().isEmpty() ? QString() : u"  (%1)"_s.arg(group.mark())));
         c.reply.text << group.doubtLines();
     }

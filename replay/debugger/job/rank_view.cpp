@@ -1,5 +1,6 @@
 #include "replay/debugger/job/rank_view.h"
 
+#include "replay/model/describe/counted_ranks.h"
 #include "replay/model/describe/words.h"
 
 #include <algorithm>
@@ -131,9 +132,9 @@ QString rankListText(const QVector<RankId>& ranks) {
     }
     const bool one =
         std::all_of(numbers.begin(), numbers.end(), [&](int number) { return number == numbers.front(); });
-    return numbers.isEmpty()
-               ? QString()
-               : (one ? QStringLiteral("rank %1") : QStringLiteral("ranks %1")).arg(rankSetText(numbers));
+    return numbers.isEmpty() ? QString()
+                             : (one ? QStringLiteral("rank %1") : QStringLiteral("ranks %1"))
+                                   .arg(countedRanksText(numbers));
 }
 
 bool stoppedByFailure(const RankView& view) {

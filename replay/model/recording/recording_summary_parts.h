@@ -1,6 +1,7 @@
 // Parts of the summary of a recording. Inside of it.
 #pragma once
 
+#include "replay/model/describe/counted_ranks.h"
 #include "replay/model/timeline/timeline.h"
 #include "replay/model/describe/words.h"
 
@@ -22,7 +23,7 @@ template <typename Number>
     for (const auto rank : ranks) {
         numbers << static_cast<int>(rank);
     }
-    return (numbers.size() == 1 ? QStringLiteral("rank %1") : QStringLiteral("ranks %1")).arg(rankSetText(numbers));
+    return (numbers.size() == 1 ? QStringLiteral("rank %1") : QStringLiteral("ranks %1")).arg(countedRanksText(numbers));
 }
 
 /// The races of a timeline, those of one line of the program together, and what a trace needs to repeat the run. `where`

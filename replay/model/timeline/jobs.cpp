@@ -1,5 +1,7 @@
 #include "replay/model/timeline/jobs.h"
 
+#include "replay/model/timeline/rank_count.h"
+
 #include <algorithm>
 #include <charconv>
 #include <mutex>
@@ -99,17 +101,19 @@ std::vector<std::string> rankRanges(std::vector<RankId> ranks) {
     std::vector<std::string> parts;
     for (std::size_t i = 0; i < ranks.size();) {
         std::size_t last = i;
-        while (last + 1 < ranks.size() && ranks[last + 1].value() == ranks[last].value() + 1 &&
+        const std::int32_t stride = i + 1 < ranks.size() ? ranks[i + 1].value() - ranks[i].value() : 1;
+        while (last + 1 < ranks.size() && ranks[last + 1].value() - ranks[last].value() == stride &&
                jobs.jobOf(ranks[last + 1]) == jobs.jobOf(ranks[i])) {
             ++last;
         }
-        if (last - i < 2) {
+        if (last - i + 1 < (stride == 1 ? 3 : kManyRuns)) {
             parts.push_back(jobs.name(ranks[i]));
             ++i;
             continue;
         }
         const std::string end = jobs.name(ranks[last]); // "1:3": its job has been named by the first
-        parts.push_back(jobs.name(ranks[i]) + '-' + end.substr(end.find(':') + 1));
+        parts.push_back(jobs.name(ranks[i]) + '-' + end.substr(end.find(':') + 1) +
+                        (stride == 1 ? "" : '/' + std::to_string(stride)));
         i = last + 1;
     }
     return parts;
@@ -121,7 +125,7 @@ std::string rankNames(const std::vector<RankId>& ranks) {
     for (std::size_t i = 0; i < parts.size(); ++i) {
         text += (i == 0 ? "" : i + 1 == parts.size() ? " and " : ", ") + parts[i];
     }
-    return text;
+    return text + rankCountSuffix(ranks);
 }
 
 std::optional<RankId> rankOfName(std::string_view name) {

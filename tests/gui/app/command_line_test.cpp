@@ -231,6 +231,8 @@ class CommandLineTest : public QObject {
         QTest::newRow("pair") << QVector<int>{3, 4} << "3,4";
         QTest::newRow("run") << QVector<int>{0, 1, 2, 3, 7} << "0-3,7";
         QTest::newRow("unsorted, twice") << QVector<int>{7, 2, 0, 1, 7} << "0-2,7";
+        QTest::newRow("few with a stride") << QVector<int>{0, 2, 4, 6, 8, 10, 12} << "0,2,4,6,8,10,12";
+        QTest::newRow("stride") << QVector<int>{0, 1, 2, 5, 8, 11, 14, 17, 20, 23, 26, 27} << "0-2,5-26/3,27";
     }
 
     void rankSets() {
@@ -245,10 +247,11 @@ class CommandLineTest : public QObject {
     }
 
     void badRankSets() {
-        for (const char* text : {"", "a", "3-1", "-2", "1-2-3", "0-99999999", "1,,2"}) {
+        for (const char* text : {"", "a", "3-1", "-2", "1-2-3", "0-99999999", "1,,2", "4/2", "0-8/0", "0-8/", "0-8/-2", "0-8/2/2"}) {
             QVERIFY2(!parseRankSet(QString::fromUtf8(text)), text);
         }
         QCOMPARE(parseRankSet(QStringLiteral("0..3"))->size(), 4);
+        QCOMPARE(*parseRankSet(QStringLiteral("1-8/3")), (QVector<int>{1, 4, 7}));
     }
 
     void bytes() {

@@ -1,5 +1,6 @@
 #include "replay/analyses/checks/findings/finding.h"
 
+#include "replay/model/describe/counted_ranks.h"
 #include "replay/model/describe/words.h"
 
 #include <QRegularExpression>
@@ -267,13 +268,9 @@ QString levelText(FindingLevel level) {
 }
 
 QString ranksPhrase(const QVector<RankId>& ranks) {
-    QVector<int> numbers;
-    for (const RankId rank : ranks) {
-        numbers << rank.value();
-    }
     return ranks.isEmpty() ? u"the job"_s
                            : (ranks.count(ranks.first()) == ranks.size() ? u"rank "_s : u"ranks "_s) +
-                                 rankSetText(numbers);
+                                 countedRanksText(ranks);
 }
 
 QStringList findingLines(const std::vector<Finding>& findings, bool paths) {

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/inspect/rank_values.h"
 
 #include "replay/debugger/session/inspect/stack_tree.h"
+#include "replay/model/describe/counted_ranks.h"
 
 #include <cmath>
 
@@ -128,7 +129,7 @@ QString extremesText(const QVector<AnswerGroup>& groups) {
 QStringList answerLines(const QVector<AnswerGroup>& groups) {
     QStringList lines;
     for (const AnswerGroup& group : groups) {
-        const QString prefix = u"[%1] "_s.arg(ranksText(group.ranks));
+        const QString prefix = u"[%1] "_s.arg(countedRanksText(group.ranks));
         for (const QString& line : group.text.split(u'\n', Qt::SkipEmptyParts)) {
             lines << prefix + line;
         }

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/inspect/stack_tree.h"
 
 #include "replay/debugger/job/frames/user_frames.h"
+#include "replay/model/describe/counted_ranks.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/symbols/function_label.h"
 
@@ -109,8 +110,8 @@ QVector<RankId> StackNode::ranks() const {
 
 QString StackNode::membersText() const {
     const QVector<RankId> all = ranks();
-    return ranksText(all) +
-           (members.size() > all.size() ? u" (%1 threads)"_s.arg(members.size()) : QString());
+    return members.size() > all.size() ? u"%1 (%2 threads)"_s.arg(ranksText(all)).arg(members.size())
+                                       : countedRanksText(all);
 }
 
 StackNode mergeStacks(const QVector<ThreadStack>& stacks) {

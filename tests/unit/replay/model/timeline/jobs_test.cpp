@@ -100,6 +100,9 @@ TEST(Jobs, RanksAreNamedTogether) {
     EXPECT_EQ(rankNames(of({1, 2})), "ranks 1 and 2");
     EXPECT_EQ(rankNames(of({0, 1, 2})), "ranks 0-2");
     EXPECT_EQ(rankNames(of({0, 1, 2, 5, 7})), "ranks 0-2, 5 and 7");
+    EXPECT_EQ(rankNames(of({0, 2, 4, 6, 8, 10, 12})), "ranks 0, 2, 4, 6, 8, 10 and 12");
+    EXPECT_EQ(rankNames(of({0, 2, 4, 6, 8, 10, 12, 14, 14})), "ranks 0-14/2 (8 ranks)");
+    EXPECT_EQ(rankNames(of({0, 1, 2, 4, 7, 9, 12, 14, 17, 19})), "ranks 0-2, 4, 7, 9, 12, 14, 17 and 19 (10 ranks)");
     JobTable jobs(3);
     jobs.add(JobKey{5}, 3, {kFirstJob, 0, EventIndex(3)});
     nameRanks(jobs);
