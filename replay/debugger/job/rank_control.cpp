@@ -246,11 +246,7 @@ void RankProcess::reportSilence(bool agentAnswers) {
         return;
     }
     setSilent(true);
-    emit fellSilent(QStringLiteral("The %1 of rank %2 does not answer: the rank has been told to stop, and %3.")
-                        .arg(agentAnswers ? QStringLiteral("gdb") : QStringLiteral("agent"))
-                        .arg(rankText(m_rank))
-                        .arg(agentAnswers ? QStringLiteral("gdb has not said that it has") : QStringLiteral("nothing has been heard since")),
-                    QStringLiteral("It may be busy; Kill ends the job if it stays so."));
+    emit fellSilent(agentAnswers);
 }
 
 void RankProcess::whileStopped(std::function<void(std::function<void()>)> work) {

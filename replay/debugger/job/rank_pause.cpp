@@ -5,6 +5,8 @@
 #include "replay/debugger/job/call_after.h"
 #include "replay/debugger/job/rank_process.h"
 
+#include <QPointer>
+
 namespace stopline::replay {
 
 namespace {
@@ -51,6 +53,10 @@ void RankPause::sendSignal() {
             stopAtCondition();
         }
     });
+    watchForSilence(request);
+}
+
+void RankPause::watchForSilence(int request) {
     callAfter(kStopPatience - kAgentAnswer, this, [this, request] {
         if (awaits(request)) {
             askAgent(request);
@@ -71,11 +77,22 @@ void RankPause::stopAtCondition() {
 }
 
 void RankPause::askAgent(int request) {
-    const auto answers = std::make_shared<bool>(false);
-    m_process.link()->pull([answers](bool ok) { *answers = ok; });
-    callAfter(kAgentAnswer, this, [this, request, answers] {
+    struct Question {
+        bool isAnswered = false;
+        bool isOverdue = false;
+    };
+    const auto question = std::make_shared<Question>();
+    m_process.link()->pull([self = QPointer(this), request, question](bool ok) {
+        question->isAnswered = ok;
+        if (self && ok && question->isOverdue) {
+            self->watchForSilence(request); // The stop may still fail to come.
+            self->m_onLateAnswer();
+        }
+    });
+    callAfter(kAgentAnswer, this, [this, request, question] {
         if (awaits(request)) {
-            m_onSilence(*answers);
+            question->isOverdue = true;
+            m_onSilence(question->isAnswered);
         }
     });
 }

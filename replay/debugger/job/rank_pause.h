@@ -18,9 +18,10 @@ class RankPause : public QObject {
     using Work = std::function<void(std::function<void()>)>;
 
     /// `onSilence` is called if a stop has not come in time. Its argument says whether the agent still
-    /// answers.
-    RankPause(RankProcess& process, std::function<void(bool agentAnswers)> onSilence)
-        : m_process(process), m_onSilence(std::move(onSilence)) {}
+    /// answers. If it does not, `onLateAnswer` is called when it does again.
+    RankPause(RankProcess& process, std::function<void(bool agentAnswers)> onSilence,
+              std::function<void()> onLateAnswer)
+        : m_process(process), m_onSilence(std::move(onSilence)), m_onLateAnswer(std::move(onLateAnswer)) {}
 
     [[nodiscard]] bool isForUser() const { return m_isForUser; }
     [[nodiscard]] bool isForWork() const { return !m_work.empty(); }
@@ -52,10 +53,12 @@ class RankPause : public QObject {
     /// True if the stop of this request is still awaited from a process that lives.
     [[nodiscard]] bool awaits(int request) const;
     void stopAtCondition();
+    void watchForSilence(int request);
     void askAgent(int request);
 
     RankProcess& m_process;
     std::function<void(bool)> m_onSilence;
+    std::function<void()> m_onLateAnswer;
     bool m_isForUser = false;
     std::vector<Work> m_work;
     bool m_isWorking = false;

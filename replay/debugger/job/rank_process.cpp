@@ -83,7 +83,8 @@ QString seriousDifference(const QString& difference, const RankView& view) {
 
 RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankConfig& config, QObject* parent)
     : QObject(parent), m_rank(rank), m_link(link) {
-    m_pause = std::make_unique<RankPause>(*this, std::bind_front(&RankProcess::reportSilence, this));
+    m_pause = std::make_unique<RankPause>(*this, std::bind_front(&RankProcess::reportSilence, this),
+                                          [this] { setSilent(false); });
     m_stepper = std::make_unique<RankStepper>(*this, RankStepper::Driver{.resume = std::bind_front(&RankProcess::resume, this),
                                                                          .stopAgain = [this] { stopHere(m_lastStop); },
                                                                          .handleStop = std::bind_front(&RankProcess::onStopped, this),

@@ -194,7 +194,7 @@ class RankProcess : public QObject {
     void programReplaced(const QString& path, bool recorded);
     void rejoined();   ///< the new program's libraries are there; it goes on by itself
     void fault(const QString& text, const QString& remedy);
-    void fellSilent(const QString& text, const QString& remedy); ///< a fault that ends with RankView::silent
+    void fellSilent(bool agentAnswers); ///< A pause has had no answer. That lasts as long as RankView::silent.
     void gdbSlow(const QString& why); ///< it may still answer
     void warning(const QString& text, const QString& remedy);
     void gdbLost(); ///< the rank has survived its gdb, which gdb() still returns

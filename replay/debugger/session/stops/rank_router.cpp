@@ -28,7 +28,7 @@ RankRouter::RankRouter(Core& core, RecordSystem& record, BreakpointTable& breakp
                        StopHandler& stopHandler)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_sources(record.sources),
       m_io(record.io), m_breakpoints(breakpoints), m_follower(record.follower), m_starter(starter),
-      m_stopHandler(stopHandler) {}
+      m_stopHandler(stopHandler), m_late(core.notices, core.events) {}
 
 void RankRouter::addLive(RankProcess* rank) {
     m_sources.setProgram(rank->rank(), rank->link()->hello().program);
@@ -46,7 +46,8 @@ void RankRouter::onCurrentChanged(RankId rank) {
 }
 
 void RankRouter::endSilence(const RankProcess* rank) {
-    for (const QString& text : m_silenceNotices.take(rank)) {
+    m_late.remove(rank);
+    for (const QString& text : m_slowGdbNotices.take(rank)) {
         emit m_events.messageGone(text);
     }
 }
@@ -110,10 +111,9 @@ void RankRouter::watch(RankProcess* rank) {
             m_notices.say(Severity::Error, text, remedy);
         }
     });
-    connect(rank, &RankProcess::fellSilent, this, [this, rank](const QString& text, const QString& remedy) {
-        if (m_ranks.current(rank->rank()) == rank && m_notices.firstTime(text)) {
-            m_notices.say(Severity::Error, text, remedy);
-            m_silenceNotices[rank] << text;
+    connect(rank, &RankProcess::fellSilent, this, [this, rank](bool agentAnswers) {
+        if (m_ranks.current(rank->rank()) == rank) {
+            m_late.add(rank, rank->rank(), agentAnswers ? LateRanks::Part::Gdb : LateRanks::Part::Agent);
         }
     });
     connect(rank, &RankProcess::gdbSlow, this, [this, rank](const QString& why) {
@@ -122,7 +122,7 @@ void RankRouter::watch(RankProcess* rank) {
                 tr("The gdb of rank %1 does not answer yet: %2.").arg(rankText(rank->rank()), why);
             m_notices.say(Severity::Info, text,
                           tr("It may be reading symbols. Kill ends the job if it stays so."));
-            m_silenceNotices[rank] << text;
+            m_slowGdbNotices[rank] << text;
         }
     });
     connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {

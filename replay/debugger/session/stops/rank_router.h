@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/session/stops/late_ranks.h"
 
 #include <QHash>
 #include <QObject>
@@ -54,7 +55,8 @@ class RankRouter : public QObject {
     StopHandler& m_stopHandler;
 
     std::set<const RankProcess*> m_watched;
-    QHash<const RankProcess*, QStringList> m_silenceNotices;
+    QHash<const RankProcess*, QStringList> m_slowGdbNotices;
+    LateRanks m_late;
 };
 
 } // namespace stopline::replay

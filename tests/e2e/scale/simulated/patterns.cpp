@@ -1,5 +1,10 @@
 #include "tests/e2e/scale/simulated/patterns.h"
 
+#include "tracelib/format/logs/access_log.h"
+#include "tracelib/format/logs/check_log.h"
+#include "tracelib/format/logs/values.h"
+
+#include <array>
 #include <map>
 #include <numeric>
 
@@ -145,7 +150,56 @@ void oneSided(const Participant& self) {
     call(FunctionId::Win_free);
 }
 
+std::optional<trace::AccessRecord> accessOf(const replay::test::TraceEvent& begin) {
+    using Kind = trace::AccessRecord::Kind;
+    constexpr std::int64_t kWindowAddress = 0x10000;
+    trace::AccessRecord record;
+    record.bytes = kMessageBytes;
+    record.begin = std::uint64_t(begin.time);
+    record.end = record.begin + 1;
+    switch (begin.details.function) {
+    case FunctionId::Win_create:
+        record.address = kWindowAddress;
+        record.host = 1;
+        return record;
+    case FunctionId::Put:
+        record.kind = Kind::Transfer;
+        record.writes = true;
+        record.add({0, kMessageBytes, 1, 0});
+        return record;
+    case FunctionId::Win_lock:
+    case FunctionId::Win_unlock:
+        record.kind = Kind::Sync;
+        return record;
+    default:
+        return std::nullopt;
+    }
+}
+
 } // namespace
+
+std::string windowChecksOf(const replay::test::RankTrace& rank) {
+    constexpr std::size_t kRoom = 1024;
+    std::string log;
+    trace::ValueWriter writer;
+    std::array<std::byte, kRoom> access{};
+    std::array<std::byte, kRoom> check{};
+    std::array<std::byte, kRoom> item{};
+    for (std::size_t event = 0; event < rank.events.size(); event += 2) {
+        const std::optional<trace::AccessRecord> record = accessOf(rank.events[event]);
+        if (!record) {
+            continue;
+        }
+        trace::CheckRecord envelope;
+        envelope.kind = trace::CheckRecord::Kind::Access;
+        envelope.call = {.event = event, .site = 1};
+        envelope.text = {reinterpret_cast<const char*>(access.data()), encodeAccessRecord(*record, access)};
+        const auto size = std::int64_t(encodeCheckRecord(envelope, check));
+        log.append(reinterpret_cast<const char*>(item.data()),
+                   writer.put(item.data(), trace::ValueKind::Check, event, size, check.data()));
+    }
+    return log;
+}
 
 Pattern patternNamed(std::string_view name) {
     const std::map<std::string_view, Pattern> patterns{{"probes", probes},

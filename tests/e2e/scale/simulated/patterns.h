@@ -24,6 +24,8 @@ using Pattern = void (*)(const Participant&);
 
 /// Returns null for an unknown name.
 [[nodiscard]] Pattern patternNamed(std::string_view name);
+/// Returns the value log that the checks in the rank would write for its one-sided calls.
+[[nodiscard]] std::string windowChecksOf(const replay::test::RankTrace& rank);
 [[nodiscard]] trace::CommInfo worldOf(std::int32_t ranks);
 
 } // namespace stopline::simulated

@@ -151,8 +151,11 @@ class Host : public QObject {
         } else if (frame.channel() == Channel::Config) {
             configure(rank, wire::decode<messages::Config>(body).value());
         } else if (frame.channel() == Channel::Pull) {
-            send(rank, Channel::Trace,
-                 answerToPull(m_job.imageOf(rank), rank, wire::decode<messages::Pull>(body).value()));
+            const messages::Pull pull = wire::decode<messages::Pull>(body).value();
+            if (const std::string_view values = m_job.valuesOf(rank).substr(pull.values); !values.empty()) {
+                send(rank, Channel::Values, values);
+            }
+            send(rank, Channel::Trace, answerToPull(m_job.imageOf(rank), rank, pull));
         } else if (frame.channel() == Channel::Command) {
             obey(rank, agent::Command::decode(body));
         } else if (frame.channel() == Channel::Data && agent::takeDataHeader(body, header)) {

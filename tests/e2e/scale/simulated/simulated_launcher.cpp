@@ -29,7 +29,7 @@ class PatternJob final : public simulated::Job {
   public:
     PatternJob(int ranks, simulated::Pattern pattern, int rounds, End end)
         : m_pattern(pattern), m_rounds(rounds), m_end(end), m_hasExited(end == End::Exit),
-          m_images(std::size_t(ranks)) {
+          m_images(std::size_t(ranks)), m_values(std::size_t(ranks)) {
         recordAll();
     }
 
@@ -39,7 +39,7 @@ class PatternJob final : public simulated::Job {
         constexpr std::chrono::milliseconds kLingering = 8s;
         if (m_end == End::Linger && time < kLingering) {
             ++m_lateCalls;
-            m_images.front() = record(0);
+            record(0);
         } else if (m_end == End::Linger && !std::exchange(m_hasExited, true)) {
             recordAll();
         }
@@ -47,6 +47,8 @@ class PatternJob final : public simulated::Job {
     }
 
     [[nodiscard]] const trace::RankImage& imageOf(int rank) override { return m_images[std::size_t(rank)]; }
+
+    [[nodiscard]] std::string_view valuesOf(int rank) const override { return m_values[std::size_t(rank)]; }
 
     [[nodiscard]] std::string stackOf(int rank) const override {
         const bool isOdd = rank + 1 == ranks();
@@ -58,7 +60,7 @@ class PatternJob final : public simulated::Job {
   private:
     void recordAll() {
         for (int rank = 0; rank < ranks(); ++rank) {
-            m_images[std::size_t(rank)] = record(rank);
+            record(rank);
         }
     }
 
@@ -80,7 +82,7 @@ class PatternJob final : public simulated::Job {
     }
 
     /// The events of each rank are spread evenly over the same time, apart from those of its end.
-    [[nodiscard]] trace::RankImage record(int rank) const {
+    void record(int rank) {
         constexpr double kRoundNs = 1e6;
         constexpr std::uint64_t kFirstSite = 0x401000;
         constexpr std::uint64_t kSiteBytes = 16;
@@ -111,7 +113,8 @@ class PatternJob final : public simulated::Job {
             }
         });
         simulated::packImage(image);
-        return image;
+        m_images[std::size_t(rank)] = std::move(image);
+        m_values[std::size_t(rank)] = simulated::windowChecksOf(own);
     }
 
     simulated::Pattern m_pattern;
@@ -120,6 +123,7 @@ class PatternJob final : public simulated::Job {
     bool m_hasExited;
     int m_lateCalls = 0; ///< Rank 0 has made this many while it lingers.
     std::vector<trace::RankImage> m_images;
+    std::vector<std::string> m_values;
 };
 
 } // namespace

@@ -1,0 +1,68 @@
+"""Jobs with many events or many ranks. Large ones run on simulated hosts. The argument names one test."""
+import re
+import sys
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.dont_write_bytecode = True
+sys.path.append(str(HERE.parent / "install"))
+from support import BUILD, Case  # noqa: E402
+
+PROGRAMS = BUILD / "tests/e2e/scale"
+
+
+def simulated(ranks, pattern, rounds, end):
+    return "--launcher", PROGRAMS / "simulated_launcher", "-n", ranks, PROGRAMS / "idle", pattern, rounds, end
+
+
+class Tests(Case):
+    maxDiff = None
+
+    def setUp(self):
+        super().setUp()
+        self.environment["STOPLINE_GDB_RANKS"] = "0"
+
+    def test_probing(self):
+        """Each rank has 400,000 probes. A pass over them for each send would take many minutes."""
+        self.script("run; wait exited; expect messages contains no open messages; expect place 0 after 2400004; "
+                    "expect place 1 after 2400004", "--wait", 100, "-n", 2, PROGRAMS / "probing", 400_000)
+
+    def test_late_agents(self):
+        """Two agents are suspended during a pause, as on a crowded host. They go on after Stopline's notice."""
+        (self.folder / "delay").write_text(
+            "kill -STOP $(cat agent1 agent2)\n"
+            "(for i in $(seq 600); do grep -q 'not answer' printed && break; sleep 0.1; done\n"
+            " kill -CONT $(cat agent1 agent2)) > /dev/null 2>&1 &\n")
+        (self.folder / "script").write_text("run\nwait events 0 4\nwait events 1 4\nwait events 2 4\nshell sh delay\n"
+                                            "pause\nranks\ncontinue\nwait running\npause\nranks\n")
+        printed = self.call("sh", "-c", '"$@" > printed 2>&1; code=$?; cat printed; exit $code', "sh", self.stopline,
+                            "--batch", "script", "--wait", 100, "-n", 3, PROGRAMS / "idle")
+        self.assertEqual(re.findall(r"error: (.*) —", printed)[:1],
+                         ["The agents of ranks 1,2 do not answer the request to stop."])
+        self.assertEqual(printed.count("paused"), 6, printed)
+        self.assertNotIn("silent", printed)
+
+    def test_hang_limit_spares_a_large_job(self):
+        """The recorder needs 3 s for one round over the ranks, and only rank 0 makes calls."""
+        output = self.call(self.stopline, "record", "--until-fail", 1, "--hang", 2, "-o", "run.stopline",
+                           *simulated(600, "polls", 2, "linger"))
+        self.assertIn("One run, and it did not fail", output)
+
+    def test_hang_limit_ends_a_large_job(self):
+        output = self.call(self.stopline, "record", "--until-fail", 1, "--hang", 2, "-o", "run.stopline",
+                           *simulated(1024, "polls", 2, "hang"), code=143)
+        self.assertIn("no rank has begun or ended an MPI call for 2 s", output)
+
+    def test_findings_of_a_large_job(self):
+        self.script("run; wait exited; expect findings contains Only buffering prevents a deadlock: ranks 0-1023 "
+                    "would wait in MPI_Send within 100", "--wait", 100, *simulated(1024, "probes", 4, "exit"))
+
+    def test_strides(self):
+        output = self.script("run; wait events 255 12; pause; group odd 1-255/2; stacks odd", "--wait", 100,
+                             *simulated(256, "polls", 2, "hang"))
+        self.assertIn("odd: 1-255/2\n", output)
+        self.assertIn("[1-253/2 (127 ranks)] main solver.c:38\n", output)
+
+
+unittest.main()
