@@ -3,6 +3,7 @@
 #include "replay/agent/ledger/message_ledger.h"
 #include "replay/protocol/history/history_error.h"
 #include "replay/protocol/history/history_lookup.h"
+#include "replay/protocol/history/incoming_counts.h"
 #include "replay/protocol/history/log_packer.h"
 #include "replay/protocol/history/mapped_file.h"
 #include "replay/protocol/positional.h"
@@ -46,33 +47,27 @@ struct CutCounts {
     std::map<trace::MessageChannel, std::int64_t> toRank;
 
     CutCounts(const history::ReplayPlan& plan, std::int32_t ranks) {
-        std::set<std::int32_t> seen;
-        const auto take = [&](history::RecordKind kind, std::int32_t rank, std::string_view payload) {
-            if (kind != history::RecordKind::Counts) {
-                return true;
-            }
-            const auto counts =
-                positional::decode<history::SentCounts>(payload).value_or(history::SentCounts());
-            for (const history::ChannelCount& sent : counts) {
-                if (std::int32_t(sent.receiver) == plan.rank) {
-                    toRank[sent.channel] = sent.count;
+        const std::uint64_t set = plan.sets.front();
+        const history::SetFile file{.set = set, .host = plan.host, .kind = history::FileKind::Counts};
+        bool hasOwn = false;
+        plan.folder.read(
+            file, plan.rank, [&](history::RecordKind kind, std::int32_t, std::string_view payload) {
+                hasOwn = kind == history::RecordKind::Counts;
+                if (hasOwn) {
+                    own = positional::decode<history::SentCounts>(payload).value_or(history::SentCounts());
                 }
-            }
-            if (rank == plan.rank) {
-                own = counts;
-            }
-            seen.insert(rank);
-            return true;
-        };
-        history::SetFile file{.set = plan.sets.front(), .kind = history::FileKind::Counts};
-        for (; file.host < plan.hosts; ++file.host) {
-            plan.folder.read(file, history::HistoryFolder::kAllRanks, take);
+                return !hasOwn;
+            });
+        if (!hasOwn) {
+            throw HistoryError(plan.folder.pathOf(file) + " is missing or damaged");
         }
-        if (std::ssize(seen) != ranks) {
-            file.host = 0;
-            throw HistoryError(plan.folder.pathOf(file) +
-                               (plan.hosts > 1 ? " or its like of another host" : "") +
-                               " is missing or damaged");
+        std::optional<history::IncomingCounts> incoming =
+            history::readIncomingCounts(plan.folder, set, plan.host, plan.rank);
+        if (!incoming) {
+            incoming = history::searchIncomingCounts(plan.folder, set, plan.hosts, ranks, plan.rank);
+        }
+        for (const history::ChannelCount& sent : incoming->counts) {
+            toRank[sent.channel] = sent.count;
         }
     }
 

@@ -1,6 +1,7 @@
 #include "replay/agent/ledger/message_accounts.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/protocol/history/incoming_counts.h"
 #include "replay/protocol/positional.h"
 
 #include <algorithm>
@@ -38,7 +39,7 @@ void MessageAccounts::trim(std::uint64_t abandonedSet) {
             ++m_handoversTo[table.front().receiver];
         }
     }
-    if (m_open && m_ledger.receivedChannels() > m_open->received.receivedChannels() + kMostWaitingChannels) {
+    if (m_open && m_ledger.receivedChannels() > m_open->receivedChannels() + kMostWaitingChannels) {
         abandonCut();
     }
     m_channelsAfterReading = std::min(m_channelsAfterReading, m_ledger.receivedChannels());
@@ -66,7 +67,7 @@ void MessageAccounts::subtract(const SentCounts& handedOver) {
 void MessageAccounts::cut(std::uint64_t set) {
     STOPLINE_ASSERT(set > m_set, "cuts are made in the order of their numbers");
     m_set = set;
-    m_open = OpenCut{.received = MessageLedger({}, m_ledger.receiveState(), {})};
+    m_open = MessageLedger({}, m_ledger.receiveState(), {});
 }
 
 /// The totals come first, so that a reader has them when it finds the counts.
@@ -86,60 +87,35 @@ void MessageAccounts::store(FileKind file, RecordKind kind, const std::string& p
                                               m_settings.rank, payload, kind == RecordKind::Counts);
 }
 
-/// The recorder numbers the hosts from 0, so the first one without a file is the last that needs a look.
-void MessageAccounts::readCounts(OpenCut& open) const {
-    const auto own = std::uint32_t(m_settings.rank);
-    const auto take = [&](RecordKind kind, std::int32_t rank, std::string_view payload) {
-        if (kind == RecordKind::HandoverTotals) {
-            for (const HandoverTotal& total :
-                 positional::decode<HandoverTotalList>(payload).value_or(HandoverTotalList())) {
-                open.handovers += total.receiver == own ? total.records : 0;
-            }
-            return true;
-        }
-        for (const ChannelCount& sent : positional::decode<SentCounts>(payload).value_or(SentCounts())) {
-            if (sent.receiver == own) {
-                open.sent[sent.channel] = sent.count;
-            }
-        }
-        open.countedRanks.insert(rank);
-        return true;
-    };
-    for (std::size_t host = 0; std::ssize(open.countedRanks) < m_settings.ranks && (host == 0 || open.offsets[host - 1] != 0); ++host) {
-        open.offsets.resize(std::max(open.offsets.size(), host + 1));
-        open.offsets[host] = m_settings.folder.read({.set = m_set, .host = host, .kind = FileKind::Counts},
-                                                    HistoryFolder::kAllRanks, take, open.offsets[host]);
-    }
-}
-
 bool MessageAccounts::settle() {
     if (!m_open) {
         return false;
     }
-    OpenCut& open = *m_open;
-    readCounts(open);
-    if (std::ssize(open.countedRanks) != m_settings.ranks) {
+    MessageLedger& atCut = *m_open;
+    const std::optional<IncomingCounts> incoming =
+        readIncomingCounts(m_settings.folder, m_set, m_settings.host, m_settings.rank);
+    if (!incoming) {
         return false;
     }
-    if (m_reader.recordsRead() < open.handovers) {
+    if (m_reader.recordsRead() < incoming->handovers) {
         m_reader.read(m_set, [&](const SentCounts& handedOver) {
             subtract(handedOver);
-            open.received.subtract(handedOver);
+            atCut.subtract(handedOver);
             return true;
         });
     }
-    if (m_reader.recordsRead() != open.handovers) {
+    if (m_reader.recordsRead() != incoming->handovers) {
         return false;
     }
     m_reader.finish(m_set);
-    const ReceiveState state = open.received.receiveState();
+    const ReceiveState state = atCut.receiveState();
     for (const ChannelCount& received : state.counts) {
         if (received.count < 0) {
             m_owed[received.channel] = 0;
         }
     }
-    for (const auto& [channel, count] : open.sent) {
-        m_owed[channel] = count;
+    for (const ChannelCount& sent : incoming->counts) {
+        m_owed[sent.channel] = sent.count;
     }
     store(FileKind::States, RecordKind::Ledger, positional::encode(state));
     m_open.reset();

@@ -9,7 +9,7 @@
 #include "replay/protocol/history/handovers.h"
 #include "replay/protocol/history/history_protocol.h"
 
-#include <set>
+#include <optional>
 
 namespace stopline::history {
 
@@ -30,8 +30,8 @@ class MessageAccounts {
     void cut(std::uint64_t set);
     /// Stores this rank's counts at the cut. Call it right after cut(), unless the set has been given up.
     void storeCounts();
-    /// Reads what the other ranks have stored for the open cut. Returns true, and closes the cut, when the
-    /// counts of all ranks are known and this rank's state is stored.
+    /// Reads what routeCounts() has stored for the open cut. Returns true, and closes the cut, when the
+    /// messages to this rank are known and its state is stored.
     [[nodiscard]] bool settle();
     /// The cut's set will not be complete.
     void abandonCut() { m_open.reset(); }
@@ -47,16 +47,6 @@ class MessageAccounts {
   private:
     using ChannelCounts = std::map<trace::MessageChannel, std::int64_t>;
 
-    /// A cut for which the counts of some ranks are still missing.
-    struct OpenCut {
-        MessageLedger received;      ///< The rank's receives at its cut.
-        ChannelCounts sent = {};     ///< The messages to this rank, at the cuts of their senders.
-        std::uint64_t handovers = 0; ///< The senders have written this many for this rank before their cuts.
-        std::set<std::int32_t> countedRanks = {};
-        std::vector<std::uint64_t> offsets = {}; ///< In each host's file of counts.
-    };
-
-    void readCounts(OpenCut& open) const;
     void subtract(const SentCounts& handedOver);
     void store(FileKind file, RecordKind kind, const std::string& payload);
 
@@ -66,8 +56,8 @@ class MessageAccounts {
     HandoverReader m_reader;
     std::map<std::uint32_t, std::uint64_t> m_handoversTo; ///< The number of written ones, by receiver.
     std::size_t m_channelsAfterReading = 0;
-    std::uint64_t m_set = 0; ///< That of the latest cut.
-    std::optional<OpenCut> m_open;
+    std::uint64_t m_set = 0;             ///< That of the latest cut.
+    std::optional<MessageLedger> m_open; ///< The rank's receives at a cut that is not settled yet.
     ChannelCounts m_owed; ///< A channel is owed until the ledger has counted this many receives.
     std::uint64_t m_storedBytes = 0;
 };

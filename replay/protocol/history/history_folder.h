@@ -29,7 +29,8 @@ enum class RecordKind : std::uint32_t {
     Handover,
     HandoverTotals,
     SharedPieces,
-    Reservation
+    Reservation,
+    IncomingCounts
 };
 
 struct SetFile {

@@ -3,6 +3,7 @@
 #include "replay/debugger/job/history/history_store.h"
 #include "replay/model/recording/recording_writer.h"
 #include "replay/protocol/history/history_records.h"
+#include "replay/protocol/history/incoming_counts.h"
 #include "replay/protocol/positional.h"
 
 #include <QDir>
@@ -52,20 +53,6 @@ void writeRecordsOfRanks(const history::HistoryFolder& folder, std::uint64_t set
     }
 }
 
-/// Each rank does this once for a set.
-int readAllCounts(const replay::StoredHistory& stored, std::uint64_t set) {
-    int seen = 0;
-    const auto take = [&seen](RecordKind, std::int32_t, std::string_view payload) {
-        seen += positional::decode<history::SentCounts>(payload) ? 1 : 0;
-        return true;
-    };
-    for (std::uint64_t host = 0; host < stored.index.hosts; ++host) {
-        stored.folder.read({.set = set, .host = host, .kind = FileKind::Counts},
-                           history::HistoryFolder::kAllRanks, take);
-    }
-    return seen;
-}
-
 } // namespace
 
 int main(int argc, char** argv) try {
@@ -82,27 +69,30 @@ int main(int argc, char** argv) try {
     }
     QElapsedTimer clock;
     qint64 centralNs = 0;
+    bool isRouted = true;
     for (int i = 1; i <= kSimulatedSets; ++i) {
         const std::uint64_t set = store.beginSet();
         writeRecordsOfRanks(store.stored().folder, set, ranks);
         clock.start();
+        isRouted = store.routeCounts(set).isEmpty() && isRouted;
         store.completeSet(set, i);
         store.save();
         centralNs += clock.nsecsElapsed();
     }
     clock.start();
-    const int counted = readAllCounts(store.stored(), kSimulatedSets);
-    const qint64 readingMs = clock.restart();
+    const auto incoming = history::readIncomingCounts(store.stored().folder, kSimulatedSets, 0, 0);
+    const double readingMs = double(clock.nsecsElapsed()) / 1e6;
+    clock.start();
 
     QProcess info;
     info.start(QString::fromLocal8Bit(argv[1]), {QStringLiteral("info"), QString::fromLocal8Bit(argv[3])});
     const bool listsSets = info.waitForFinished() && info.readAllStandardOutput().contains("Set 3 at");
     const QDir folder(QString::fromStdString(store.stored().folder.path));
-    std::printf("%d simulated ranks: %d files per set; the index takes %.1f ms per set; a rank reads all "
-                "counts in %lld ms; info takes %lld ms\n",
+    std::printf("%d simulated ranks: %d files per set; the recorder takes %.1f ms per set; a rank reads its "
+                "counts in %.2f ms; info takes %lld ms\n",
                 ranks, int(folder.entryList({QStringLiteral("set1-*")}).size()),
                 double(centralNs) / kSimulatedSets / 1e6, readingMs, clock.elapsed());
-    return counted == ranks && listsSets ? 0 : 1;
+    return isRouted && incoming && listsSets ? 0 : 1;
 } catch (const std::exception& error) {
     std::fprintf(stderr, "%s\n", error.what());
     return 1;

@@ -110,6 +110,10 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
     }
     if (m_openSet != 0 && report.countsSet == m_openSet && before.countsSet != m_openSet &&
         ++m_ranksWithCounts == m_jobSize) {
+        if (const QString why = m_store.routeCounts(m_openSet); !why.isEmpty()) {
+            abandonSet(why);
+            return;
+        }
         for (const auto& [other, one] : m_ranks) {
             order(one, {.kind = Order::Kind::ReadCounts, .set = m_openSet});
         }

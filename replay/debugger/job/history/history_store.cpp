@@ -4,6 +4,7 @@
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/protocol/history/handovers.h"
 #include "replay/protocol/history/history_error.h"
+#include "replay/protocol/history/incoming_counts.h"
 #include "tracelib/files/disk_space.h"
 
 #include <QFileInfo>
@@ -132,6 +133,13 @@ ImageSet* HistoryStore::find(std::uint64_t number) {
 std::uint64_t HistoryStore::beginSet() {
     m_stored.index.sets.push_back({.number = ++m_lastSet});
     return m_lastSet;
+}
+
+QString HistoryStore::routeCounts(std::uint64_t number) try {
+    addLogBytes(number, history::routeCounts(m_stored.folder, number, m_stored.index.hostOfRank));
+    return {};
+} catch (const history::HistoryError& error) {
+    return fromNative(error.what());
 }
 
 void HistoryStore::completeSet(std::uint64_t number, std::int64_t timeNs) {

@@ -29,6 +29,8 @@ class HistoryStore {
     std::uint64_t addRank(std::int32_t rank, const QString& host);
     /// Returns the number of the new set. The index names the set before it has a file.
     std::uint64_t beginSet();
+    /// Gives each rank the counts of the messages to it. Returns why it cannot, or nothing.
+    [[nodiscard]] QString routeCounts(std::uint64_t number);
     void completeSet(std::uint64_t number, std::int64_t timeNs);
     /// The log of the set stays.
     void abandonSet(std::uint64_t number);

@@ -1,6 +1,8 @@
 // The accounts of several ranks exchange their counts through real files. A model that forgets nothing is the
 // truth.
 #include "replay/agent/ledger/message_accounts.h"
+#include "replay/protocol/history/history_error.h"
+#include "replay/protocol/history/incoming_counts.h"
 #include "replay/protocol/positional.h"
 
 #include <gtest/gtest.h>
@@ -17,6 +19,7 @@ class AccountedJob {
   public:
     static constexpr std::int32_t kRanks = 3;
     static constexpr std::size_t kHandoverSize = 8;
+    static constexpr std::array<std::uint32_t, kRanks> kHostOfRank{0, 0, 1};
     /// By receiver and channel. No count is 0.
     using Balance = std::map<std::pair<std::uint32_t, trace::MessageChannel>, std::int64_t>;
 
@@ -24,10 +27,11 @@ class AccountedJob {
         m_folder = {.path = testing::TempDir() + "accounts-XXXXXX", .key = "key"};
         EXPECT_NE(::mkdtemp(m_folder.path.data()), nullptr);
         for (std::int32_t rank = 0; rank < kRanks; ++rank) {
-            m_accounts.emplace_back(
-                RankSettings{
-                    .folder = m_folder, .rank = rank, .ranks = kRanks, .host = std::uint64_t(rank / 2)},
-                kHandoverSize);
+            m_accounts.emplace_back(RankSettings{.folder = m_folder,
+                                                 .rank = rank,
+                                                 .ranks = kRanks,
+                                                 .host = kHostOfRank.at(std::size_t(rank))},
+                                    kHandoverSize);
         }
     }
     ~AccountedJob() {
@@ -56,7 +60,7 @@ class AccountedJob {
         m_atCuts.clear();
         for (std::int32_t rank = 0; rank < (isGivenUp ? kRanks - 1 : kRanks); ++rank) {
             cut(rank);
-            EXPECT_EQ(m_accounts[std::size_t(rank)].settle(), rank == kRanks - 1);
+            EXPECT_FALSE(m_accounts[std::size_t(rank)].settle());
             communicate(int(m_random() % 200));
         }
         if (isGivenUp) {
@@ -64,8 +68,10 @@ class AccountedJob {
             std::ranges::for_each(m_accounts, &MessageAccounts::abandonCut);
             return;
         }
-        for (std::int32_t rank = 0; rank < kRanks - 1; ++rank) {
+        routeCounts(m_folder, m_set, kHostOfRank, m_random() % 2 == 0 ? 1 : kMostUnroutedCounts);
+        for (std::int32_t rank = 0; rank < kRanks; ++rank) {
             EXPECT_TRUE(m_accounts[std::size_t(rank)].settle());
+            expectSameAsFromSenders(rank);
         }
         removeHandovers(m_folder, m_set);
         EXPECT_TRUE(storedBalance() == m_atCuts);
@@ -96,6 +102,15 @@ class AccountedJob {
         if (balance[key] == 0) {
             balance.erase(key);
         }
+    }
+
+    void expectSameAsFromSenders(std::int32_t rank) const {
+        const IncomingCounts routed =
+            readIncomingCounts(m_folder, m_set, kHostOfRank.at(std::size_t(rank)), rank)
+                .value_or(IncomingCounts());
+        const IncomingCounts searched = searchIncomingCounts(m_folder, m_set, 2, kRanks, rank);
+        EXPECT_EQ(positional::encode(routed.counts), positional::encode(searched.counts));
+        EXPECT_EQ(routed.handovers, searched.handovers);
     }
 
     void send() {
@@ -207,7 +222,20 @@ TEST(MessageAccounts, SettleNoCutAfterAHandoverIsLost) {
         job.accountsOf(rank).cut(2);
         job.accountsOf(rank).storeCounts();
     }
+    routeCounts(job.folder(), 2, AccountedJob::kHostOfRank);
+    EXPECT_TRUE(job.accountsOf(0).settle());
     EXPECT_FALSE(job.accountsOf(1).settle());
+}
+
+TEST(MessageAccounts, SettleNoCutThatLacksASender) {
+    AccountedJob job(3);
+    job.communicate(50);
+    for (std::size_t rank = 0; rank + 1 < AccountedJob::kRanks; ++rank) {
+        job.accountsOf(rank).cut(1);
+        job.accountsOf(rank).storeCounts();
+    }
+    EXPECT_THROW(routeCounts(job.folder(), 1, AccountedJob::kHostOfRank, 1), HistoryError);
+    EXPECT_FALSE(job.accountsOf(0).settle());
 }
 
 } // namespace
