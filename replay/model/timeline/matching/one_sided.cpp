@@ -328,7 +328,10 @@ Transfer transferOfHalf(const TimelineData& data, std::uint32_t transfer) {
     result.remote = known(half.rank, half.remote);
     const auto member = [&](std::uint32_t collective) {
         const Collective& c = data.collectives[collective];
-        const auto at = std::find(c.members.begin(), c.members.end(), result.target);
+        auto at = c.members.begin() + std::min<std::ptrdiff_t>(half.target, std::ssize(c.members)); // as in the world
+        if (at == c.members.end() || *at != result.target) {
+            at = std::find(c.members.begin(), c.members.end(), result.target);
+        }
         return at == c.members.end() ? MaybeCall() : c.arrived[static_cast<std::size_t>(at - c.members.begin())];
     };
     if (half.opened != kNone) {

@@ -15,6 +15,15 @@ trace::DataFlow flowOfCollective(const Collective& collective) {
     return flow == trace::DataFlow::Prefix || (rooted && collective.root) ? flow : trace::DataFlow::All;
 }
 
+/// Returns the number of members if the rank is none. The world and its copies need no search.
+std::size_t positionIn(const Collective& collective, RankId rank) {
+    const auto usual = std::size_t(rank.value());
+    if (usual < collective.members.size() && collective.members[usual] == rank) {
+        return usual;
+    }
+    return std::size_t(std::ranges::find(collective.members, rank) - collective.members.begin());
+}
+
 } // namespace
 
 RankEvent CallEdges::beginOf(CallRef call) const {
@@ -34,10 +43,14 @@ std::vector<RankId> CallEdges::groupOf(CallRef call) const {
 }
 
 void CallEdges::begin(CallRef call) {
+    const std::pair event(call.rank, m_clocks.passed(call.rank));
+    for (auto [one, end] = m_waiters.equal_range(event); one != end; one = m_waiters.erase(one)) {
+        m_woken.push_back(one->second);
+    }
     if (const auto index = m_evidence.timeline.collectiveOf(call)) {
         const Collective collective = m_evidence.timeline.collectives()[index->value()];
-        const auto position =
-            std::size_t(std::ranges::find(collective.members, call.rank) - collective.members.begin());
+        const std::size_t position = positionIn(collective, call.rank);
+        updateArrivals(*index);
         if (position < collective.members.size() && collective.arrived[position] == MaybeCall(call) &&
             collective.finished[position]) {
             m_collectives.emplace(*collective.finished[position], *index);
@@ -51,12 +64,14 @@ void CallEdges::begin(CallRef call) {
     if (function == trace::FunctionId::Win_post) {
         for (const RankId origin : m_exposed[{window, call.rank}] = groupOf(call)) {
             m_posts[{window, origin, call.rank}].push_back(beginOf(call));
+            m_woken.push_back(origin);
         }
     } else if (function == trace::FunctionId::Win_start) {
         m_accessed[{window, call.rank}] = groupOf(call);
     } else if (function == trace::FunctionId::Win_complete) {
         for (const RankId target : std::exchange(m_accessed[{window, call.rank}], {})) {
             m_completes[{window, call.rank, target}].push_back(beginOf(call));
+            m_woken.push_back(target);
         }
     }
 }
@@ -139,25 +154,62 @@ std::vector<RankEvent> CallEdges::collectiveSources(const Collective& collective
     if (flow == DataFlow::ToRoot && rank != collective.root) {
         return sources;
     }
-    for (std::size_t i = 0; i < collective.members.size(); ++i) {
-        if (flow == DataFlow::Prefix && collective.members[i] == rank) {
-            break;
-        }
-        if (const MaybeCall arrived = collective.arrived[i];
-            arrived && (flow != DataFlow::FromRoot || collective.members[i] == collective.root)) {
+    const std::size_t first = flow == DataFlow::FromRoot ? positionIn(collective, *collective.root) : 0;
+    std::size_t end = collective.members.size();
+    if (flow == DataFlow::FromRoot) {
+        end = std::min(end, first + 1);
+    } else if (flow == DataFlow::Prefix) {
+        end = positionIn(collective, rank);
+    }
+    for (std::size_t i = first; i < end; ++i) {
+        if (const MaybeCall arrived = collective.arrived[i]) {
             sources.push_back(beginOf(*arrived));
         }
     }
     return sources;
 }
 
-bool CallEdges::canEnd(CallRef call) const {
-    const auto passed = [this](const RankEvent& one) { return m_clocks.passed(one.rank) >= one.event; };
+CallEdges::Arrivals& CallEdges::updateArrivals(CollectiveIndex index) {
+    const Collective collective = m_evidence.timeline.collectives()[index.value()];
+    Arrivals& arrivals = m_arrivals[index];
+    for (; arrivals.leading < collective.members.size(); ++arrivals.leading) {
+        if (const MaybeCall call = collective.arrived[arrivals.leading]; call && !hasPassed(beginOf(*call))) {
+            break;
+        }
+    }
+    while (!arrivals.waiters.empty() && arrivals.waiters.begin()->first <= arrivals.leading) {
+        m_woken.push_back(arrivals.waiters.extract(arrivals.waiters.begin()).mapped());
+    }
+    return arrivals;
+}
+
+bool CallEdges::awaitBegins(RankId rank, std::span<const RankEvent> begins) {
+    const auto missing = std::ranges::find_if_not(begins, [this](RankEvent one) { return hasPassed(one); });
+    if (missing != begins.end()) {
+        m_waiters.emplace(std::pair(missing->rank, missing->event), rank);
+    }
+    return missing == begins.end();
+}
+
+bool CallEdges::awaitMembers(RankId rank, CollectiveIndex index) {
+    using trace::DataFlow;
+    const Collective collective = m_evidence.timeline.collectives()[index.value()];
+    const DataFlow flow = flowOfCollective(collective);
+    if (flow == DataFlow::FromRoot || (flow == DataFlow::ToRoot && rank != collective.root)) {
+        return awaitBegins(rank, collectiveSources(collective, rank));
+    }
+    const std::size_t needed =
+        flow == DataFlow::Prefix ? positionIn(collective, rank) : collective.members.size();
+    Arrivals& arrivals = updateArrivals(index);
+    if (arrivals.leading < needed) {
+        arrivals.waiters.emplace(needed, rank);
+    }
+    return arrivals.leading >= needed;
+}
+
+bool CallEdges::canEnd(CallRef call) {
     for (auto [one, end] = m_collectives.equal_range(call); one != end; ++one) {
-        if (!m_meetings.contains(one->second) &&
-            !std::ranges::all_of(
-                collectiveSources(m_evidence.timeline.collectives()[one->second.value()], call.rank),
-                passed)) {
+        if (!awaitMembers(call.rank, one->second)) {
             return false;
         }
     }
@@ -167,8 +219,7 @@ bool CallEdges::canEnd(CallRef call) const {
         const auto queue = queues.find(link);
         return queue != queues.end() && !queue->second.empty();
     };
-    return std::ranges::all_of(awaitedLinks(call), hasNews) &&
-           std::ranges::all_of(messageSources(call), passed);
+    return std::ranges::all_of(awaitedLinks(call), hasNews) && awaitBegins(call.rank, messageSources(call));
 }
 
 void CallEdges::leaveCollective(CollectiveIndex index, RankId rank) {
@@ -178,9 +229,7 @@ void CallEdges::leaveCollective(CollectiveIndex index, RankId rank) {
         const std::vector<RankEvent> sources = collectiveSources(collective, rank);
         const RankClocks::SharedClock clock = m_clocks.unite(sources);
         const bool isWhole = flowOfCollective(collective) == trace::DataFlow::All &&
-                             std::ranges::all_of(sources, [this](const RankEvent& one) {
-                                 return m_clocks.passed(one.rank) >= one.event;
-                             });
+                             std::ranges::all_of(sources, [this](RankEvent one) { return hasPassed(one); });
         if (!isWhole) {
             m_clocks.learn(rank, clock);
             return;

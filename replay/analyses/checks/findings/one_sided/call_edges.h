@@ -15,8 +15,10 @@ class CallEdges {
     CallEdges(const Evidence& evidence, RankClocks& clocks) : m_evidence(evidence), m_clocks(clocks) {}
 
     void begin(CallRef call);
-    /// Returns false while the call's end depends on an event that has not been passed.
-    [[nodiscard]] bool canEnd(CallRef call) const;
+    /// Returns false while the call's end depends on an event that has not been passed. takeWoken() then
+    /// names the rank when it is worth asking again.
+    [[nodiscard]] bool canEnd(CallRef call);
+    [[nodiscard]] std::vector<RankId> takeWoken() { return std::exchange(m_woken, {}); }
     /// The rank must be at the call's end. Sources that have not been passed are left out.
     void end(CallRef call);
 
@@ -28,7 +30,20 @@ class CallEdges {
         std::size_t left = 0;
     };
 
+    /// How far the members of a collective have come.
+    struct Arrivals {
+        std::size_t leading = 0;                    ///< This many first members have begun it.
+        std::multimap<std::size_t, RankId> waiters; ///< The key is the number of first members that it needs.
+    };
+
     [[nodiscard]] RankEvent beginOf(CallRef call) const;
+    [[nodiscard]] bool hasPassed(RankEvent source) const {
+        return m_clocks.passed(source.rank) >= source.event;
+    }
+    /// These return true if the rank need not wait. Otherwise it is woken later.
+    [[nodiscard]] bool awaitBegins(RankId rank, std::span<const RankEvent> begins);
+    [[nodiscard]] bool awaitMembers(RankId rank, CollectiveIndex index);
+    Arrivals& updateArrivals(CollectiveIndex index);
     [[nodiscard]] std::vector<RankEvent> messageSources(CallRef call) const;
     [[nodiscard]] MaybeCall probedSend(CallRef call) const;
     [[nodiscard]] std::vector<RankEvent> collectiveSources(const Collective& collective, RankId rank) const;
@@ -47,6 +62,9 @@ class CallEdges {
     std::map<std::pair<std::uint64_t, RankId>, std::vector<RankId>> m_exposed;
     std::map<Link, std::deque<RankEvent>> m_posts;
     std::map<Link, std::deque<RankEvent>> m_completes;
+    std::map<CollectiveIndex, Arrivals> m_arrivals;
+    std::multimap<std::pair<RankId, std::uint64_t>, RankId> m_waiters; ///< The key is the awaited event.
+    std::vector<RankId> m_woken;
 };
 
 } // namespace stopline::replay

@@ -16,10 +16,13 @@ struct RankEvent {
 
 /// A vector clock per rank, with its history, so that any passed event can be the source of an edge. RmaWalk
 /// owns it.
+///
+/// A clock consists of a table for all ranks, and of the few entries that are later than that table. The
+/// members of a large collective share one table, so their messages cost nothing for the other ranks.
 class RankClocks {
   public:
     /// For each rank, a clock holds its latest event that happened before.
-    using Clock = std::vector<std::uint64_t>;
+    struct Clock;
     using SharedClock = std::shared_ptr<const Clock>;
 
     explicit RankClocks(std::size_t ranks);
@@ -35,13 +38,15 @@ class RankClocks {
         return what.event != 0 && known(rank, what.rank) >= what.event;
     }
     /// Returns all that happened before some of these events. Those that have not been passed are left out.
-    [[nodiscard]] SharedClock unite(std::span<const RankEvent> sources) const;
-    /// These return whether the rank has learnt anything.
-    bool learn(RankId rank, const SharedClock& clock);
-    bool learn(RankId rank, RankEvent source);
+    [[nodiscard]] SharedClock unite(std::span<const RankEvent> sources);
+    void learn(RankId rank, const SharedClock& clock);
+    void learn(RankId rank, RankEvent source);
     [[nodiscard]] std::size_t bytes() const { return m_bytes; }
 
   private:
+    struct Table;
+    using SharedTable = std::shared_ptr<const Table>;
+    struct Entry;
     struct Change {
         std::uint64_t event;
         SharedClock clock; ///< Its entry for the rank itself may lag.
@@ -52,7 +57,14 @@ class RankClocks {
     };
     State& state(RankId rank) { return m_ranks[std::size_t(rank.value())]; }
 
+    /// Returns the latest of the tables and the entries for each rank.
+    [[nodiscard]] Clock combine(std::vector<SharedTable> tables, std::vector<Entry> entries);
+    [[nodiscard]] SharedTable newTable(std::span<const SharedTable> sources, std::span<const Entry> entries);
+
     std::vector<State> m_ranks;
+    SharedTable m_zeros;
+    SharedTable m_lastUnion; ///< Many ranks in a row need the union of the same tables.
+    std::uint64_t m_tables = 0;
     std::size_t m_bytes = 0;
 };
 

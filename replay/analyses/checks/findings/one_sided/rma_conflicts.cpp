@@ -86,7 +86,13 @@ std::optional<QString> RmaConflicts::whyConflicting(const Entry& earlier, const 
     return {};
 }
 
-bool RmaConflicts::isDoneForAll(const WindowAccess& access) const {
+bool RmaConflicts::isObsolete(Entry& entry) const {
+    constexpr std::size_t kRanksPerVisit = 8;
+    if (++entry.idleVisits * kRanksPerVisit < m_owners.size()) {
+        return false;
+    }
+    entry.idleVisits = 0;
+    const WindowAccess& access = entry.access;
     for (std::int32_t i = 0; i < std::ssize(m_owners); ++i) {
         if (!m_clocks.knows(RankId(i), access.doneAtOrigin) &&
             !m_clocks.knows(RankId(i), access.doneAtOwner)) {
@@ -117,8 +123,7 @@ void RmaConflicts::add(const WindowAccess& access, FindingList& findings) {
                 // A repetition completes no earlier, so it stands for both.
                 const bool repeated =
                     earlier.site == site && earlier.region == region && isSameUse(earlier.access, access);
-                one =
-                    repeated || (done && isDoneForAll(earlier.access)) ? entries.erase(one) : std::next(one);
+                one = repeated || (done && isObsolete(one->second)) ? entries.erase(one) : std::next(one);
             }
         }
         classes[int(std::bit_width(std::uint64_t(region.end() - region.begin - 1)))].emplace(region.begin,

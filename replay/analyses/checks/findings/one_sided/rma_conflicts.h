@@ -22,13 +22,17 @@ class RmaConflicts {
         WindowAccess access;
         trace::Region region; ///< The addresses are absolute.
         CodeAddress site;
+        std::size_t idleVisits =
+            0; ///< So many accesses have found it done since isObsolete() has asked all ranks.
     };
     /// By address, in classes of similar extent, so that a search looks only at neighbours.
     using Entries = std::map<int, std::multimap<std::int64_t, Entry>>;
 
     /// Returns nothing if the two may be concurrent. Otherwise a remark for the finding, which may be empty.
     [[nodiscard]] std::optional<QString> whyConflicting(const Entry& earlier, const Entry& later) const;
-    [[nodiscard]] bool isDoneForAll(const WindowAccess& access) const;
+    /// Call it for an entry that is done for the present access. Returns true if it is known to be done for
+    /// all ranks. It asks them only when that costs no more than keeping the entry has.
+    [[nodiscard]] bool isObsolete(Entry& entry) const;
     void report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why,
                 FindingList& findings);
 

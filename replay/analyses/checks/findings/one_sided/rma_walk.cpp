@@ -31,28 +31,54 @@ std::size_t clocksOf(const std::vector<WindowFacts>& facts) {
 RmaWalk::RmaWalk(const Evidence& evidence, const std::vector<CheckResults>& results, bool plans)
     : m_evidence(evidence), m_plans(plans), m_facts(windowFactsOf(evidence, results)),
       m_oneClock(clocksOf(m_facts) <= 1), m_clocks(results.size()), m_times(results.size()),
-      m_stopped(clocksOf(m_facts) == 0 || evidence.timeline.startsLate().has_value()) {}
+      m_stopped(clocksOf(m_facts) == 0 || evidence.timeline.startsLate().has_value()) {
+    for (std::int32_t i = 0; i < std::ssize(m_facts); ++i) {
+        m_ready.emplace_hint(m_ready.end(), i);
+    }
+}
 
-bool RmaWalk::advance(FindingList& findings) {
+void RmaWalk::takeTurn(RankId rank, FindingList& findings) {
     constexpr int kStepsAtOnce = 64;
-    constexpr std::size_t kMostClockBytes = std::size_t{512} << 20U;
-    bool moved = false;
-    std::optional<RankId> earliest;
-    std::optional<RankId> blocked;
-    for (std::int32_t i = 0; i < std::ssize(m_facts) && !m_stopped; ++i) {
-        const RankId rank(i);
-        const std::uint64_t& time = m_times[std::size_t(i)];
-        Step last = time != 0 ? Step::Timed : Step::Made;
-        for (int count = 0; count < kStepsAtOnce && last == Step::Made; ++count) {
-            last = step(rank, false, false, findings);
-            moved = moved || last == Step::Made;
-        }
-        if (last == Step::Timed && (!earliest || time < m_times[std::size_t(earliest->value())])) {
-            earliest = rank;
-        } else if (last == Step::Blocked && !blocked) {
-            blocked = rank;
+    Step last = Step::Made;
+    for (int count = 0; count < kStepsAtOnce && last == Step::Made; ++count) {
+        last = step(rank, false, false, findings);
+    }
+    if (last != Step::Made) {
+        m_ready.erase(rank);
+    }
+    if (last == Step::Timed) {
+        m_timed.emplace(m_times[std::size_t(rank.value())], rank);
+    } else if (last == Step::Blocked) {
+        m_blocked.insert(rank);
+    }
+}
+
+void RmaWalk::readyWokenRanks() {
+    for (const RankId rank : m_calls.takeWoken()) {
+        if (m_blocked.erase(rank) != 0) {
+            m_ready.insert(rank);
         }
     }
+}
+
+bool RmaWalk::advance(FindingList& findings) {
+    constexpr std::size_t kMostClockBytes = std::size_t{512} << 20U;
+    if (m_stopped || (m_ready.empty() && m_timed.empty() && m_blocked.empty())) {
+        return true;
+    }
+    if (!m_ready.empty()) {
+        const auto next = m_ready.upper_bound(m_lastTurn);
+        m_lastTurn = next != m_ready.end() ? *next : *m_ready.begin();
+        takeTurn(m_lastTurn, findings);
+    } else {
+        // Ranks block each other only where a call counts as synchronizing although MPI let a rank pass it.
+        const RankId rank = m_timed.empty() ? m_blocked.extract(m_blocked.begin()).value()
+                                            : m_timed.extract(m_timed.begin()).value().second;
+        step(rank, true, true, findings);
+        m_ready.insert(rank);
+        m_lastTurn = RankId(-1);
+    }
+    readyWokenRanks();
     if (!m_stopped && m_clocks.bytes() > kMostClockBytes) {
         noteIncomplete(
             RankId(0),
@@ -60,14 +86,6 @@ bool RmaWalk::advance(FindingList& findings) {
                 m_clocks.passed(RankId(0))),
             findings);
         m_stopped = true;
-    }
-    if (m_stopped || moved) {
-        return m_stopped;
-    }
-    // Ranks block each other only where a call counts as synchronizing although MPI let a rank pass it.
-    m_stopped = !earliest && !blocked;
-    if (!m_stopped) {
-        step(earliest ? *earliest : *blocked, true, true, findings);
     }
     return m_stopped;
 }

@@ -6,6 +6,8 @@
 #include "replay/analyses/checks/findings/one_sided/rma_conflicts.h"
 #include "replay/analyses/checks/findings/one_sided/watch_plan.h"
 
+#include <set>
+
 namespace stopline::replay {
 
 /// Walks over the events of all ranks in an order that follows their synchronization, and passes each access
@@ -21,6 +23,9 @@ class RmaWalk {
 
   private:
     enum class Step { Made, Blocked, Timed, Over };
+    /// Makes some steps of a ready rank, and notes what it then waits for.
+    void takeTurn(RankId rank, FindingList& findings);
+    void readyWokenRanks();
     /// With `timed`, the step may be one whose turn depends on its time. With `forced`, it waits for no other
     /// rank.
     Step step(RankId rank, bool timed, bool forced, FindingList& findings);
@@ -45,6 +50,11 @@ class RmaWalk {
     WatchPlanner m_planner{m_evidence, m_facts, m_clocks};
     /// For each rank, this is the time of the timed step that it waits to make.
     std::vector<std::uint64_t> m_times;
+    // Each rank that has further events is in one of these three.
+    std::set<RankId> m_ready;
+    std::set<RankId> m_blocked;
+    std::set<std::pair<std::uint64_t, RankId>> m_timed; ///< The earliest step comes first.
+    RankId m_lastTurn{-1};
     bool m_stopped;
     bool m_notedClocks = false;
 };
