@@ -5,6 +5,7 @@
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/rank_groups.h"
 #include "replay/debugger/session/api/session_events.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/job_scope.h"
 #include "replay/debugger/session/core/launch_settings.h"
 #include "replay/debugger/session/core/notices.h"
@@ -16,6 +17,7 @@ namespace stopline::replay {
 struct Core {
     SessionEvents events;
     RankTable ranks;
+    GatheredSignals gathered{events, ranks};
     PastProcesses pasts{ranks};
     RewindControl rewind;
     JobScope job; ///< The state in it may refer to the members above.

@@ -4,6 +4,7 @@
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/departure_monitor.h"
 #include "replay/debugger/session/record/trace_intake.h"
@@ -24,8 +25,8 @@ constexpr int kTellMs = 250;      ///< between two looks at a timeline that is s
 
 TraceFollower::TraceFollower(Core& core, const CurrentRecording& recording, DepartureMonitor& departures,
                              TraceIntake& intake)
-    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_recording(recording),
-      m_departures(departures), m_intake(intake) {
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_rewind(core.rewind),
+      m_recording(recording), m_departures(departures), m_intake(intake) {
     connect(&m_timer, &QTimer::timeout, this, &TraceFollower::tick);
     m_rest.setSingleShot(true);
     connect(&m_rest, &QTimer::timeout, this, &TraceFollower::takeSoon);
@@ -100,7 +101,7 @@ void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
         const std::uint64_t generation = m_generation;
         const bool all = m_intake.take(rank, kEventsAtOnce, kTurn, grown);
         if (grown && generation == m_generation) {
-            emit m_events.timelineChanged();
+            m_gathered.send(GatheredSignals::Signal::TimelineChanged);
         }
         if (all) {
             done();
@@ -236,7 +237,8 @@ void TraceFollower::takeSome() {
         }
         if (!done.empty()) {
             if (std::exchange(m_untold, false)) {
-                emit m_events.timelineChanged(); // who hears of the stop is to see what was done up to there
+                // Whoever hears of the stop is to see what was done up to there.
+                m_gathered.send(GatheredSignals::Signal::TimelineChanged);
             }
             for (const auto& one : done) {
                 one();
@@ -247,7 +249,7 @@ void TraceFollower::takeSome() {
     if (m_untold && (m_pending.empty() || m_told.hasExpired(kTellMs))) {
         m_untold = false;
         m_told.restart();
-        emit m_events.timelineChanged();
+        m_gathered.send(GatheredSignals::Signal::TimelineChanged);
     }
     if (!m_pending.empty()) {
         onlyFollows() ? m_rest.start(kRest) : takeSoon();
@@ -262,6 +264,9 @@ void TraceFollower::takeSome() {
 }
 
 void TraceFollower::finished() {
+    if (!m_waiting.empty()) {
+        m_gathered.flush();
+    }
     for (const auto& done : std::exchange(m_waiting, {})) {
         done();
     }

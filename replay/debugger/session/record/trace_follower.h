@@ -17,6 +17,7 @@ namespace stopline::replay {
 struct Core;
 class CurrentRecording;
 class DepartureMonitor;
+class GatheredSignals;
 class RankTable;
 class RewindControl;
 class SessionEvents;
@@ -74,6 +75,7 @@ class TraceFollower : public QObject {
     void finished();
 
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     const RewindControl& m_rewind;
     const CurrentRecording& m_recording;

@@ -5,6 +5,7 @@
 #include "replay/debugger/rewind/cuts.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/rank_focus.h"
 #include "replay/debugger/session/record/record_system.h"
 #include "replay/debugger/session/stops/breakpoint_table.h"
@@ -21,8 +22,9 @@ namespace stopline::replay {
 
 CommandTracker::CommandTracker(Core& core, RecordSystem& record, const BreakpointTable& breakpoints,
                                const StopLocator& locator, const RankViews& views, const CutPlanner& planner)
-    : m_events(core.events), m_ranks(core.ranks), m_focus(core.focus), m_breakpoints(breakpoints),
-      m_locator(locator), m_views(views), m_history(record.history), m_planner(planner) {}
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_focus(core.focus),
+      m_breakpoints(breakpoints), m_locator(locator), m_views(views), m_history(record.history),
+      m_planner(planner) {}
 
 Command CommandTracker::describe(Verb verb) const {
     Command command;
@@ -73,6 +75,7 @@ void CommandTracker::noteStop() {
     if (all.empty() || !m_ranks.complete() || (m_goesOn && m_goesOn())) {
         return;
     }
+    m_gathered.flush();
     m_history.finish(m_views.places());
     listStop();
     // The stop of one rank also shows what the others have done meanwhile.

@@ -10,6 +10,7 @@
 namespace stopline::replay {
 
 class BreakpointTable;
+class GatheredSignals;
 class UndoStack;
 struct Core;
 class CutPlanner;
@@ -45,6 +46,7 @@ class CommandTracker : public QObject {
 
   private:
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     const RankFocus& m_focus;
     const BreakpointTable& m_breakpoints;

@@ -6,6 +6,7 @@
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/program_io.h"
 #include "replay/debugger/session/record/record_system.h"
@@ -26,9 +27,9 @@ namespace stopline::replay {
 
 RankRouter::RankRouter(Core& core, RecordSystem& record, BreakpointTable& breakpoints, RankStarter& starter,
                        StopHandler& stopHandler)
-    : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_sources(record.sources),
-      m_io(record.io), m_breakpoints(breakpoints), m_follower(record.follower), m_starter(starter),
-      m_stopHandler(stopHandler), m_late(core.notices, core.events) {}
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_notices(core.notices),
+      m_sources(record.sources), m_io(record.io), m_breakpoints(breakpoints), m_follower(record.follower),
+      m_starter(starter), m_stopHandler(stopHandler), m_late(core.notices, core.events) {}
 
 void RankRouter::addLive(RankProcess* rank) {
     m_sources.setProgram(rank->rank(), rank->link()->hello().program);
@@ -42,7 +43,7 @@ void RankRouter::onCurrentChanged(RankId rank) {
         watch(process);
     }
     emit m_events.rankChanged(rank);
-    emit m_events.verbsChanged();
+    m_gathered.send(GatheredSignals::Signal::VerbsChanged);
 }
 
 void RankRouter::endSilence(const RankProcess* rank) {
@@ -70,7 +71,7 @@ void RankRouter::watch(RankProcess* rank) {
     };
     listen(&RankProcess::phaseChanged, [this, rank] {
         emit m_events.rankChanged(rank->rank());
-        emit m_events.verbsChanged();
+        m_gathered.send(GatheredSignals::Signal::VerbsChanged);
         m_starter.onPhaseChanged();
     });
     connect(rank, &RankProcess::phaseChanged, this, [this, rank] {

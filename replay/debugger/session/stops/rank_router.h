@@ -13,6 +13,7 @@ namespace stopline::replay {
 
 class BreakpointTable;
 struct Core;
+class GatheredSignals;
 class Notices;
 class ProgramIo;
 class RankStarter;
@@ -45,6 +46,7 @@ class RankRouter : public QObject {
     void endSilence(const RankProcess* rank);
 
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     Notices& m_notices;
     SourceLocator& m_sources;

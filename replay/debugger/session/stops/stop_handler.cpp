@@ -7,6 +7,7 @@
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/program_io.h"
 #include "replay/debugger/session/record/record_system.h"
@@ -24,9 +25,9 @@ namespace stopline::replay {
 
 StopHandler::StopHandler(Core& core, RecordSystem& record, RankTargets& targets, StopLocator& locator,
                          EarlyExits& exits, CommandTracker& tracker, RunToLine& runToLine)
-    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
-      m_targets(targets), m_locator(locator), m_exits(exits), m_follower(record.follower), m_tracker(tracker),
-      m_runToLine(runToLine), m_io(record.io) {}
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_rewind(core.rewind),
+      m_notices(core.notices), m_targets(targets), m_locator(locator), m_exits(exits),
+      m_follower(record.follower), m_tracker(tracker), m_runToLine(runToLine), m_io(record.io) {}
 
 void StopHandler::onArrived(RankProcess* rank) {
     rank->look([this, guarded = QPointer<RankProcess>(rank)] {
@@ -78,7 +79,7 @@ void StopHandler::onEnded(RankProcess* rank) {
     m_runToLine.leave(rank);
     m_targets.remember(rank);
     emit m_events.rankChanged(rank->rank());
-    emit m_events.verbsChanged();
+    m_gathered.send(GatheredSignals::Signal::VerbsChanged);
     if (m_ranks.isExternal()) {
         m_tracker.noteStop();
         return;
@@ -125,7 +126,7 @@ void StopHandler::onLocated(RankProcess* rank) {
 
 void StopHandler::show(RankProcess* rank) {
     emit m_events.rankChanged(rank->rank());
-    emit m_events.verbsChanged();
+    m_gathered.send(GatheredSignals::Signal::VerbsChanged);
     if (m_rewind.moving()) {
         m_rewind.active()->stopped(rank);
         return;

@@ -9,6 +9,7 @@ namespace stopline::replay {
 class CommandTracker;
 struct Core;
 class EarlyExits;
+class GatheredSignals;
 class Notices;
 class ProgramIo;
 struct RankArrival;
@@ -52,6 +53,7 @@ class StopHandler : public QObject {
     void show(RankProcess* rank);
 
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     const RewindControl& m_rewind;
     Notices& m_notices;
