@@ -43,13 +43,22 @@ Task<> racesVerb(Context& c) {
     co_await c.untilAtMost(analysed, std::nullopt);
     const Timeline& timeline = c.session.recording().timeline();
     QJsonArray& list = c.reply.list(u"races");
+    // Each receive of a master can race with all its workers, which gives millions of lines.
+    constexpr std::uint64_t kMostListed = 10'000;
+    constexpr std::uint32_t kFewAlternatives = 8;
+    std::uint64_t listed = 0;
     for (const Race& race : analysis.races()) {
         if (rank && race.call.rank != *rank) {
             continue;
         }
         c.print(raceLine(timeline, race));
-        for (const Alternative& alternative : analysis.alternatives(race)) {
-            c.print(u"    "_s + QString::fromStdString(reasonText(timeline, race, alternative)));
+        if (race.alternatives > kFewAlternatives && listed > kMostListed) {
+            c.print(u"    %1 other messages are not listed"_s.arg(race.alternatives));
+        } else {
+            listed += race.alternatives;
+            for (const Alternative& alternative : analysis.alternatives(race)) {
+                c.print(u"    "_s + QString::fromStdString(reasonText(timeline, race, alternative)));
+            }
         }
         if (c.options().longLists) {
             list << raceJson(c.session, analysis, race);

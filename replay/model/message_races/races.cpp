@@ -43,6 +43,9 @@ std::int32_t sourceIn(const TimelineData& data, std::int32_t receiver, std::uint
         }
         const trace::CommInfo& info = *own.comms[i];
         const std::vector<std::int32_t>& senders = info.remote.empty() ? info.members : info.remote;
+        if (sender < std::ssize(senders) && senders[static_cast<std::size_t>(sender)] == sender) {
+            return sender; // as in the world and its copies
+        }
         const auto at = std::find(senders.begin(), senders.end(), sender);
         return at == senders.end() ? -1 : static_cast<std::int32_t>(at - senders.begin());
     }

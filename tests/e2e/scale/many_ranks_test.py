@@ -58,6 +58,13 @@ class Tests(Case):
         self.script("run; wait exited; expect findings contains Only buffering prevents a deadlock: ranks 0-1023 "
                     "would wait in MPI_Send within 100", "--wait", 100, *simulated(1024, "probes", 4, "exit"))
 
+    def test_races_of_many_workers(self):
+        """The first receive of rank 0 has 198 alternatives, and each later one has one less."""
+        output = self.script("run; wait exited; races", "--wait", 100, *simulated(200, "wildcards", 1, "exit"))
+        unlisted = [int(count) for count in re.findall(r"(\d+) other messages are not listed", output)]
+        self.assertEqual(unlisted, list(range(138, 8, -1)))
+        self.assertEqual(output.count("need not come after") + sum(unlisted), sum(range(199)))
+
     def test_strides(self):
         output = self.script("run; wait events 255 12; pause; group odd 1-255/2; stacks odd", "--wait", 100,
                              *simulated(256, "polls", 2, "hang"))

@@ -105,6 +105,10 @@ class FindingAnalysis::Passes {
         return visitSome(m_timeline.messages(), [this](const Message& message) {
             compareMessage(m_evidence, m_results, m_scans, message, m_findings);
             examineFailedReceive(m_evidence, message, m_findings);
+            if (!m_races.empty() && message.send) {
+                std::uint64_t& largest = m_largestBytesTo[message.receiver];
+                largest = std::max(largest, message.bytes);
+            }
         });
     }
 
@@ -137,7 +141,9 @@ class FindingAnalysis::Passes {
     bool simulate() { return !m_outOfStep.empty() || m_unbuffered->advance(m_findings); }
 
     bool examineRaces() {
-        return visitSome(m_races, [this](const Race& race) { examineRace(m_evidence, race, m_findings); });
+        return visitSome(m_races, [this](const Race& race) {
+            examineRace(m_evidence, race, m_largestBytesTo[race.call.rank], m_findings);
+        });
     }
 
     bool examineWindows() { return m_oneSided->advance(m_findings); }
@@ -170,6 +176,7 @@ class FindingAnalysis::Passes {
     std::vector<RankScan> m_scans;
     QVector<RankId> m_hung;
     std::vector<Race> m_races;
+    std::map<RankId, std::uint64_t> m_largestBytesTo; ///< It is filled only if there are races.
     AgreedLists m_agreedLists;
     std::set<std::uint64_t> m_outOfStep;
     CollectiveStacks m_stacks{m_evidence};

@@ -150,9 +150,11 @@ void oneSided(const Participant& self) {
     call(FunctionId::Win_free);
 }
 
-std::optional<trace::AccessRecord> accessOf(const replay::test::TraceEvent& begin) {
+/// Each kind of epoch writes its own part of the window. `puts` counts the earlier ones.
+std::optional<trace::AccessRecord> accessOf(const replay::test::TraceEvent& begin, std::int64_t& puts) {
     using Kind = trace::AccessRecord::Kind;
     constexpr std::int64_t kWindowAddress = 0x10000;
+    constexpr std::int64_t kEpochKinds = 3;
     trace::AccessRecord record;
     record.bytes = kMessageBytes;
     record.begin = std::uint64_t(begin.time);
@@ -160,11 +162,13 @@ std::optional<trace::AccessRecord> accessOf(const replay::test::TraceEvent& begi
     switch (begin.details.function) {
     case FunctionId::Win_create:
         record.address = kWindowAddress;
+        record.bytes *= kEpochKinds;
         record.host = 1;
         return record;
     case FunctionId::Put:
         record.kind = Kind::Transfer;
         record.writes = true;
+        record.address = puts++ % kEpochKinds * record.bytes;
         record.add({0, kMessageBytes, 1, 0});
         return record;
     case FunctionId::Win_lock:
@@ -182,11 +186,12 @@ std::string windowChecksOf(const replay::test::RankTrace& rank) {
     constexpr std::size_t kRoom = 1024;
     std::string log;
     trace::ValueWriter writer;
+    std::int64_t puts = 0;
     std::array<std::byte, kRoom> access{};
     std::array<std::byte, kRoom> check{};
     std::array<std::byte, kRoom> item{};
     for (std::size_t event = 0; event < rank.events.size(); event += 2) {
-        const std::optional<trace::AccessRecord> record = accessOf(rank.events[event]);
+        const std::optional<trace::AccessRecord> record = accessOf(rank.events[event], puts);
         if (!record) {
             continue;
         }

@@ -68,7 +68,8 @@ void examineFailedReceive(const Evidence& evidence, const Message& message, Find
     }
 }
 
-void examineRace(const Evidence& evidence, const Race& race, FindingList& findings) {
+void examineRace(const Evidence& evidence, const Race& race, std::uint64_t largestBytes,
+                 FindingList& findings) {
     const bool probes = race.kind == RaceKind::Probe;
     const CallRef receive{race.call.rank, CallIndex(race.call.call.value() + (probes ? 1 : 0))};
     const MaybeCall probe = probeBefore(evidence, receive);
@@ -87,6 +88,9 @@ void examineRace(const Evidence& evidence, const Race& race, FindingList& findin
         return;
     }
     const std::uint64_t capacity = evidence.arguments(receive).recvBytes;
+    if (largestBytes <= capacity) {
+        return;
+    }
     for (const Alternative& other : evidence.races->alternatives(race)) {
         const std::uint64_t bytes = evidence.arguments(other.send).sendBytes;
         // After a probe the program can adapt to the message. It does not expect one that it receives without
