@@ -45,6 +45,7 @@ std::vector<viewer::RowState>
 diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> session) {
     const auto& stops = session.history().stops();
     const HistoryApi* history = session.savedRanks() != nullptr ? session.savedRanks()->history() : nullptr;
+    std::map<RankId, std::vector<EventIndex>> checkpoints = session.checkpoints().checkpointEventsByRank();
     std::vector<viewer::RowState> rows;
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
         const RankView view = withDeadlock(session.ranks().rank(RankId{i}), session.findings().deadlock());
@@ -59,7 +60,7 @@ diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> sess
         row.icon = rankIcon(view);
         row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
         if (const std::optional<Place> logEnd = session.checkpoints().logEnd(RankId{i})) {
-            row.checkpoints = session.checkpoints().checkpointEvents(RankId{i});
+            row.checkpoints = std::move(checkpoints[RankId{i}]);
             row.logEnd = *logEnd;
         }
         if (history != nullptr && i == 0) {

@@ -3,6 +3,8 @@
 #include "replay/debugger/session/api/interface.h"
 #include "replay/debugger/session/api/session_types.h"
 
+#include <map>
+
 namespace stopline::replay {
 
 /// How much of the received messages domino logging has kept.
@@ -30,6 +32,8 @@ class CheckpointApi : public Interface {
     /// Lists the intervals that domino logging must replay to regenerate the messages of the interval that
     /// contains `event`.
     [[nodiscard]] virtual QStringList dependenceSet(RankId rank, EventIndex event) const = 0;
+    /// The result of checkpointEvents() for each rank, which would look at the whole job each time.
+    [[nodiscard]] virtual std::map<RankId, std::vector<EventIndex>> checkpointEventsByRank() const = 0;
 };
 
 } // namespace stopline::replay

@@ -216,14 +216,32 @@ void CheckpointKeeper::pruneAndWait() {
     m_prune.start(kPruneMs + int(events / kEventsPerMs));
 }
 
-std::vector<EventIndex> CheckpointKeeper::checkpointEvents(RankId rank) const {
+namespace {
+
+std::vector<EventIndex> checkpointEventsOf(const RankProcess& live) {
     std::set<EventIndex> events;
-    if (const RankProcess* live = m_ranks.live(rank); live != nullptr && m_pasts.whyUnusable().isEmpty()) {
-        for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
-            events.emplace(one.event);
-        }
+    for (const trace::CheckpointInfo& one : live.link()->rewindState().checkpoints) {
+        events.emplace(one.event);
     }
     return {events.begin(), events.end()};
+}
+
+} // namespace
+
+std::vector<EventIndex> CheckpointKeeper::checkpointEvents(RankId rank) const {
+    const RankProcess* live = m_ranks.live(rank);
+    return live != nullptr && m_pasts.whyUnusable().isEmpty() ? checkpointEventsOf(*live)
+                                                              : std::vector<EventIndex>();
+}
+
+std::map<RankId, std::vector<EventIndex>> CheckpointKeeper::checkpointEventsByRank() const {
+    std::map<RankId, std::vector<EventIndex>> events;
+    if (m_pasts.whyUnusable().isEmpty()) {
+        for (const RankProcess* live : m_ranks.liveProcesses()) {
+            events[live->rank()] = checkpointEventsOf(*live);
+        }
+    }
+    return events;
 }
 
 std::optional<Place> CheckpointKeeper::logEnd(RankId rank) const {

@@ -38,6 +38,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
 
     [[nodiscard]] QString summary(RankId rank) const override;
     [[nodiscard]] QStringList dependenceSet(RankId rank, EventIndex event) const override;
+    [[nodiscard]] std::map<RankId, std::vector<EventIndex>> checkpointEventsByRank() const override;
 
   private:
     void readAndPrune(const std::function<void()>& done);
