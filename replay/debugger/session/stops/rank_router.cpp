@@ -6,6 +6,7 @@
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/program_io.h"
 #include "replay/debugger/session/record/record_system.h"
@@ -26,9 +27,9 @@ namespace stopline::replay {
 
 RankRouter::RankRouter(Core& core, RecordSystem& record, BreakpointTable& breakpoints, RankStarter& starter,
                        StopHandler& stopHandler)
-    : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_sources(record.sources),
-      m_io(record.io), m_breakpoints(breakpoints), m_follower(record.follower), m_starter(starter),
-      m_stopHandler(stopHandler) {}
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_notices(core.notices),
+      m_sources(record.sources), m_io(record.io), m_breakpoints(breakpoints), m_follower(record.follower),
+      m_starter(starter), m_stopHandler(stopHandler), m_late(core.notices, core.events) {}
 
 void RankRouter::addLive(RankProcess* rank) {
     m_sources.setProgram(rank->rank(), rank->link()->hello().program);
@@ -42,11 +43,12 @@ void RankRouter::onCurrentChanged(RankId rank) {
         watch(process);
     }
     emit m_events.rankChanged(rank);
-    emit m_events.verbsChanged();
+    m_gathered.send(GatheredSignals::Signal::VerbsChanged);
 }
 
 void RankRouter::endSilence(const RankProcess* rank) {
-    for (const QString& text : m_silenceNotices.take(rank)) {
+    m_late.remove(rank);
+    for (const QString& text : m_slowGdbNotices.take(rank)) {
         emit m_events.messageGone(text);
     }
 }
@@ -69,7 +71,7 @@ void RankRouter::watch(RankProcess* rank) {
     };
     listen(&RankProcess::phaseChanged, [this, rank] {
         emit m_events.rankChanged(rank->rank());
-        emit m_events.verbsChanged();
+        m_gathered.send(GatheredSignals::Signal::VerbsChanged);
         m_starter.onPhaseChanged();
     });
     connect(rank, &RankProcess::phaseChanged, this, [this, rank] {
@@ -110,10 +112,9 @@ void RankRouter::watch(RankProcess* rank) {
             m_notices.say(Severity::Error, text, remedy);
         }
     });
-    connect(rank, &RankProcess::fellSilent, this, [this, rank](const QString& text, const QString& remedy) {
-        if (m_ranks.current(rank->rank()) == rank && m_notices.firstTime(text)) {
-            m_notices.say(Severity::Error, text, remedy);
-            m_silenceNotices[rank] << text;
+    connect(rank, &RankProcess::fellSilent, this, [this, rank](bool agentAnswers) {
+        if (m_ranks.current(rank->rank()) == rank) {
+            m_late.add(rank, rank->rank(), agentAnswers ? LateRanks::Part::Gdb : LateRanks::Part::Agent);
         }
     });
     connect(rank, &RankProcess::gdbSlow, this, [this, rank](const QString& why) {
@@ -122,7 +123,7 @@ void RankRouter::watch(RankProcess* rank) {
                 tr("The gdb of rank %1 does not answer yet: %2.").arg(rankText(rank->rank()), why);
             m_notices.say(Severity::Info, text,
                           tr("It may be reading symbols. Kill ends the job if it stays so."));
-            m_silenceNotices[rank] << text;
+            m_slowGdbNotices[rank] << text;
         }
     });
     connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {

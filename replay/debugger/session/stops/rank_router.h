@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/session/stops/late_ranks.h"
 
 #include <QHash>
 #include <QObject>
@@ -12,6 +13,7 @@ namespace stopline::replay {
 
 class BreakpointTable;
 struct Core;
+class GatheredSignals;
 class Notices;
 class ProgramIo;
 class RankStarter;
@@ -44,6 +46,7 @@ class RankRouter : public QObject {
     void endSilence(const RankProcess* rank);
 
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     Notices& m_notices;
     SourceLocator& m_sources;
@@ -54,7 +57,8 @@ class RankRouter : public QObject {
     StopHandler& m_stopHandler;
 
     std::set<const RankProcess*> m_watched;
-    QHash<const RankProcess*, QStringList> m_silenceNotices;
+    QHash<const RankProcess*, QStringList> m_slowGdbNotices;
+    LateRanks m_late;
 };
 
 } // namespace stopline::replay
