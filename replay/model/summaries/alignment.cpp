@@ -34,7 +34,7 @@ bool Alignment::advance(Deadline deadline) {
             if (!step()) {
                 return true;
             }
-            if (m_partner > 0 && m_partnerSites.empty() && deadline.passed()) {
+            if (m_partner > 0 && m_partnerSites.empty() && m_distance == 0 && deadline.passed()) {
                 return false; // a match takes longer than other steps
             }
         }
@@ -58,7 +58,7 @@ bool Alignment::step() {
         return true;
     }
     if (m_partner == m_partners.size()) {
-        return false;
+        return walkMessages();
     }
     const RankId rank{std::int32_t(m_partner)};
     Partner& partner = m_partners[m_partner];
@@ -70,6 +70,7 @@ bool Alignment::step() {
         m_partnerSites.push_back(siteNumber(m_partnerReader->details(call)));
     } else {
         match(partner);
+        m_awaitingMessage += partner.awaitsMessage ? 1 : 0;
         m_partnerSites.clear();
         ++m_partner;
     }
@@ -77,7 +78,10 @@ bool Alignment::step() {
 }
 
 std::uint32_t Alignment::siteNumber(const trace::EventDetails& begin) {
-    return m_siteNumbers.try_emplace(siteKey(begin), std::uint32_t(m_siteNumbers.size())).first->second;
+    // In a recorded job, each rank has its code at other addresses, but at the same offsets in its pages.
+    constexpr std::uint64_t kPageBytes = 4096;
+    const std::uint64_t key = mixHash(begin.site.value() % kPageBytes, std::uint64_t(begin.function));
+    return m_siteNumbers.try_emplace(key, std::uint32_t(m_siteNumbers.size())).first->second;
 }
 
 std::uint32_t Alignment::visitOwn(std::uint32_t call, Walk& walk) {
@@ -131,6 +135,51 @@ void Alignment::match(Partner& partner) const {
     if (found.first != found.last) {
         partner.earliest = std::min(partner.step, 2 * (last.other + found.first) + 1);
         partner.latest = std::max(partner.latest, 2 * (last.other + found.last));
+    }
+    partner.awaitsMessage = !found.sameSite && found.first == 0 && found.last == m_partnerSites.size();
+}
+
+/// Reads the next own call on each side of the moment. Returns false if nothing is left to do.
+bool Alignment::walkMessages() {
+    const std::uint32_t next = m_moment.call.call.value() + (m_moment.side == Moment::Side::Before ? 0 : 1);
+    const bool hasLater = next + m_distance < m_first + m_ownSites.size();
+    const bool hasEarlier = next > m_first + m_distance;
+    if (m_awaitingMessage == 0 || (!hasLater && !hasEarlier)) {
+        return false;
+    }
+    // The moment's own call is nearer than its neighbour on the other side.
+    if (hasLater && m_moment.side == Moment::Side::Before) {
+        placeByMessagesOf(next + m_distance, false);
+    }
+    if (hasEarlier) {
+        placeByMessagesOf(next - 1 - m_distance, true);
+    }
+    if (hasLater && m_moment.side != Moment::Side::Before) {
+        placeByMessagesOf(next + m_distance, false);
+    }
+    ++m_distance;
+    return true;
+}
+
+/// A partner stands after its end of the message if the own call `isDone`, and otherwise before it.
+void Alignment::placeByMessagesOf(std::uint32_t call, bool isDone) {
+    const RankId own = m_moment.call.rank;
+    for (const MessageIndex index : m_timeline->messagesOf({own, CallIndex{call}})) {
+        const Message message = m_timeline->messages()[index.value()];
+        const MaybeCall receive = isDone && message.done ? message.done : message.post;
+        const MaybeCall theirs = message.sender == own ? receive : message.send;
+        if (!theirs || std::size_t(theirs->rank.value()) >= m_partners.size()) {
+            continue;
+        }
+        Partner& partner = m_partners[std::size_t(theirs->rank.value())];
+        const bool isBetweenMeetings =
+            call >= partner.last.value_or(Meeting{}).own && (!partner.next || call < partner.next->own);
+        if (partner.awaitsMessage && isBetweenMeetings) {
+            const Step step = 2 * Step{theirs->call.value()} + (isDone ? 1 : 0);
+            partner.step = std::clamp(step, partner.earliest, partner.latest);
+            partner.awaitsMessage = false;
+            --m_awaitingMessage;
+        }
     }
 }
 

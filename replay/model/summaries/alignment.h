@@ -26,8 +26,9 @@ struct Moment {
     }
 };
 
-/// Finds, for one moment of one rank, the corresponding place of every other rank. The caller owns it and
-/// computes it in slices. The timeline must outlive it.
+/// Finds, for one moment of one rank, the corresponding place of every other rank. A rank that runs other
+/// code, such as a worker of a master, is placed by its nearest message with the moment's rank. The caller
+/// owns the alignment and computes it in slices. The timeline must outlive it.
 class Alignment {
   public:
     /// The call must exist.
@@ -59,6 +60,7 @@ class Alignment {
         Step step = 0;
         Step earliest = 0; ///< `earliest` and `latest` bound the step, as far as the calls tell.
         Step latest = 0;
+        bool awaitsMessage = false; ///< It has no corresponding call, and no message has placed it yet.
     };
     /// A walk over the own calls in one direction, until every rank has been met.
     struct Walk {
@@ -71,6 +73,8 @@ class Alignment {
     [[nodiscard]] std::uint32_t visitOwn(std::uint32_t call, Walk& walk);
     [[nodiscard]] std::uint32_t siteNumber(const trace::EventDetails& begin);
     void match(Partner& partner) const;
+    [[nodiscard]] bool walkMessages();
+    void placeByMessagesOf(std::uint32_t call, bool isDone);
     [[nodiscard]] bool repeats(RankId rank, std::uint64_t firstCall, std::uint64_t lastCall) const;
     [[nodiscard]] Place placeAt(RankId rank, Step step) const;
 
@@ -87,6 +91,8 @@ class Alignment {
     std::size_t m_partner = 0; ///< This is the partner whose calls are being read.
     std::optional<CallReader> m_partnerReader;
     std::vector<std::uint32_t> m_partnerSites;
+    std::size_t m_awaitingMessage = 0; ///< This counts the partners with `awaitsMessage`.
+    std::uint32_t m_distance = 0;      ///< The messages of so many own calls on each side have been read.
 };
 
 } // namespace stopline::replay

@@ -16,7 +16,7 @@ Timeline timelineOfSites(const std::vector<std::string>& ranks) {
             EventDetails begin;
             begin.function = site <= 'Z' ? FunctionId::Barrier : FunctionId::Wait;
             begin.comm = site <= 'Z' ? kWorld : kNoComm;
-            begin.site = CodeAddress{std::uint64_t(site)};
+            begin.site = CodeAddress{(rank << 20) + std::uint64_t(site)}; // as with randomised addresses
             job[std::int32_t(rank)].both(begin);
         }
     }
@@ -72,6 +72,30 @@ TEST(Alignment, SeesARankThatHasNotComeSoFar) {
     const Alignment alignment = alignedWith(timeline, momentAt(0, 5));
     EXPECT_EQ(alignment.iterationOrder(momentAt(1, 2, Moment::Side::Between)), -1);
     EXPECT_EQ(alignment.nearestCut().cut[1], Place{EventIndex{6}});
+}
+
+/// Rank 0 sends three messages to each of three workers in turn. Its call 1 is the first send.
+Timeline timelineOfMaster() {
+    Job job(4);
+    for (int worker = 1; worker <= 3; ++worker) {
+        for (int row = 0; row < 3; ++row) {
+            job[0].send(worker);
+            job[std::size_t(worker)].recv(0);
+        }
+    }
+    return job.timeline();
+}
+
+TEST(Alignment, PlacesAWorkerByItsNearestMessage) {
+    const Timeline timeline = timelineOfMaster();
+    const auto nearest = [&](const Point& point) {
+        return text(alignedWith(timeline, Moment::of(point)).nearestCut());
+    };
+    // Worker 1 has all its messages, worker 2 is at the point's message, and worker 3 before its first one.
+    EXPECT_EQ(nearest(before(0, 5)), "11 8 5 3");
+    EXPECT_EQ(nearest(after(0, 5)), "12 8 6 3");
+    // The master is at the worker's message, and the other workers have only done what that needs.
+    EXPECT_EQ(alignedWith(timeline, momentAt(2, 2)).nearestCut().cut[0], Place{EventIndex{11}});
 }
 
 TEST(Alignment, IsClosedAndBetweenTheFrontiersOfRandomPrograms) {
