@@ -3,6 +3,7 @@
 #include "app/script/analysis_text.h"
 #include "app/script/text.h"
 #include "replay/model/describe/time_words.h"
+#include "replay/model/describe/words.h"
 
 #include <QComboBox>
 #include <QHeaderView>
@@ -93,6 +94,41 @@ void CallSitesDock::present(const RangeProfile& profile) {
         add(functionText(site.function));
         add(QString::fromStdString(site.place));
         m_rows->appendRow(row);
+    }
+    m_rows->sort(m_view->header()->sortIndicatorSection(), m_view->header()->sortIndicatorOrder());
+    for (int column = 0; column < m_rows->columnCount(); ++column) {
+        m_view->resizeColumnToContents(column);
+    }
+}
+
+LoadDock::LoadDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : ProfileDock(tr("Load"), u"load"_s, session, look, diagram, parent),
+      m_rows(new QStandardItemModel(this)), m_view(new NoteView(this)) {
+    m_rows->setHorizontalHeaderLabels({tr("Rank"), tr("Computing"), tr("Waiting in MPI"), tr("Waits")});
+    m_rows->setSortRole(kSortRole);
+    m_view->setModel(m_rows);
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    m_view->setSortingEnabled(true);
+    m_view->sortByColumn(0, Qt::AscendingOrder);
+    m_view->setNote(tr("No rank has made an MPI call."));
+    connect(m_view, &NoteView::clicked, look, [look](const QModelIndex& index) {
+        look->showRank(RankId{index.siblingAtColumn(0).data(kSortRole).toInt()});
+    });
+    setContent(nullptr, m_view);
+}
+
+void LoadDock::present(const RangeProfile& profile) {
+    const auto cell = [](const QString& text, const QVariant& order) {
+        auto* item = new QStandardItem(text);
+        item->setData(order, kSortRole);
+        return item;
+    };
+    clear();
+    for (const auto& [rank, computing, waiting] : profile.rankTimes()) {
+        const double percent = 100 * double(waiting) / double(std::max<TimeNs>(1, computing + waiting));
+        m_rows->appendRow(
+            {cell(rankText(rank), rank.value()), cell(durationText(computing), qint64(computing)),
+             cell(durationText(waiting), qint64(waiting)), cell(u"%1%"_s.arg(percent, 0, 'f', 1), percent)});
     }
     m_rows->sort(m_view->header()->sortIndicatorSection(), m_view->header()->sortIndicatorOrder());
     for (int column = 0; column < m_rows->columnCount(); ++column) {

@@ -1,4 +1,4 @@
-// The two panels that show a RangeProfile.
+// The panels that show a RangeProfile.
 #pragma once
 
 #include "app/analysis/matrix_view.h"
@@ -62,6 +62,20 @@ class CallSitesDock : public ProfileDock {
     QStandardItemModel* m_rows;
     NoteView* m_view;
     std::vector<replay::SiteTime> m_sites;
+};
+
+/// Lists how long each rank has computed and waited. DiagramTools creates it, and its Qt parent owns it.
+class LoadDock : public ProfileDock {
+  public:
+    LoadDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+  protected:
+    void present(const replay::RangeProfile& profile) override;
+    void clear() override { m_rows->setRowCount(0); }
+
+  private:
+    QStandardItemModel* m_rows;
+    NoteView* m_view;
 };
 
 } // namespace stopline::app

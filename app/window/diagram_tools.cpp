@@ -31,8 +31,9 @@ DiagramTools::DiagramTools(MainWindow* window, PanelLayout* layout)
     auto* events = new EventsDock(window->session(), window->look(), m_diagram, window);
     auto* sites = new CallSitesDock(window->session(), window->look(), m_diagram, window);
     auto* matrix = new MatrixDock(window->session(), window->look(), m_diagram, window);
-    m_docks = {events, sites, matrix};
-    layout->addTab(new PanelGroup(tr("Statistics"), u"statistics"_s, {events, sites, matrix}, window),
+    auto* load = new LoadDock(window->session(), window->look(), m_diagram, window);
+    m_docks = {events, sites, matrix, load};
+    layout->addTab(new PanelGroup(tr("Statistics"), u"statistics"_s, {events, sites, matrix, load}, window),
                    PanelLayout::Tab::Hidden);
     buildBar();
 }

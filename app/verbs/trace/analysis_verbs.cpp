@@ -135,6 +135,7 @@ Task<> iterationVerb(Context& c) {
                             {u"lastEvent"_s, qint64(to.value()) - (number < found->count() ? 1 : 0)}});
     scope->range = RunRange::ofTime(timeline, timeline.axisTime(rank, from), timeline.axisTime(rank, to));
     scope->range.setEvents(rank, {from, to});
+    scope->range.markAsStepOf(rank);
     if (scope->diagram != nullptr) {
         scope->diagram->showIteration(rank, loop - 1, number);
     }

@@ -42,6 +42,9 @@ class RunRange {
     [[nodiscard]] static RunRange ofTime(const Timeline& timeline, TimeNs from, TimeNs to);
     /// The range must not be that of the whole run, which has no entries.
     void setEvents(RankId rank, Events events) { m_events.at(std::size_t(rank.value())) = events; }
+    /// Says that the range is a time step or an iteration of this rank.
+    void markAsStepOf(RankId rank) { m_stepRank = rank; }
+    [[nodiscard]] std::optional<RankId> stepRank() const { return m_stepRank; }
     /// Counts only the part of a call that lies between these axis times.
     void clipTo(TimeNs from, TimeNs to);
 
@@ -52,6 +55,7 @@ class RunRange {
 
   private:
     std::vector<Events> m_events;
+    std::optional<RankId> m_stepRank;
     TimeNs m_from = std::numeric_limits<TimeNs>::min();
     TimeNs m_to = std::numeric_limits<TimeNs>::max();
 };

@@ -18,19 +18,78 @@ void SiteTime::add(const SiteTime& other) {
 
 RangeProfile::RangeProfile(const Timeline& timeline, const RunRange& range, CallFilter filter)
     : m_timeline(&timeline), m_range(range), m_filter(std::move(filter)) {
-    for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
+    if (const auto rank = range.stepRank()) {
+        const auto [first, end] = range.events(timeline, *rank);
+        for (const EventIndex event : {first, end}) {
+            if (const auto call = timeline.callAt(*rank, event)) {
+                m_borders.emplace_back(timeline, Moment::of({*call, !timeline.isBegin(*rank, event)}));
+            }
+        }
+    }
+    if (m_borders.size() < 2) {
+        m_borders.clear();
+        beginRanks();
+    }
+}
+
+bool RangeProfile::alignStep(Deadline deadline) {
+    if (!std::ranges::all_of(m_borders, [deadline](Alignment& one) { return one.advance(deadline); })) {
+        return false;
+    }
+    const Cut start = m_borders.front().nearestCut().cut;
+    const Cut end = m_borders.back().nearestCut().cut;
+    std::vector<RunRange::Events> events;
+    for (std::size_t i = 0; i < start.size(); ++i) {
+        const auto nextEvent = [this, rank = RankId{std::int32_t(i)}](const Place& place) {
+            const bool isBefore =
+                !place.inside && place.event.value() != 0 && m_timeline->isBegin(rank, place.event);
+            return EventIndex{place.event.value() + (isBefore ? 0 : 1)};
+        };
+        events.push_back({nextEvent(start[i]), nextEvent(std::max(start[i], end[i]))});
+    }
+    m_range = RunRange(std::move(events));
+    m_borders.clear();
+    beginRanks();
+    return true;
+}
+
+void RangeProfile::beginRanks() {
+    for (std::int32_t i = 0; i < m_timeline->rankCount(); ++i) {
         const RankId rank{i};
         const RunRange::Calls calls =
-            m_filter.hasRank(rank) ? range.calls(timeline, rank) : RunRange::Calls{};
+            m_filter.hasRank(rank) ? m_range.calls(*m_timeline, rank) : RunRange::Calls{};
         m_ranks.push_back({calls, calls.first});
         m_total += calls.end - calls.first;
-        if (timeline.callCount(rank) > 0) {
-            m_end = std::max(m_end, timeline.axisTime(rank, timeline.lastEvent(rank)));
+        // A range of events has the gap after each of its calls. One of time can also begin within a gap.
+        m_ranks.back().computing = gapBefore({rank, CallIndex{calls.first}}, true);
+        if (calls.first < calls.end) {
+            m_ranks.back().computing += gapBefore({rank, CallIndex{calls.end}}, false);
+        }
+        if (m_timeline->callCount(rank) > 0) {
+            m_end = std::max(m_end, m_timeline->axisTime(rank, m_timeline->lastEvent(rank)));
         }
     }
 }
 
+TimeNs RangeProfile::gapBefore(CallRef ref, bool onlyIfCut) const {
+    if (ref.call.value() == 0 || ref.call.value() >= m_timeline->callCount(ref.rank)) {
+        return 0;
+    }
+    const Call before = m_timeline->call({ref.rank, CallIndex{ref.call.value() - 1}});
+    const Call call = m_timeline->call(ref);
+    if (before.end.value() == 0 || before.end > call.begin) { // the calls of two threads overlap
+        return 0;
+    }
+    const TimeNs from = m_timeline->axisTime(ref.rank, before.end);
+    const TimeNs to = m_timeline->axisTime(ref.rank, call.begin);
+    const TimeNs inside = m_range.clippedLength(from, to);
+    return onlyIfCut && inside == to - from ? 0 : std::min(inside, call.beginTime - before.endTime);
+}
+
 bool RangeProfile::advance(Deadline deadline) {
+    if (!m_borders.empty() && !alignStep(deadline)) {
+        return false;
+    }
     constexpr std::uint64_t kCallsPerCheck = 1024;
     // The ranks move through the run side by side, because they share the compressed pages of messages.
     constexpr std::uint64_t kCallsPerRound = 100'000;
@@ -54,6 +113,9 @@ bool RangeProfile::advance(Deadline deadline) {
 
 void RangeProfile::addCall(CallRef ref, bool atEdge) {
     const Call call = m_timeline->call(ref);
+    Rank& rank = m_ranks[std::size_t(ref.rank.value())];
+    rank.computing += std::max<TimeNs>(0, call.beginTime - rank.lastEnd.value_or(call.beginTime));
+    rank.lastEnd = call.end.value() != 0 ? std::optional(call.endTime) : std::nullopt;
     if (!m_filter.passes(*m_timeline, ref, call.beginDetails)) {
         return;
     }
@@ -67,12 +129,17 @@ void RangeProfile::addCall(CallRef ref, bool atEdge) {
     }
     const DetailsPtr beginOwner = m_timeline->sharedDetails(ref.rank, call.beginDetails);
     const trace::EventDetails& begin = *beginOwner;
-    if (trace::isPoll(trace::functionClass(begin.function))) {
-        // Only its end tells how much of a poll was spent in MPI.
-        length =
-            call.end.value() == 0
-                ? 0
-                : trace::timeInsidePoll(length, m_timeline->sharedDetails(ref.rank, call.endDetails)->mode);
+    const trace::CallClass kind = trace::functionClass(begin.function);
+    if (trace::isPoll(kind) && call.end.value() == 0) {
+        length = 0; // only its end tells how much of a poll was spent in MPI
+    } else if (trace::isPoll(kind)) {
+        const TimeNs inside =
+            trace::timeInsidePoll(length, m_timeline->sharedDetails(ref.rank, call.endDetails)->mode);
+        rank.computing += length - inside;
+        length = inside;
+    }
+    if (kind != trace::CallClass::Init && kind != trace::CallClass::Finalize) {
+        rank.waiting += length;
     }
     m_sites[{begin.site, begin.function}].add({begin.function, {}, 1, length, length, ref});
     if (!atEdge || call.begin >= m_range.events(*m_timeline, ref.rank).first) {
@@ -104,6 +171,16 @@ void RangeProfile::collectTraffic() {
         }
         rank.sent.clear();
     }
+}
+
+std::vector<RankTime> RangeProfile::rankTimes() const {
+    std::vector<RankTime> times;
+    for (std::size_t i = 0; i < m_ranks.size(); ++i) {
+        if (const RankId rank{std::int32_t(i)}; m_filter.hasRank(rank)) {
+            times.push_back({rank, m_ranks[i].computing, m_ranks[i].waiting});
+        }
+    }
+    return times;
 }
 
 std::vector<SiteTime> RangeProfile::sites(const std::function<std::string(CallRef)>& place) const {

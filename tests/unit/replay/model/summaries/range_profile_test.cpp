@@ -50,6 +50,45 @@ TEST(RangeProfile, ClipsCallsAtTheEdges) {
               std::tuple(3U, 30 + 100 + 10, at(0, 2)));
 }
 
+TEST(RangeProfile, TellsComputingFromWaiting) {
+    Job job(2);
+    job[0].sleep(1000);
+    job[0].send(1); // from 1200 to 1300
+    job[1].recv(0); // from 200 to 300
+    job[1].finalize();
+    const Timeline timeline = job.timeline();
+    const auto timesOf = [&](const RunRange& range) {
+        RangeProfile profile(timeline, range, {.ranks = {RankId{0}}});
+        profile.advance({});
+        return profile.rankTimes();
+    };
+    EXPECT_EQ(timesOf({}), (std::vector<RankTime>{{RankId{0}, 1100, 100}}));
+    EXPECT_EQ(timesOf(RunRange::ofTime(timeline, 900, 1250)), (std::vector<RankTime>{{RankId{0}, 300, 50}}));
+    EXPECT_EQ(timesOf(RunRange::ofTime(timeline, 500, 700)), (std::vector<RankTime>{{RankId{0}, 200, 0}}));
+}
+
+TEST(RangeProfile, AStepHasWholeExchanges) {
+    Job job(2);
+    for (int step = 0; step < 4; ++step) {
+        for (const int rank : {0, 1}) {
+            job[std::size_t(rank)].sleep(TimeNs{250} * rank); // rank 1 falls behind
+            job[std::size_t(rank)].sendrecv(1 - rank, 1 - rank);
+            job[std::size_t(rank)].sendrecv(1 - rank, 1 - rank);
+        }
+    }
+    const Timeline timeline = job.timeline();
+    const RankId shown{0};
+    const RunRange::Events second{EventIndex{7}, EventIndex{11}};
+    RunRange range = RunRange::ofTime(timeline, timeline.axisTime(shown, second.first),
+                                      timeline.axisTime(shown, second.end));
+    range.setEvents(shown, second);
+    range.markAsStepOf(shown);
+    RangeProfile profile(timeline, range, {});
+    ASSERT_TRUE(profile.advance({}));
+    EXPECT_EQ(profile.traffic(),
+              (std::vector<Traffic>{{RankId{0}, RankId{1}, 2, 16}, {RankId{1}, RankId{0}, 2, 16}}));
+}
+
 TEST(RangeProfile, CountsTheMessagesOfRandomPrograms) {
     Random random(1); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 100; ++round) {
