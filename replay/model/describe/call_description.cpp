@@ -9,6 +9,7 @@
 #include "tracelib/format/poll_time.h"
 
 #include <algorithm>
+#include <limits>
 
 using namespace Qt::StringLiterals;
 
@@ -18,6 +19,30 @@ namespace {
 
 QString shortName(const QString& function) {
     return function.startsWith("MPI_"_L1) ? function.mid(4) : function;
+}
+
+/// Of a call that both sends and receives, returns whether the other end of its send came last.
+bool waitsForItsSend(const Timeline& timeline, CallRef ref, const trace::EventDetails& begin) {
+    if (begin.sendPeer == kProcNull || begin.recvPeer == kProcNull) {
+        return begin.sendPeer != kProcNull;
+    }
+    constexpr TimeNs kNever = std::numeric_limits<TimeNs>::max();
+    TimeNs sent = kNever;
+    TimeNs posted = kNever;
+    const auto timeOf = [&timeline](const MaybeCall& call) {
+        return call ? timeline.axisTime(call->rank, timeline.call(*call).begin) : kNever;
+    };
+    for (const MessageIndex index : timeline.messagesOf(ref)) {
+        const Message message = timeline.messages()[index.value()];
+        if (message.send == MaybeCall(ref)) {
+            posted = timeOf(message.post);
+        }
+        if (message.post == MaybeCall(ref)) {
+            sent = timeOf(message.send);
+        }
+    }
+    // A small send returns without its receive.
+    return begin.sendBytes > TransportRules().eagerLimit && posted > sent;
 }
 
 void addPeers(QStringList& lines, const Timeline& timeline, RankId rank, const trace::EventDetails& begin,
@@ -144,7 +169,8 @@ QStringList callLabels(const Timeline& timeline, CallRef ref) {
         }
         return QString::number(p);
     };
-    if (begin.sendPeer != kNoPeer) {
+    const bool isExchange = begin.sendPeer != kNoPeer && begin.recvPeer != kNoPeer;
+    if (begin.sendPeer != kNoPeer && (!isExchange || waitsForItsSend(timeline, ref, begin))) {
         const QString to = u"%1 to %2"_s.arg(name, peer(begin.sendPeer));
         const std::uint64_t bytes = std::max(begin.sendBytes, begin.recvBytes);
         if (begin.sendTag != kNoTag) {
