@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/dispatch/history_sequel.h"
+#include "app/dispatch/stopline_choice.h"
 #include "app/script/build_sources.h"
 
 #include <optional>
@@ -14,6 +15,7 @@ class FrontEndState {
     explicit FrontEndState(replay::SessionEvents& events) : m_sequel(events) {}
 
     [[nodiscard]] PendingSequel& historySequel() { return m_sequel; }
+    [[nodiscard]] StoplineChoice& stoplineChoice() { return m_stopline; }
     /// The sources of the running program are remembered from the first call on.
     BuildSources& rememberSources(BuildSources::Access session) {
         if (!m_sources) {
@@ -30,6 +32,7 @@ class FrontEndState {
 
   private:
     PendingSequel m_sequel;
+    StoplineChoice m_stopline;
     std::optional<BuildSources> m_sources;
 };
 

@@ -2,13 +2,16 @@
 
 #include "app/widgets/theme.h"
 
+#include <QDir>
 #include <QFileInfo>
 #include <QGridLayout>
 #include <QInputDialog>
 #include <QLineEdit>
-#include <QPlainTextEdit>
 #include <QPushButton>
+#include <QRegularExpression>
+#include <QScrollBar>
 #include <QSettings>
+#include <QTextBrowser>
 #include <QTextCursor>
 
 #include <csignal>
@@ -61,7 +64,8 @@ void openInEditor(const QString& file, int line, QWidget* parent) {
     dialog->open();
 }
 
-BuildDialog::BuildDialog(const QString& directory, QWidget* parent) : QDialog(parent) {
+BuildDialog::BuildDialog(const QString& directory, QWidget* parent)
+    : QDialog(parent), m_output(new QTextBrowser(this)) {
     setObjectName(u"buildDialog"_s);
     setAttribute(Qt::WA_DeleteOnClose);
     setWindowTitle(tr("Build in %1").arg(directory));
@@ -69,37 +73,73 @@ BuildDialog::BuildDialog(const QString& directory, QWidget* parent) : QDialog(pa
     const QString key = u"build"_s + directory;
     auto* command = new QLineEdit(QSettings().value(key, u"make"_s).toString(), this);
     auto* start = new QPushButton(tr("Build and restart"), this);
-    auto* output = new QPlainTextEdit(this);
-    output->setReadOnly(true);
-    output->setFont(fixedFont());
-    output->setMaximumBlockCount(10'000);
+    m_output->setOpenLinks(false);
+    m_output->setFont(fixedFont());
+    m_output->document()->setMaximumBlockCount(10'000);
+    connect(m_output, &QTextBrowser::anchorClicked, this,
+            [this](const QUrl& link) { openInEditor(link.toLocalFile(), link.fragment().toInt(), this); });
     auto* grid = new QGridLayout(this);
     grid->addWidget(command, 0, 0);
     grid->addWidget(start, 0, 1);
-    grid->addWidget(output, 1, 0, 1, 2);
+    grid->addWidget(m_output, 1, 0, 1, 2);
 
     m_process.setWorkingDirectory(directory);
     m_process.setProcessChannelMode(QProcess::MergedChannels);
     m_process.setStandardInputFile(QProcess::nullDevice());
     m_process.setChildProcessModifier([] { ::setpgid(0, 0); });
-    connect(start, &QPushButton::clicked, this, [this, key, command, output] {
+    connect(start, &QPushButton::clicked, this, [this, key, command, directory] {
         QSettings().setValue(key, command->text());
-        output->clear();
+        m_output->clear();
+        m_directory = directory;
         m_process.start(u"/bin/sh"_s, {u"-c"_s, command->text()});
     });
     connect(&m_process, &QProcess::stateChanged, this,
             [start](QProcess::ProcessState state) { start->setEnabled(state == QProcess::NotRunning); });
-    connect(&m_process, &QProcess::readyRead, this, [this, output] {
-        output->moveCursor(QTextCursor::End);
-        output->insertPlainText(QString::fromLocal8Bit(m_process.readAll()));
+    connect(&m_process, &QProcess::readyRead, this, [this] { showOutput(false); });
+    connect(&m_process, &QProcess::errorOccurred, this, [this] { addLine(m_process.errorString()); });
+    connect(&m_process, &QProcess::finished, this, [this](int code, QProcess::ExitStatus status) {
+        showOutput(true);
+        if (code == 0 && status == QProcess::NormalExit) {
+            accept();
+        } else {
+            addLine(tr("The build has failed with code %1.").arg(code));
+        }
     });
-    connect(&m_process, &QProcess::errorOccurred, this,
-            [this, output] { output->appendPlainText(m_process.errorString()); });
-    connect(&m_process, &QProcess::finished, this, [this, output](int code, QProcess::ExitStatus status) {
-        code == 0 && status == QProcess::NormalExit
-            ? accept()
-            : output->appendPlainText(tr("The build has failed with code %1.").arg(code));
-    });
+}
+
+void BuildDialog::showOutput(bool hasEnded) {
+    while (m_process.canReadLine() || (hasEnded && m_process.bytesAvailable() > 0)) {
+        addLine(QString::fromLocal8Bit(m_process.readLine()).remove(u'\n'));
+    }
+}
+
+void BuildDialog::addLine(const QString& line) {
+    static const QRegularExpression kEntering(uR"(^\S+: Entering directory [`'](.*)'$)"_s);
+    static const QRegularExpression kPlace(uR"(^([^:]+):(\d+)(:\d+)?(?=:))"_s);
+    const QDir base(m_process.workingDirectory());
+    if (const auto entering = kEntering.match(line); entering.hasMatch()) {
+        m_directory = base.filePath(entering.captured(1));
+    }
+    QTextCursor cursor(m_output->document());
+    cursor.movePosition(QTextCursor::End);
+    const auto place = kPlace.match(line);
+    qsizetype linked = 0;
+    for (const QDir& directory : {QDir(m_directory), base}) {
+        if (const QFileInfo file(directory, place.captured(1));
+            linked == 0 && place.hasMatch() && file.isFile()) {
+            QUrl target = QUrl::fromLocalFile(file.absoluteFilePath());
+            target.setFragment(place.captured(2));
+            QTextCharFormat link;
+            link.setAnchor(true);
+            link.setAnchorHref(target.toString(QUrl::FullyEncoded));
+            link.setForeground(palette().link());
+            link.setFontUnderline(true);
+            cursor.insertText(place.captured(), link);
+            linked = place.capturedLength();
+        }
+    }
+    cursor.insertText(line.mid(linked) + u'\n', QTextCharFormat());
+    m_output->verticalScrollBar()->triggerAction(QScrollBar::SliderToMaximum);
 }
 
 BuildDialog::~BuildDialog() {

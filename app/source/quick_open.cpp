@@ -1,5 +1,6 @@
 #include "app/source/quick_open.h"
 
+#include "gdbmi/source/source_file.h"
 #include "replay/model/symbols/function_label.h"
 
 #include <QBoxLayout>
@@ -33,6 +34,28 @@ QuickOpen::QuickOpen(std::shared_ptr<const SourceIndex> index, QWidget* parent)
     connect(m_entry, &QLineEdit::returnPressed, this, &QuickOpen::choose);
     connect(m_view, &QTreeView::clicked, this, &QuickOpen::choose);
     search();
+}
+
+void QuickOpen::findDefinition(const QString& name) {
+    m_entry->setText(name);
+    connect(m_index.get(), &SourceIndex::finished, this, [this, name] { chooseOnlyDefinition(name); });
+    open();
+    if (m_index->done()) {
+        chooseOnlyDefinition(name);
+    }
+}
+
+void QuickOpen::chooseOnlyDefinition(const QString& name) {
+    const auto hasName = [&name](const SourceLocation& entry) {
+        const bool isFortran = source::isFortranFile(entry.file.toStdString());
+        const QString last = replay::functionLabel(entry.function).section(u'(', 0, 0).section(u"::"_s, -1);
+        return entry.known() && last.compare(name, isFortran ? Qt::CaseInsensitive : Qt::CaseSensitive) == 0;
+    };
+    if (m_entry->text() == name && std::ranges::count_if(m_matches, hasName) == 1) {
+        m_view->setCurrentIndex(
+            m_rows.index(int(std::ranges::find_if(m_matches, hasName) - m_matches.begin()), 0));
+        choose();
+    }
 }
 
 void QuickOpen::search() {

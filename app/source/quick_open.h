@@ -16,6 +16,9 @@ class QuickOpen : public QDialog {
   public:
     QuickOpen(std::shared_ptr<const replay::SourceIndex> index, QWidget* parent);
 
+    /// Chooses the function of this name at once. The dialog opens if there are several, or none.
+    void findDefinition(const QString& name);
+
   signals:
     void chosen(const stopline::replay::SourceLocation& location);
 
@@ -25,6 +28,7 @@ class QuickOpen : public QDialog {
   private:
     void search();
     void choose();
+    void chooseOnlyDefinition(const QString& name);
 
     std::shared_ptr<const replay::SourceIndex> m_index;
     QVector<replay::SourceLocation> m_matches;

@@ -188,11 +188,11 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
                                                              Qt::ElideRight, m_view->width() / 2);
     }
     if (notes.isBlurred && notes.doubts.isEmpty()) {
-        remark.headline = tr("Optimised: values of all passes so far");
+        remark.headline = tr("Optimised: values of the latest pass");
     }
     if (notes.isBlurred) {
-        remark.details << tr(
-            "a line lists its values from all iterations, and in an inlined function from earlier calls too");
+        remark.details << tr("a line shows the value of its latest pass, which in an inlined function can be "
+                             "of an earlier call");
         remark.details << tr("the code is optimised, so iterations and some values are missing; a "
                              "debug build gives them all");
     }

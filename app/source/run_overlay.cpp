@@ -66,6 +66,12 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
                   {PieceKind::Later, u"▶"_s}};
     }
     QVector<NotedValue> values = note.values; // an array must not push out the numbers
+    values.removeIf([&note](const NotedValue& one) {
+        // The operand has the current value, and the assignment is that of an earlier pass.
+        return std::ranges::any_of(note.values, [&one](const NotedValue& other) {
+            return other.role == NotedValue::Role::Operand && isAssignmentTo(one, other.name);
+        });
+    });
     std::ranges::stable_partition(values,
                                   [](const NotedValue& one) { return one.text.size() <= kLongestNumber; });
     for (const NotedValue& value : std::as_const(values)) {
@@ -308,6 +314,9 @@ QString RunOverlay::tipOf(int line, Piece::Kind kind) const {
     for (const NotedValue& value : m_notes.lines.at(line).values) {
         rows << value.name + u" = "_s + value.text +
                     (value.good.isEmpty() ? QString() : tr(" (good run: %1)").arg(value.good));
+        if (!value.earlier.isEmpty()) {
+            rows << tr("Earlier passes: %1").arg(value.earlier);
+        }
         if (!value.now.isEmpty()) {
             rows << tr("%1 has changed since, and is %2 at the stop").arg(value.name, value.now);
         }

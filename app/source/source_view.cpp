@@ -19,6 +19,7 @@
 #include <QLabel>
 #include <QMenu>
 #include <QPushButton>
+#include <QRegularExpression>
 #include <QShortcut>
 #include <QSizePolicy>
 #include <QStackedWidget>
@@ -109,6 +110,7 @@ SourceView::SourceView(Access session, Look* look, QWidget* parent)
         for (SourceEditor* editor : editors()) {
             editor->clearLines(SourceEditor::LineKind::Execution);
             editor->clearLines(SourceEditor::LineKind::Caller);
+            editor->clearLines(SourceEditor::LineKind::Call); // it could be taken for the rank's next place
         }
     });
     connect(look, &Look::callSourceWanted, this, [this](const SourceLocation& location) {
@@ -284,6 +286,10 @@ void SourceView::connectEditor(SourceEditor* editor) {
         const QString print = expression + QStringLiteral(" at ") + lineText({editor->debugPath(), printLine, {}, {}});
         enableSearchControl(menu->addAction(tr("Add a print for the past…"), this,
                         [this, print] { emit m_look->viewWanted(QStringLiteral("print"), print); }));
+        if (static const QRegularExpression kName(QStringLiteral(R"([A-Za-z_]\w*$)")); expression.contains(kName)) {
+            menu->addAction(tr("Go to definition"), this,
+                            [this, name = kName.match(expression).captured()] { emit definitionWanted(name); });
+        }
         menu->addAction(tr("Open in editor"), this,
                         [this, editor, line] { openInEditor(editor->file(), line, this); });
         menu->addAction(tr("Use this loop for time steps"), this,
@@ -370,6 +376,15 @@ void SourceView::locate(const SourceLocation& location) {
 void SourceView::toggleBreakpointAtCursor() {
     if (SourceEditor* editor = currentEditor()) {
         toggleBreakpoint(editor, editor->cursorLine());
+    }
+}
+
+void SourceView::askForDefinition() {
+    if (const SourceEditor* editor = currentEditor()) {
+        int line = 0;
+        int index = 0;
+        editor->getCursorPosition(&line, &index);
+        emit definitionWanted(editor->wordAtLineIndex(line, index));
     }
 }
 

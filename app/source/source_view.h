@@ -57,11 +57,13 @@ class SourceView : public QWidget {
     void toggleBreakpoint(SourceEditor* editor, int line);
     void toggleBreakpointAtCursor();
     void runToCursor();
+    void askForDefinition(); ///< of the word at the cursor
     bool askForLine(); ///< false: no file is on show
 
   signals:
     void problem(const QString& text, const QString& remedy);
     void problemGone(const QString& text);
+    void definitionWanted(const QString& name);
     void frontChanged(); ///< currentEditor(), or its text
     /// The start of a breakpoint command, for the user to complete.
     void breakpointDrafted(const QString& command);

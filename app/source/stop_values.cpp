@@ -43,7 +43,7 @@ bool hasLeftScope(const QStringList& source, int line, int current, const QStrin
 bool isOtherNumber(const QString& shown, const QString& now) {
     bool isShownNumber = false;
     bool isNowNumber = false;
-    const QString before = withShortNumbers(shown.section(u", "_s, -1));
+    const QString before = withShortNumbers(shown);
     const QString after = withShortNumbers(now);
     const bool differ = before.toDouble(&isShownNumber) != after.toDouble(&isNowNumber);
     return isShownNumber && isNowNumber && differ && before != after;

@@ -256,6 +256,10 @@ void ComparisonDock::reload() {
         m_list->setCurrentItem(m_list->topLevelItem(0));
         status = {report->restart ? report->restart->text() + u' ' + report->totalsText()
                                   : report->totalsText()};
+        if (report->comparedAnything() && report->differences.empty() && report->warnings.isEmpty() &&
+            report->coverage.extent() == Coverage::Extent::Whole) {
+            status.first().prepend(tr("Same as the good run. "));
+        }
         if (!report->warnings.isEmpty()) {
             status << tr("Warning: %1.").arg(report->warnings.last());
         }

@@ -1,6 +1,7 @@
 #include "app/views/explanation_dock.h"
 
 #include "app/views/growth_picture.h"
+#include "app/widgets/advice.h"
 #include "app/widgets/look.h"
 #include "app/widgets/search_control.h"
 #include "app/widgets/short_numbers.h"
@@ -186,6 +187,10 @@ void ExplanationDock::reload() {
     QString html;
     if (result != nullptr) {
         html = briefText(*result, m_showsAllFacts) + u"<hr>"_s;
+        if (!result->hasSymptom() && !result->isUndecided && result->interruption.isEmpty() &&
+            result->notes.isEmpty() && !m_session.comparison().options().reference.isEmpty()) {
+            html.prepend(tr("<p><b>Same as the good run.</b></p>"));
+        }
     } else if (explainer.facts() != nullptr) {
         html = richText(*explainer.facts(), explain::Part::Facts);
     }
@@ -204,7 +209,7 @@ void ExplanationDock::reload() {
         m_view->document()->addResource(QTextDocument::ImageResource, QUrl(u"growth:plot"_s),
                                         growthPicture(*plot, *this));
     }
-    m_view->setHtml(html);
+    m_view->setHtml(withAdviceLinks(html));
     if (result != nullptr && showsEdit()) {
         const QVector<explain::Step> steps = result->steps();
         markEdit(steps[0].source.simplified(), steps[1].source.simplified());
@@ -253,6 +258,8 @@ void ExplanationDock::follow(const QUrl& link) {
     } else if (link.scheme() == u"facts") {
         m_showsAllFacts = true;
         reload();
+    } else if (const auto advice = link.scheme() == u"advice" ? adviceNamed(link.path()) : std::nullopt) {
+        takeAdvice(*advice, *m_look);
     } else if (link.scheme() == u"verb") {
         if (link.path().startsWith(u"check-")) {
             emit m_look->viewWanted(u"findings"_s, {});

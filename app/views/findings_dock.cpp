@@ -82,7 +82,6 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     bar->addActions({m_go, m_firstNan, m_suppress});
     bar->addSeparator();
     bar->addAction(m_update);
-    bar->addWidget(m_checks);
     auto* splitter = new QSplitter(Qt::Vertical, this);
     splitter->addWidget(m_view);
     splitter->addWidget(m_graph);
@@ -95,10 +94,13 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     layout->addWidget(bar);
     layout->addWidget(splitter, 1);
     auto* memoryRow = new QHBoxLayout;
-    memoryRow->addWidget(m_coverage, 1);
+    memoryRow->addSpacing(4);
+    memoryRow->addWidget(m_checks, 1);
     memoryRow->addWidget(m_memory);
     memoryRow->addWidget(m_threads);
+    layout->addWidget(m_coverage);
     layout->addLayout(memoryRow);
+    m_coverage->hide();
     m_coverage->setObjectName(u"memoryCoverage"_s);
     m_coverage->setWordWrap(true);
     m_coverage->setMargin(4);
@@ -230,13 +232,14 @@ void FindingsDock::updateControls() {
     }
     const QString coverage = m_session.memory().searching() ? QString() : sentences.join(u' ');
     m_coverage->setText(coverage);
+    m_coverage->setVisible(!coverage.isEmpty());
     m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));
     m_checks->setEnabled(!opened);
     m_checks->setChecked(opened ? checked : (m_session.job().launch().alsoNoted & trace::kNoteChecks) != 0);
     const bool pending = m_checks->isChecked() != checked && m_session.recording().hasEvents();
-    m_checks->setText(tr("Check buffers and types") + (pending ? tr(" (from the next Restart)") : QString()));
+    m_checks->setText(tr("Check buffers and types") + (pending ? tr(" (at Restart)") : QString()));
     m_graph->setVisible(finding != nullptr && !finding->waits.empty());
     m_graph->setFinding(finding != nullptr ? *finding : Finding());
     m_view->setNote(!m_session.recording().hasEvents() || !monitor.upToDate()

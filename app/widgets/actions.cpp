@@ -37,6 +37,7 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
     openCores = add(tr("Open &core files…"), {}, {}, tr("Inspect the core files of a job's ranks"));
     files = add(tr("Source &files"), {}, key("Ctrl+Shift+E"), tr("Show the program's source files as a tree"));
     goToLine = add(tr("Go to li&ne…"), {}, key("Ctrl+L"), tr("Move the cursor to a line of the source file"));
+    goToDefinition = add(tr("Go to &definition"), {}, key("F12"), tr("Open the function that is named at the cursor"));
     openSource = add(tr("&Open source file…"), QStringLiteral("open-source"), key("Ctrl+O"),
                      tr("Show a source file, for example to set breakpoints before the first run"));
     quickOpen = add(tr("&Go to file or function…"), {}, key("Ctrl+P"), tr("Open a source file or function of the program by name"));
@@ -110,16 +111,16 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
     futureFrontier =
         add(tr("F&uture frontier"), QStringLiteral("future"), {},
             tr("Set the stopline to the last places that do not depend on the point (N in the diagram)"));
-    nearestCut = add(tr("Stopline at the same mo&ment"), QStringLiteral("nearest"), {},
-                     tr("Set the stopline to the consistent cut nearest to the point's collective or iteration"));
+    nearestCut = add(tr("&Nearest cut"), QStringLiteral("nearest"), {},
+                     tr("Set the stopline to the point's collective, iteration or message on every rank"));
     align = add(tr("&Bring the other ranks here"), {}, key("Ctrl+Shift+H"),
                 tr("Bring the other ranks to the shown rank's collective or iteration"));
     auto* frontiers = new QActionGroup(this);
-    for (QAction* action : {pastFrontier, futureFrontier}) {
+    for (QAction* action : {nearestCut, pastFrontier, futureFrontier}) {
         frontiers->addAction(action)->setCheckable(true);
     }
     stoplineHere = add(tr("&Set stopline"), QStringLiteral("set-stopline"), key("F4"),
-                       tr("Set the stopline, one place per rank, to the chosen frontier"));
+                       tr("Set the stopline, one place per rank, through the selected call"));
     go = add(tr("&Go to stopline"), QStringLiteral("go"), key("Ctrl+F5"),
              tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
@@ -199,6 +200,9 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
                  tr("Fit the whole run into the diagram (Home there)"));
     lastStop =
         add(tr("&Last stop"), QStringLiteral("last-stop"), {}, tr("Show the end of the run (End there)"));
+    details = add(tr("Diagram &details"), {}, {},
+                  tr("Show event numbers, earlier stops, checkpoints and the counters of the status bar"));
+    details->setCheckable(true);
     zoomIn = add(tr("Zoom &in"), QStringLiteral("zoom-in"), {}, tr("Zoom the diagram in (Ctrl+wheel, W)"));
     zoomOut =
         add(tr("Zoom o&ut"), QStringLiteral("zoom-out"), {}, tr("Zoom the diagram out (Ctrl+wheel, S)"));
@@ -363,6 +367,8 @@ void Actions::nameAll() {
         {rangeViews[2], "profile"},
         {fitAll, "fitAll"},
         {lastStop, "lastStop"},
+        {details, "details"},
+        {goToDefinition, "goToDefinition"},
         {zoomIn, "zoomIn"},
         {zoomOut, "zoomOut"},
         {refresh, "refresh"},
@@ -497,11 +503,11 @@ void Actions::update() {
     for (QAction* action : {openRecording, attach, openCores}) {
         setWhyNot(action, job ? tr("There is a job: kill it first.") : QString());
     }
-    setWhyNot(nearestCut, point || m_callSelected ? QString() : noCall);
+    if (m_commands->isAtWork(QStringLiteral("stopline"))) { // the one on show is still that of the last point
+        setWhyNot(go, tr("The stopline is being computed."));
+    }
     setWhyNot(pointBefore, m_callSelected ? QString() : noCall);
     setWhyNot(pointAfter, m_callSelected ? QString() : noCall);
-    setWhyNot(pastFrontier, point || m_callSelected ? QString() : noCall);
-    setWhyNot(futureFrontier, point || m_callSelected ? QString() : noCall);
     setWhyNot(stoplineHere, point || m_callSelected ? QString() : noCall);
     setWhyNot(refresh, m_session.ranks().allStopped() || !m_session.recording().openedRecording().isEmpty()
                            ? tr("No rank is running, so the diagram is up to date.")

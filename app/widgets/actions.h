@@ -33,6 +33,7 @@ class Actions : public QObject {
     QAction* openCores; ///< owner: window
     QAction* files;     ///< owner: window
     QAction* goToLine;  ///< owner: window
+    QAction* goToDefinition; ///< owner: window
     QAction* openSource;
     QAction* quickOpen;
     QAction* palette; ///< owner: window
@@ -104,6 +105,7 @@ class Actions : public QObject {
     QVector<QAction*> rangeViews; ///< each opens the panel of its own name
     QAction* fitAll;
     QAction* lastStop;
+    QAction* details; ///< owner: window
     QAction* zoomIn;
     QAction* zoomOut;
     QAction* refresh; ///< reads what ranks that run have done so far

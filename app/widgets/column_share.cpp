@@ -23,8 +23,7 @@ constexpr int kLettersOfType = 5;   ///< fewer say nothing
 ColumnWidths shareWidth(int width, const ColumnWidths& wanted, int longestNumber, int narrowestType) {
     ColumnWidths result;
     const int value = qMax(kNarrowest, qMin(wanted.value, longestNumber));
-    result.name = qBound(kNarrowest, wanted.name, qMax(kNarrowest, width / 2));
-    result.name = qMax(kNarrowest, qMin(result.name, width - value));
+    result.name = qMax(kNarrowest, qMin(wanted.name, width - value));
     const int left = width - result.name - value;
     if (left >= narrowestType) {
         result.type = qMin(left, qMin(qMax(wanted.type, narrowestType), qMax(width / 3, narrowestType)));

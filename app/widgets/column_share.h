@@ -16,8 +16,8 @@ struct ColumnWidths {
     friend bool operator==(const ColumnWidths&, const ColumnWidths&) = default;
 };
 
-/// `wanted`: to show everything. A value gets what it needs, but not beyond `longestNumber`, before the type
-/// gets any and before the name gets half; a type gets at most a third; what is left over is the value's.
+/// `wanted`: to show everything. A value gets what it needs, but not beyond `longestNumber`, before the name,
+/// and the name before the type; a type gets at most a third; what is left over is the value's.
 [[nodiscard]] ColumnWidths shareWidth(int width, const ColumnWidths& wanted, int longestNumber,
                                       int narrowestType);
 

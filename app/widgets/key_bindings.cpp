@@ -102,7 +102,12 @@ Keys KeyBindings::ofScheme(const QAction* action) const {
 void KeyBindings::apply() {
     current().clear();
     for (QAction* action : std::as_const(m_actions)) {
-        const Keys all = m_changed.value(action->objectName(), ofScheme(action));
+        // A new release can give an action a key that the user has already given to another one.
+        Keys unclaimed = ofScheme(action);
+        for (const Keys& claimed : std::as_const(m_changed)) {
+            unclaimed.removeIf([&claimed](const QKeySequence& key) { return claimed.contains(key); });
+        }
+        const Keys all = m_changed.value(action->objectName(), unclaimed);
         action->setShortcuts(all);
         current().insert(action->objectName(), all);
     }

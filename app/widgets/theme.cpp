@@ -5,6 +5,7 @@
 #include <QApplication>
 #include <QFontDatabase>
 #include <QIcon>
+#include <QMainWindow>
 #include <QPainter>
 #include <QProxyStyle>
 #include <QStyleFactory>
@@ -112,7 +113,9 @@ class FieldStyle : public QProxyStyle {
 
     int pixelMetric(PixelMetric metric, const QStyleOption* option, const QWidget* widget) const override {
         if (metric == PM_TabBarTabHSpace) {
-            return 16; // Fusion's 24 leave too little room for the tabs of the panels
+            // Fusion's 24 leave too little room for the tabs of the panels.
+            const bool hasPanels = widget != nullptr && qobject_cast<QMainWindow*>(widget->parent()) != nullptr;
+            return hasPanels ? 10 : 16;
         }
         return metric == PM_MenuHMargin || metric == PM_MenuVMargin ? 1 : QProxyStyle::pixelMetric(metric, option, widget);
     }

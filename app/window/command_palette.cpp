@@ -1,5 +1,8 @@
 #include "app/window/command_palette.h"
 
+#include "app/dispatch/completion.h"
+#include "app/panels/frames/variables_dock.h"
+#include "app/panels/frames/variables_model.h"
 #include "app/panels/status/message_bar.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
@@ -11,6 +14,7 @@
 #include <QHeaderView>
 #include <QKeyEvent>
 #include <QMenuBar>
+#include <QRegularExpression>
 #include <QStatusBar>
 #include <QVBoxLayout>
 
@@ -73,6 +77,7 @@ void CommandPalette::open() {
     const int wide = std::min(fontMetrics().averageCharWidth() * 130, m_window->width());
     setGeometry((m_window->width() - wide) / 2, m_window->centralWidget()->y(), wide,
                 fontMetrics().height() * 22);
+    std::ignore = m_window->sourceIndex(); // it reads the functions for complete()
     search();
     show();
     raise();
@@ -132,6 +137,39 @@ void CommandPalette::choose() {
     }
 }
 
+QStringList CommandPalette::knownWords(ArgumentKind kind) const {
+    QStringList words;
+    if (kind == arg::Location || kind == arg::FileLine) {
+        for (const replay::SourceLocation& entry : m_window->sourceIndex()->entries()) {
+            words << (entry.known() ? entry.function.section(u'(', 0, 0) : entry.file.section(u'/', -1));
+        }
+    } else if (kind == arg::Expression) {
+        words = m_window->variables()->model()->variableNames();
+    }
+    return words;
+}
+
+void CommandPalette::complete() {
+    static const QRegularExpression kLastWord(uR"((?<=^|[\s(\[,+*/=<>!&|])[^\s(\[,+*/=<>!&|]*$)"_s);
+    const QString text = m_entry->text();
+    const QString start = kLastWord.match(text).captured();
+    const QString before = text.chopped(start.size());
+    QStringList words = completeLine(m_dispatcher.registry(), before.left(before.lastIndexOf(u' ') + 1),
+                                     [this](ArgumentKind kind) { return knownWords(kind); });
+    words.removeIf([&start](const QString& word) { return !word.startsWith(start); });
+    words.sort();
+    words.removeDuplicates();
+    if (words.isEmpty()) {
+        return;
+    }
+    const auto common =
+        std::ranges::mismatch(words.constFirst(), words.constLast()).in1 - words.constFirst().begin();
+    m_entry->setText(before + words.constFirst().left(common));
+    if (words.size() > 1) {
+        showReply(words);
+    }
+}
+
 void CommandPalette::run(const QString& text) {
     m_running.reset(); // one that still waits has been overtaken
     m_entry->selectAll();
@@ -180,6 +218,10 @@ void CommandPalette::keyPressEvent(QKeyEvent* event) {
 }
 
 bool CommandPalette::eventFilter(QObject* watched, QEvent* event) {
+    if (event->type() == QEvent::KeyPress && dynamic_cast<QKeyEvent&>(*event).key() == Qt::Key_Tab) {
+        complete();
+        return true;
+    }
     constexpr std::array kListKeys{Qt::Key_Up, Qt::Key_Down, Qt::Key_PageUp, Qt::Key_PageDown};
     if (event->type() == QEvent::KeyPress &&
         std::ranges::count(kListKeys, dynamic_cast<QKeyEvent&>(*event).key()) != 0) {

@@ -27,6 +27,9 @@ class CommandPalette : public QFrame {
   private:
     void search();
     void choose();
+    /// Completes the last word as far as its candidates agree, and lists them if there are several.
+    void complete();
+    [[nodiscard]] QStringList knownWords(ArgumentKind kind) const;
     void run(const QString& text);
     void finish(const QString& name, const Reply& reply);
     void showReply(const QStringList& lines);

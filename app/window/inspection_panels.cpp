@@ -96,6 +96,7 @@ void InspectionPanels::bringToFront(QDockWidget* dock) {
         m_pages->showPage(dock);
         return;
     }
+    m_pages->revealUpperPart();
     if (PanelGroup* group = PanelGroup::of(dock)) {
         group->turnTo(dock);
         dock = group;

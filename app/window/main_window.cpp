@@ -80,12 +80,11 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     : QMainWindow(parent), m_session(session), m_look(new Look(session, this)),
       m_actions(new Actions(session, m_look->frontEnd(), this)), m_programSource(new ProgramSource(this)), m_memory(memory) {
     setWindowIcon(programIcon());
-    setDockOptions(AllowTabbedDocks | AllowNestedDocks);
-    setCorner(Qt::BottomRightCorner, Qt::RightDockWidgetArea);
     buildCentre();
     buildDocks();
     buildToolBars();
     m_status = new StatusLine(session, statusBar(), m_actions);
+    connect(m_actions->details, &QAction::toggled, m_status, &StatusLine::setShowsCounters);
     m_journey = new JourneyWords(session, this);
     m_programMemory = new ProgramMemory(session, this);
     buildMenus();
@@ -119,9 +118,12 @@ void MainWindow::buildCentre() {
     m_bar = new MessageBar(centre);
     m_splitter = new QSplitter(Qt::Vertical, centre);
     m_splitter->setObjectName(QStringLiteral("centre"));
-    m_source = new SourceView(m_session, m_look, m_splitter);
+    m_panelArea = new QMainWindow(m_splitter);
+    m_panelArea->setWindowFlags(Qt::Widget);
+    m_source = new SourceView(m_session, m_look, m_panelArea);
+    m_panelArea->setCentralWidget(m_source);
     m_diagram = new DiagramPane(m_session, m_look, m_actions);
-    m_splitter->addWidget(m_source);
+    m_splitter->addWidget(m_panelArea);
     m_pages = new PageArea(m_diagram, m_splitter);
     splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
@@ -144,6 +146,8 @@ void MainWindow::buildCentre() {
         m_bar->show(Severity::Warning, text, remedy);
         m_logDock->model()->add(Severity::Warning, text, remedy);
     });
+    connect(m_source, &SourceView::definitionWanted, this, &MainWindow::goToDefinition);
+    connect(m_bar, &MessageBar::adviceTaken, m_look, [this](const Advice& advice) { takeAdvice(advice, *m_look); });
     connect(m_source, &SourceView::problemGone, m_bar, &MessageBar::withdraw);
 }
 
@@ -159,7 +163,7 @@ void MainWindow::buildDocks() {
     m_racesDock = new RacesDock(m_session, m_look, m_actions, this);
     m_executionsDock = new ExecutionsDock(m_session, m_look, this);
     using Tab = PanelLayout::Tab;
-    m_panels = new PanelLayout(this, {m_variablesDock, m_stackDock, m_outputDock});
+    m_panels = new PanelLayout(m_panelArea, {m_variablesDock, m_stackDock, m_outputDock});
     m_inspection = new InspectionPanels(m_session, m_look, this, m_panels, m_pages);
     m_panels->addTab(m_callDock, Tab::Shown);
     m_panels->addTab(new PanelGroup(tr("Messages"), QStringLiteral("messages"),
@@ -181,7 +185,7 @@ void MainWindow::buildDocks() {
         m_source->showLocation(location, SourceEditor::LineKind::Call);
     });
     const auto toDiagram = [this] {
-        m_pages->setCurrentWidget(m_diagram);
+        m_pages->revealDiagram();
         m_diagram->diagram()->setFocus(Qt::OtherFocusReason);
     };
     connect(m_openMessagesDock, &OpenMessagesDock::callShown, this, toDiagram);
@@ -237,12 +241,6 @@ void MainWindow::connectSession() {
     });
     connect(m_session.events(), &SessionEvents::timelineReplaced, this, &MainWindow::onRecordingOpened);
     connect(m_session.events(), &SessionEvents::stopped, this, &MainWindow::splitForRecording);
-    connect(m_look, &Look::callSourceWanted, this, [this] {
-        if (!m_debugSplit.isEmpty() && m_source->openCount() > 0 && m_splitter->sizes().value(0) == 0) {
-            m_splitter->setSizes({2000, 8000});
-            QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
-        }
-    });
     connect(m_executionsDock, &ExecutionsDock::oneMore, this,
             [this] { m_inspection->bringToFront(m_executionsDock); });
     // These can fail after a wait, and without an operation that would report it.
@@ -270,14 +268,15 @@ void MainWindow::connectSession() {
         }
     });
     connect(m_actions->crashOrigin, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("origin"), {}); });
-    connect(m_look, &Look::otherRankStopped, this, [this](RankId rank) {
-        const RankView view = m_session.ranks().rank(rank);
-        m_bar->offer(
-            tr("Rank %1: %2 %3").arg(rankText(rank)).arg(fullStateText(view), locationText(view.location)),
-            tr("Show rank %1").arg(rankText(rank)), [this, rank] { m_look->showRank(rank); });
+    connect(m_look, &Look::otherRankStopped, this, &MainWindow::offerRank);
+    connect(m_session.events(), &SessionEvents::stopped, this, [this] {
+        if (m_sourceDueAfter != m_session.job().launches()) {
+            m_sourceDueAfter.reset();
+        }
     });
     connect(m_programSource, &ProgramSource::found, this, [this](const QString& file, int line) {
-        if (m_source->openCount() == 0) {
+        // The job of the earlier program can have opened its file again.
+        if (std::exchange(m_sourceDueAfter, {}) || m_source->openCount() == 0) {
             m_source->openFile(file, line);
         }
     });
@@ -293,6 +292,8 @@ void MainWindow::setLaunch(const LaunchSpec& spec) {
     }
     if (const QString earlier = programPath(m_session.job().launch()); !earlier.isEmpty() && earlier != programPath(spec)) {
         m_source->closeAll(); // the files are those of another program
+        m_pages->closePages();
+        m_sourceDueAfter = m_session.job().launches();
     }
     m_session.job().setLaunch(spec);
     const QString program =
@@ -460,6 +461,31 @@ void MainWindow::quickOpen() {
     auto* dialog = new QuickOpen(sourceIndex(), this);
     connect(dialog, &QuickOpen::chosen, m_source, &SourceView::goTo);
     dialog->open();
+}
+
+void MainWindow::goToDefinition(const QString& name) {
+    auto* dialog = new QuickOpen(sourceIndex(), this);
+    connect(dialog, &QuickOpen::chosen, m_source, &SourceView::goTo);
+    dialog->findDefinition(name);
+}
+
+/// The offer goes once the rank is shown, or has gone on.
+void MainWindow::offerRank(RankId rank) {
+    const RankView view = m_session.ranks().rank(rank);
+    const QString text = tr("Rank %1: %2 %3").arg(rankText(rank)).arg(fullStateText(view), locationText(view.location));
+    m_bar->offer(text, tr("Show rank %1").arg(rankText(rank)), [this, rank] { m_look->showRank(rank); });
+    auto* watch = new QObject(m_bar);
+    const auto check = [this, watch, rank, text] {
+        const RankApi& ranks = m_session.ranks();
+        if (rank.value() >= ranks.rankCount() || ranks.shownRank() == rank || ranks.rank(rank).phase != RankPhase::Stopped) {
+            m_bar->withdraw(text);
+            m_session.events()->disconnect(watch);
+            watch->deleteLater();
+        }
+    };
+    connect(m_session.events(), &SessionEvents::focusChanged, watch, check);
+    connect(m_session.events(), &SessionEvents::ranksChanged, watch, check);
+    connect(m_session.events(), &SessionEvents::rankChanged, watch, check);
 }
 
 void MainWindow::chooseRank() {

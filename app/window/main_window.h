@@ -66,8 +66,11 @@ class MainWindow : public QMainWindow {
     [[nodiscard]] replay::UsesAll session() const { return m_session; }
     [[nodiscard]] Look* look() const { return m_look; }
     [[nodiscard]] InspectionPanels* inspection() const { return m_inspection; }
+    /// The part above the diagram, which has the source and the panels.
+    [[nodiscard]] QMainWindow* panelArea() const { return m_panelArea; }
     [[nodiscard]] RankStrip* rankStrip() const { return m_strip; }
     [[nodiscard]] SourceView* sourceView() const { return m_source; }
+    [[nodiscard]] VariablesDock* variables() const { return m_variablesDock; }
     [[nodiscard]] DiagramPane* diagramPane() const { return m_diagram; }
     [[nodiscard]] DiagramTools* diagramTools() const { return m_diagramTools; }
     [[nodiscard]] MessageBar* messageBar() const { return m_bar; }
@@ -77,6 +80,8 @@ class MainWindow : public QMainWindow {
 
     /// Asks for program, ranks and so on; what is accepted is for the next Run.
     void showLaunchDialog();
+    /// The index of the launch's program. It may still be reading.
+    [[nodiscard]] std::shared_ptr<const replay::SourceIndex> sourceIndex();
   signals:
     void closing(); ///< the user has closed it for good
 
@@ -104,8 +109,9 @@ class MainWindow : public QMainWindow {
     void updateStrip();
     void updateTitle();
     void chooseRank();
-    [[nodiscard]] std::shared_ptr<const replay::SourceIndex> sourceIndex();
     void quickOpen();
+    void goToDefinition(const QString& name);
+    void offerRank(RankId rank);
     void chooseExternal(bool cores);
     void chooseRecording();
     void onRecordingOpened();
@@ -120,6 +126,7 @@ class MainWindow : public QMainWindow {
     RankStrip* m_strip;
     MessageBar* m_bar;
     BannerStack* m_banners;
+    QMainWindow* m_panelArea;
     SourceView* m_source;
     DiagramPane* m_diagram;
     PageArea* m_pages;
@@ -147,6 +154,8 @@ class MainWindow : public QMainWindow {
     PanelLayout* m_panels;
     CommandPalette* m_palette = nullptr; ///< made at its first use
     Memory m_memory;
+    /// The source view is to show the new launch's program, unless a job with a later number has stopped.
+    std::optional<std::uint32_t> m_sourceDueAfter;
     bool m_closing = false;
     bool m_withoutSource = false; ///< no file is open, and the last stack had no line
     bool m_stripDue = false;

@@ -20,6 +20,7 @@
 #include "app/window/command_palette.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/keys_dialog.h"
+#include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
 #include "app/window/sharing_actions.h"
 #include "viewer/widget/diagram_widget.h"
@@ -33,7 +34,6 @@
 #include <QLayout>
 #include <QMenu>
 #include <QMenuBar>
-#include <QSplitter>
 #include <QStatusBar>
 #include <QToolBar>
 #include <QToolButton>
@@ -104,8 +104,8 @@ void MainWindow::findInView() {
         }
         return;
     }
-    if (m_source->openCount() > 0 && m_splitter->sizes().value(0) == 0) {
-        m_splitter->setSizes({500, 500}); // the diagram had all the room
+    if (m_source->openCount() > 0) {
+        m_pages->revealUpperPart();
     }
     if (!m_source->find()) {
         statusBar()->showMessage(tr("No source file is open."));
@@ -171,7 +171,7 @@ void MainWindow::buildMenus() {
     }
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
     QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.goToLine, nullptr, a.cycleSplitter, nullptr,
-                                     a.axisTime, a.axisLogical, a.fitAll, nullptr});
+                                     a.axisTime, a.axisLogical, a.fitAll, a.details, nullptr});
     auto* annotator = new RunAnnotator(m_session, m_look, a.commands(), m_source);
     if (m_memory == Memory::Keep) {
         annotator->keepSettings();
@@ -217,6 +217,7 @@ void MainWindow::buildMenus() {
             statusBar()->showMessage(tr("No source file is open."));
         }
     });
+    connect(a.goToDefinition, &QAction::triggered, m_source, &SourceView::askForDefinition);
     connect(a.openInEditor, &QAction::triggered, m_source, &SourceView::editCurrentFile);
     connect(a.build, &QAction::triggered, this, [this] {
         auto* dialog = new BuildDialog(QDir(m_session.job().launch().workingDirectory).absolutePath(), this);

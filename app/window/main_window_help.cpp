@@ -10,7 +10,6 @@
 
 #include <QMenuBar>
 #include <QMessageBox>
-#include <QSplitter>
 
 #include <stopline_version.h>
 
@@ -24,10 +23,7 @@ void MainWindow::buildHelpMenu() {
         if (panel == nullptr) {
             return;
         }
-        if (m_splitter->sizes().value(1) == 0) {
-            m_splitter->setSizes({500, 500}); // the source had all the room
-        }
-        m_pages->setCurrentWidget(m_diagram);
+        m_pages->revealDiagram();
         if (panel->isVisible()) {
             panel->hide();
         }

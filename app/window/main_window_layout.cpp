@@ -17,6 +17,7 @@
 #include <QDockWidget>
 #include <QSettings>
 #include <QSplitter>
+#include <QTabWidget>
 #include <QTimer>
 
 #include <algorithm>
@@ -32,16 +33,13 @@ void MainWindow::cycleSplitter() {
     QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
 }
 
-/// A recording is read in the diagram. The source opens with the first selected call, and gets its room back when a job stops.
-/// A program without lines keeps only room for the notice.
+/// A recording is read in the diagram, and so is a program without lines. The source gets its room back when a
+/// job stops in it.
 void MainWindow::splitForRecording() {
     const bool reading = !m_session.recording().openedRecording().isEmpty() && !m_session.ranks().jobExists();
-    if (reading && m_debugSplit.isEmpty()) {
+    if ((reading || m_withoutSource) && m_debugSplit.isEmpty()) {
         m_debugSplit = m_splitter->saveState();
-        m_splitter->setSizes({0, 1});
-    } else if (m_withoutSource && m_debugSplit.isEmpty()) {
-        m_debugSplit = m_splitter->saveState();
-        m_splitter->setSizes({2000, 8000});
+        m_splitter->setSizes({4400, 5600});
     } else if (!reading && !m_withoutSource && !m_debugSplit.isEmpty()) {
         m_splitter->restoreState(std::exchange(m_debugSplit, {}));
     }
@@ -66,7 +64,7 @@ void MainWindow::tickStyle() {
 }
 
 void MainWindow::splitAsDefault() {
-    // Under a laptop's title bar, the source still has 22 lines and an array's picture 300 pixels.
+    // Under a laptop's title bar, the source still has 22 lines.
     const bool isLow = testAttribute(Qt::WA_Resized) && height() < 768;
     m_splitter->setSizes(isLow ? QList<int>{6400, 3600} : QList<int>{6000, 4000});
 }
@@ -86,11 +84,10 @@ void MainWindow::followPanelContents() {
             m_callDock->raise();
         }
     });
-    connect(m_pages, &QTabWidget::currentChanged, this, [this] {
+    connect(m_pages->pages(), &QTabWidget::currentChanged, m_source, [this] {
         QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
     });
     connect(m_session.events(), &replay::SessionEvents::timelineReplaced, this, [this] {
-        m_pages->closePages();
         if (m_session.executions().executions().size() < 2) {
             m_outputDock->raise();
         }
@@ -118,10 +115,11 @@ void MainWindow::restoreLayout() {
     const QSettings settings;
     restoreGeometry(settings.value(QStringLiteral("window/geometry")).toByteArray());
     m_splitter->restoreState(settings.value(QStringLiteral("window/splitter")).toByteArray());
+    m_actions->details->setChecked(settings.value(QStringLiteral("window/details")).toBool());
     if (m_panels->restore(settings) == PanelLayout::Saved::ByEarlierVersion) {
         QTimer::singleShot(0, this, [this] { // after setLaunch(), which clears the bar
-            m_bar->offer(tr("This layout was saved by an earlier version. The new default has fewer panels, "
-                            "and more room for each."),
+            m_bar->offer(tr("This layout was saved by an earlier version. The new default gives each panel "
+                            "more height."),
                          tr("Use the new layout"), [this] { resetLayout(); });
         });
     }
@@ -130,6 +128,7 @@ void MainWindow::restoreLayout() {
 void MainWindow::saveLayout() const {
     QSettings settings;
     settings.setValue(QStringLiteral("window/geometry"), saveGeometry());
+    settings.setValue(QStringLiteral("window/details"), m_actions->details->isChecked());
     m_panels->save(settings);
     settings.setValue(QStringLiteral("window/splitter"), m_debugSplit.isEmpty() ? m_splitter->saveState() : m_debugSplit);
 }

@@ -20,9 +20,18 @@ constexpr auto kStateKey = "window/state";
 constexpr auto kModeKey = "window/panels";
 
 constexpr auto kArrangingKey = "window/arranging";
-constexpr double kColumnShare = 0.42;    ///< of the window's width
-constexpr double kVariablesShare = 0.58; ///< of the column's width
-constexpr double kUpperShare = 0.42;     ///< of the column's height
+constexpr auto kDesignKey = "window/design";
+constexpr int kDesign = 2; ///< It grows whenever the default places of the panels change.
+
+/// The width of a column in lines of text, and its least and largest share of the window's width.
+struct PanelWidth {
+    int lines;
+    double least;
+    double most;
+};
+constexpr PanelWidth kVariablesWidth{21, 0.20, 0.22};
+constexpr PanelWidth kTabsWidth{31, 0.28, 0.32};
+constexpr double kVariablesShare = 0.67; ///< of the height that it shares with the stack
 
 bool stateHasPanel(const QByteArray& state, const QDockWidget* dock) {
     QByteArray name;
@@ -36,8 +45,9 @@ bool stateHasPanel(const QByteArray& state, const QDockWidget* dock) {
 PanelLayout::PanelLayout(QMainWindow* window, const Column& column)
     : QObject(window), m_window(window), m_column(column), m_fitDue(this) {
     window->addDockWidget(Qt::RightDockWidgetArea, column.variables);
-    window->addDockWidget(Qt::RightDockWidgetArea, column.firstTab);
-    window->splitDockWidget(column.variables, column.stack, Qt::Horizontal);
+    window->splitDockWidget(column.variables, column.firstTab, Qt::Horizontal);
+    window->splitDockWidget(column.variables, column.stack, Qt::Vertical);
+    window->setDockOptions(QMainWindow::AllowTabbedDocks | QMainWindow::AllowNestedDocks);
     window->setTabPosition(Qt::AllDockWidgetAreas, QTabWidget::North);
     window->setDocumentMode(true);
     m_arranging->setObjectName(u"arrangePanels"_s);
@@ -88,7 +98,7 @@ void PanelLayout::reset() {
 PanelLayout::Saved PanelLayout::restore(const QSettings& settings) {
     const QByteArray state = settings.value(kStateKey).toByteArray();
     const auto mode = Mode(std::clamp(settings.value(kModeKey).toInt(), 0, int(Mode::Automatic)));
-    const bool isEarlier = !settings.contains(kArrangingKey);
+    const bool isEarlier = settings.value(kDesignKey).toInt() < kDesign;
     const auto apply = [this, state] {
         if (!m_window->restoreState(state, kStateVersion)) {
             return false;
@@ -120,6 +130,7 @@ PanelLayout::Saved PanelLayout::restore(const QSettings& settings) {
 
 void PanelLayout::save(QSettings& settings) const {
     settings.setValue(kStateKey, m_window->saveState(kStateVersion));
+    settings.setValue(kDesignKey, kDesign);
     settings.setValue(kModeKey, int(m_mode));
     settings.setValue(kArrangingKey, m_arranging->isChecked());
 }
@@ -151,13 +162,13 @@ void PanelLayout::fit() {
         return;
     }
     const auto [variables, stack, tabs] = m_column;
-    const int width = int(m_window->width() * kColumnShare);
-    const int height = m_window->centralWidget()->height();
-    const int share = int(width * kVariablesShare);
-    const int upper = int(height * kUpperShare);
-    m_window->resizeDocks({variables, stack}, {share, width - share}, Qt::Horizontal);
-    m_window->resizeDocks({tabs}, {width}, Qt::Horizontal);
-    m_window->resizeDocks({variables, tabs}, {upper, height - upper}, Qt::Vertical);
+    const auto pixels = [this](const PanelWidth& width) {
+        return std::clamp(width.lines * m_window->fontMetrics().height(),
+                          int(m_window->width() * width.least), int(m_window->width() * width.most));
+    };
+    const int upper = int(m_window->height() * kVariablesShare);
+    m_window->resizeDocks({variables, tabs}, {pixels(kVariablesWidth), pixels(kTabsWidth)}, Qt::Horizontal);
+    m_window->resizeDocks({variables, stack}, {upper, m_window->height() - upper}, Qt::Vertical);
 }
 
 } // namespace stopline::app

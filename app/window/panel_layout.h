@@ -10,13 +10,15 @@
 
 namespace stopline::app {
 
-/// Places the panels in one column beside the source and the diagram:
+/// Places the panels beside the source, in the part of the window above the diagram:
 ///
-///     source, arrays, plots | Variables | Stack
-///     ----------------------+------------------
-///     diagram               | all other panels, as tabs
+///     source | Variables | all other panels,
+///            | Stack     | as tabs
+///     -------+-----------+------------------
+///     diagram
 ///
-/// No area changes its size when a panel opens.
+/// That part is a QMainWindow of its own, so that no panel stands beside the diagram. No area changes its
+/// size when a panel opens.
 class PanelLayout : public QObject {
   public:
     struct Column {
@@ -29,7 +31,7 @@ class PanelLayout : public QObject {
     PanelLayout(QMainWindow* window, const Column& column);
 
     void addTab(QDockWidget* dock, Tab tab);
-    /// Call it once, when the window has all its panels and tool bars.
+    /// Call it once, when the window has all its panels.
     void markDefault();
     /// While it is checked, the panels have title bars by which they can be moved and closed.
     [[nodiscard]] QAction* arranging() const { return m_arranging; }

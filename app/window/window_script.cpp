@@ -165,17 +165,17 @@ Registry commandsWithWindow() {
                   .arguments = {arg::required(arg::Keyword, u"light|dark")},
                   .needsWindow = true,
                   .handler = styleVerb});
-    registry.add({.usage = u"dock NAME",
-                  .help =
-                      u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
-                      u"breakpoints,\n"
-                      "        history, executions, log, files, calls, matrix, profile, findings, origin, "
-                      "values, comparison,\n"
-                      "        explanation, stacks, threads, across, array or console",
-                  .example = u"dock findings",
-                  .arguments = {arg::required(arg::Word)},
-                  .needsWindow = true,
-                  .handler = dockVerb});
+    registry.add(
+        {.usage = u"dock NAME",
+         .help = u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
+                 u"breakpoints,\n"
+                 "        history, executions, log, files, calls, matrix, profile, load, findings, origin, "
+                 "values, comparison,\n"
+                 "        explanation, stacks, threads, across, array or console",
+         .example = u"dock findings",
+         .arguments = {arg::required(arg::Word)},
+         .needsWindow = true,
+         .handler = dockVerb});
     return registry;
 }
 

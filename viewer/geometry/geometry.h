@@ -201,7 +201,7 @@ struct LineStep {
 struct LineGeometry {
     LineKind kind = LineKind::Past;
     std::vector<LineStep> steps; ///< visible rows, from the top
-    bool weak = false;           ///< a frontier beside the one that a stopline would be made of
+    bool plain = false;          ///< It is drawn without marks, tints and event numbers.
 };
 
 struct PointGeometry {
@@ -249,6 +249,7 @@ struct Geometry {
     bool messagesHidden = false;    ///< matched messages are too dense to draw, and are not counted
     bool messagesDense = false;     ///< they are drawn faintly and without heads
     std::size_t backwards = 0;      ///< messages in view that seem to be received before they are sent
+    bool showsDetails = true;       ///< as in its Scene
     std::uint64_t revision = 0;     ///< of the model
 
     /// Null if the row shows single calls.

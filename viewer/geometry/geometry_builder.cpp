@@ -17,6 +17,7 @@ Geometry GeometryBuilder::build(Geometry&& old) {
     m_out.axis = m_scene.axis;
     m_out.view = m_scene.view;
     m_out.layout = m_scene.layout;
+    m_out.showsDetails = m_scene.showsDetails;
     if (m_model.timeline() == nullptr) {
         return std::move(m_out);
     }
@@ -119,6 +120,9 @@ RowMarks GeometryBuilder::rowMarks(int row, const BarLane& lane) const {
     if (const auto from = dimFrom(row)) {
         marks.dimX = column(*from);
     }
+    if (!m_scene.showsDetails) {
+        return marks;
+    }
     const EventIndex last = m_model.timeline()->lastEvent(RankId{row});
     for (const EventIndex event : state->checkpoints) {
         if (event <= last && !all.empty()) {
@@ -189,7 +193,7 @@ void GeometryBuilder::buildStops() {
             stop.posts.push_back({x, row, top + gap, top + m_scene.layout.rowHeight - gap, mark, current});
         }
     };
-    for (const StopPost& post : m_scene.stops) {
+    for (const StopPost& post : m_scene.showsDetails ? m_scene.stops : std::span<const StopPost>()) {
         StopGeometry stop;
         stop.number = post.number;
         const std::size_t count =

@@ -33,11 +33,12 @@ struct Scene {
     std::optional<replay::Point> point;
     const replay::Line* past = nullptr;
     const replay::Line* future = nullptr;
-    bool futureChosen = false; ///< of two frontiers the one that a stopline would be made of
     const replay::Line* stopline = nullptr;
     const replay::Cut* ghost = nullptr;
     std::optional<replay::CallRef> selection;
     std::span<const replay::CallRef> alternatives; ///< sends that the selection's races could have had
+    /// Details are earlier stops, new events, checkpoints, and the marks and event numbers of the lines.
+    bool showsDetails = true;
 };
 
 class GeometryBuilder {

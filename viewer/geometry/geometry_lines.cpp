@@ -107,8 +107,7 @@ void GeometryBuilder::buildLine(LineKind kind, const replay::Cut& cut,
                                 std::span<const replay::Obstacle> obstacles) {
     LineGeometry line;
     line.kind = kind;
-    line.weak = m_scene.past != nullptr && m_scene.future != nullptr &&
-                kind == (m_scene.futureChosen ? LineKind::Past : LineKind::Future);
+    line.plain = !m_scene.showsDetails;
     const int count = std::min(int(cut.size()), m_model.ranks());
     for (int row = 0; row < count; ++row) {
         if (!visible(row)) {
@@ -147,6 +146,11 @@ void GeometryBuilder::buildPoint() {
     const replay::CallRef ref = m_scene.point->call;
     const int row = ref.rank.value();
     if (!visible(row) || ref.call.value() >= m_model.calls(row).size()) {
+        return;
+    }
+    const bool isOnStopline = m_scene.stopline != nullptr && std::size_t(row) < m_scene.stopline->cut.size() &&
+                              m_scene.stopline->cut[std::size_t(row)] == m_model.timeline()->placeOf(*m_scene.point);
+    if (isOnStopline && !m_scene.showsDetails) {
         return;
     }
     const TrackCall& call = m_model.calls(row)[ref.call.value()];

@@ -4,6 +4,51 @@
 
 namespace stopline::viewer {
 
+namespace {
+
+bool hasFinalized(const replay::Timeline& timeline, RankId rank, const RowState& row) {
+    if (timeline.callCount(rank) == 0) {
+        return false;
+    }
+    const replay::Call last = timeline.call({rank, replay::CallIndex{timeline.callCount(rank) - 1}});
+    return trace::functionClass(timeline.details(rank, last.beginDetails).function) ==
+               trace::CallClass::Finalize &&
+           row.place.event >= last.end && last.end.value() != 0;
+}
+
+} // namespace
+
+std::optional<AxisView> lastStepsView(const DiagramModel& model, std::span<const RowState> rows,
+                                      const replay::Iterations& iterations, Axis axis, int width) {
+    constexpr std::uint32_t kFewSteps = 3;
+    constexpr std::uint32_t kPixelsPerCall = 12;
+    constexpr int kMarginsInView = 30;
+    const std::uint32_t last = iterations.count();
+    const int rank = iterations.rank().value();
+    if (last <= kFewSteps || rank >= model.ranks() || std::ssize(rows) < model.ranks()) {
+        return std::nullopt;
+    }
+    for (int row = 0; row < model.ranks(); ++row) {
+        if (!hasFinalized(*model.timeline(), RankId{row}, rows[std::size_t(row)])) {
+            return std::nullopt;
+        }
+    }
+    // The last iteration can have further calls, such as those for the results.
+    const auto [first, end] = iterations.calls(last - 1);
+    const std::uint32_t calls = std::max(1U, end - first);
+    const std::uint32_t wanted = std::max(kFewSteps, std::uint32_t(kRecentEvents / 2) / calls);
+    const std::uint32_t steps = std::clamp(std::uint32_t(width) / kPixelsPerCall / calls, 1U, wanted);
+    if (steps + 1 >= last) {
+        return std::nullopt;
+    }
+    const std::int64_t from = model.position(rank, iterations.bounds(last - steps).first, axis);
+    const std::int64_t to = model.position(rank, iterations.bounds(last).first, axis);
+    const std::int64_t margin = std::max<std::int64_t>((to - from) / kMarginsInView, 100);
+    // It begins one step later, so that it has room for a last one of the usual length.
+    const std::int64_t step = (to - from) / steps;
+    return AxisView{from + step - margin, to + step + margin, std::max(1, width)};
+}
+
 std::optional<AxisView> recentView(const DiagramModel& model, std::span<const RowState> rows,
                                    std::optional<RankId> focus, Axis axis, int width) {
     struct Stretch {

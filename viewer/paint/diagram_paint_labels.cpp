@@ -23,8 +23,7 @@ struct Span {
 struct Crossings {
     double top = 0; ///< of the texts
     double bottom = 0;
-    std::vector<Span> marks; ///< spines, their dots, stops: a text beneath one cannot be read
-    std::vector<Span> lines; ///< messages and frontiers: better avoided
+    std::vector<Span> spans;
 };
 
 /// Where a line is between two heights.
@@ -51,16 +50,16 @@ std::vector<Crossings> crossingsOf(const Geometry& geometry, double textHeight) 
     rows.reserve(geometry.rows.size());
     for (const RowMarks& row : geometry.rows) {
         const double middle = (row.barTop + row.barBottom) / 2.0;
-        rows.push_back({middle - textHeight / 2, middle + textHeight / 2, {}, {}});
+        rows.push_back({middle - textHeight / 2, middle + textHeight / 2, {}});
     }
-    const auto cross = [&rows](const QPointF& a, const QPointF& b, std::vector<Span> Crossings::*kind) {
+    const auto cross = [&rows](const QPointF& a, const QPointF& b) {
         const double upper = std::min(a.y(), b.y());
         const double lower = std::max(a.y(), b.y());
         auto row = std::partition_point(rows.begin(), rows.end(),
                                         [upper](const Crossings& r) { return r.bottom < upper; });
         for (; row != rows.end() && row->top <= lower; ++row) {
             if (const auto span = spanWithin(a, b, row->top, row->bottom)) {
-                ((*row).*kind).push_back(*span);
+                row->spans.push_back(*span);
             }
         }
     };
@@ -68,31 +67,39 @@ std::vector<Crossings> crossingsOf(const Geometry& geometry, double textHeight) 
         constexpr double kDot = 6;
         for (std::size_t i = 0; i < spine.dots.size(); ++i) {
             const QPointF& at = spine.dots[i].at;
-            cross(at - QPointF(kDot, 0), at + QPointF(kDot, 0), &Crossings::marks);
+            cross(at - QPointF(kDot, 0), at + QPointF(kDot, 0));
             if (i > 0) {
-                cross(spine.dots[i - 1].at, at, &Crossings::marks);
+                cross(spine.dots[i - 1].at, at);
             }
         }
     }
     for (const StopGeometry& stop : geometry.stops) {
         for (const StopMarkGeometry& post : stop.posts) {
-            cross(QPointF(post.x, post.y0), QPointF(post.x, post.y1), &Crossings::marks);
+            cross(QPointF(post.x, post.y0), QPointF(post.x, post.y1));
         }
     }
     for (const RaceRing& ring : geometry.races) {
         const QPointF half(ring.radius, 0);
-        cross(ring.at - half, ring.at + half, &Crossings::marks);
+        cross(ring.at - half, ring.at + half);
     }
     for (const LineGeometry& line : geometry.lines) {
         for (const LineStep& step : line.steps) {
-            cross(QPointF(step.x, step.y0), QPointF(step.x, step.y1), &Crossings::lines);
+            cross(QPointF(step.x, step.y0), QPointF(step.x, step.y1));
         }
     }
     for (const auto* messages : {&geometry.messages, &geometry.pending}) {
         for (const MessageLine& line : *messages) {
             if (!line.self) {
-                cross(line.from, line.to, &Crossings::lines);
+                cross(line.from, line.to);
             }
+        }
+    }
+    if (geometry.selection) {
+        for (const MessageLine& line : geometry.selection->messages) {
+            cross(line.from, line.to);
+        }
+        for (const GhostLine& line : geometry.selection->alternatives) {
+            cross(line.from, line.to);
         }
     }
     return rows;
@@ -164,32 +171,17 @@ void DiagramPainter::paintBoxLabels(QPainter& painter, const Geometry& geometry)
         const double middle = (box.y0 + box.y1) / 2.0;
         const auto row = std::find_if(rows.begin(), rows.end(),
                                       [middle](const Crossings& r) { return r.bottom >= middle; });
-        double x = all.from;
-        if (row != rows.end()) {
-            std::vector<Span> everything = row->marks;
-            everything.insert(everything.end(), row->lines.begin(), row->lines.end());
-            const auto widest = [](const Span& a, const Span& b) { return a.width() < b.width(); };
-            const double wide = metrics.horizontalAdvance(text);
-            const auto fits = [wide](const Span& gap) { return gap.width() >= wide; };
-            const std::vector<Span> clear = gaps(all, std::move(everything));
-            const std::vector<Span> unmarked = gaps(all, row->marks);
-            if (const auto gap = std::find_if(clear.begin(), clear.end(), fits); gap != clear.end()) {
-                x = gap->from;
-            } else if (const auto other = std::find_if(unmarked.begin(), unmarked.end(), fits);
-                       other != unmarked.end()) {
-                x = other->from;
-            } else if (!unmarked.empty()) {
-                // In short, where there is most room.
-                const auto room = std::max_element(unmarked.begin(), unmarked.end(), widest);
-                text = m_boxLabel(call, int(room->width()));
-                x = room->from;
-            } else {
-                continue;
-            }
-            if (text.isEmpty()) {
-                continue;
-            }
+        const std::vector<Span> clear = gaps(all, row != rows.end() ? row->spans : std::vector<Span>());
+        const double wide = metrics.horizontalAdvance(text);
+        auto gap = std::ranges::find_if(clear, [wide](const Span& one) { return one.width() >= wide; });
+        if (gap == clear.end()) { // in short, where there is most room
+            gap = std::ranges::max_element(clear, {}, &Span::width);
+            text = gap != clear.end() ? m_boxLabel(call, int(gap->width())) : QString();
         }
+        if (text.isEmpty()) {
+            continue;
+        }
+        const double x = gap->from;
         const QColor colour = colourOf(box);
         const double y = (box.y0 + box.y1 - metrics.height()) / 2.0;
         if (box.style == CallStyle::Wait && !box.dimmed) {

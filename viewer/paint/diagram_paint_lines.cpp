@@ -31,7 +31,7 @@ void DiagramPainter::drawLine(QPainter& painter, const LineGeometry& line) {
     }
     QPen pen(colour, line.kind == LineKind::Stopline ? 3
                      : line.kind == LineKind::Ghost  ? 1
-                     : line.weak                     ? 1.2
+                     : line.plain                    ? 1.4
                                                      : 2.4);
     pen.setJoinStyle(Qt::MiterJoin);
     pen.setCapStyle(Qt::FlatCap);
@@ -52,6 +52,8 @@ void DiagramPainter::drawLine(QPainter& painter, const LineGeometry& line) {
             painter.setPen(QPen(colour, 1));
             painter.setBrush(m_palette.background);
             painter.drawRect(QRectF(step.x - 2, step.y0 + 2.5, 4, std::max(2.0, height - 5)));
+        } else if (line.plain && !(line.kind == LineKind::Stopline && step.hollow)) {
+            continue;
         } else if (past || future) {
             const double r = std::clamp(height / 5.0, 2.5, 6.0);
             const double tip = past ? -1.6 * r : 1.6 * r;
@@ -59,7 +61,7 @@ void DiagramPainter::drawLine(QPainter& painter, const LineGeometry& line) {
             painter.setBrush(step.hollow ? m_palette.background : colour);
             painter.drawPolygon(
                 QPolygonF({{step.x, middle - r}, {step.x + tip, middle}, {step.x, middle + r}}));
-        } else if (line.kind == LineKind::Stopline && height < kHandleRow) {
+        } else if (line.kind == LineKind::Stopline && (line.plain || height < kHandleRow)) {
             const double r = std::clamp(height / 4.0, 1.5, 4.0);
             painter.setPen(QPen(colour, 1.2));
             painter.setBrush(step.hollow ? m_palette.background : colour);
@@ -74,7 +76,7 @@ void DiagramPainter::paintHandles(QPainter& painter, const Geometry& geometry) {
     const QFontMetrics metrics(painter.font());
     const double room = geometry.view.width;
     for (const LineGeometry& line : geometry.lines) {
-        if (line.kind != LineKind::Stopline || geometry.layout.rowHeight < kHandleRow) {
+        if (line.kind != LineKind::Stopline || line.plain || geometry.layout.rowHeight < kHandleRow) {
             continue;
         }
         for (const LineStep& step : line.steps) {
@@ -103,7 +105,7 @@ void DiagramPainter::paintHandles(QPainter& painter, const Geometry& geometry) {
 void DiagramPainter::paintLines(QPainter& painter, const Geometry& geometry) {
     const int width = geometry.view.width;
     for (const LineGeometry& line : geometry.lines) {
-        if (line.kind != LineKind::Past && line.kind != LineKind::Future) {
+        if (line.plain || (line.kind != LineKind::Past && line.kind != LineKind::Future)) {
             continue;
         }
         QColor tint = line.kind == LineKind::Past ? m_palette.past : m_palette.future;

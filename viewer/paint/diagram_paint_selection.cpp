@@ -6,7 +6,6 @@
 #include <QPainter>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <vector>
 
@@ -14,30 +13,14 @@ namespace stopline::viewer {
 
 namespace {
 
-bool crosses(const QLineF& line, const QRectF& area) {
-    if (area.contains(line.p1()) || area.contains(line.p2())) {
-        return true;
-    }
-    const std::array<QLineF, 4> sides{
-        QLineF{area.topLeft(), area.topRight()}, QLineF{area.topRight(), area.bottomRight()},
-        QLineF{area.bottomRight(), area.bottomLeft()}, QLineF{area.bottomLeft(), area.topLeft()}};
-    return std::any_of(sides.begin(), sides.end(), [&line](const QLineF& side) {
-        return side.intersects(line, nullptr) == QLineF::BoundedIntersection;
-    });
-}
-
-/// What a label may not hide, and what it had better not hide.
+/// What a label may not hide.
 struct Obstacles {
-    std::vector<QRectF> hard;
-    std::vector<QRectF> soft;
+    std::vector<QRectF> areas;
     std::vector<QLineF> lines;
 
-    [[nodiscard]] bool free(const QRectF& area, bool also) const {
-        const auto meets = [&area](const QRectF& r) { return r.intersects(area); };
-        return std::none_of(hard.begin(), hard.end(), meets) &&
-               (!also || (std::none_of(soft.begin(), soft.end(), meets) &&
-                          std::none_of(lines.begin(), lines.end(),
-                                       [&area](const QLineF& line) { return crosses(line, area); })));
+    [[nodiscard]] bool free(const QRectF& area) const {
+        return std::ranges::none_of(areas, [&area](const QRectF& one) { return one.intersects(area); }) &&
+               std::ranges::none_of(lines, [&area](const QLineF& line) { return crosses(line, area); });
     }
 };
 
@@ -51,7 +34,7 @@ Obstacles obstaclesNear(const Geometry& geometry, const MessageLine& line, const
     for (const Box& box : geometry.boxes) {
         const QRectF area(box.x0, box.y0, std::max(1, box.x1 - box.x0), box.y1 - box.y0);
         if (area.intersects(reach)) {
-            all.hard.push_back(area);
+            all.areas.push_back(area);
         }
     }
     for (const Strip& strip : geometry.strips) {
@@ -61,7 +44,7 @@ Obstacles obstaclesNear(const Geometry& geometry, const MessageLine& line, const
         }
         for (const Cell& cell : strip.cells) {
             if (cell.x >= reach.left() && cell.x <= reach.right()) {
-                all.hard.emplace_back(cell.x, strip.y0, 1, strip.y1 - strip.y0);
+                all.areas.emplace_back(cell.x, strip.y0, 1, strip.y1 - strip.y0);
             }
         }
     }
@@ -69,28 +52,36 @@ Obstacles obstaclesNear(const Geometry& geometry, const MessageLine& line, const
         if (!spine.dots.empty()) {
             const double x = spine.dots.front().at.x();
             const double top = spine.dots.front().at.y();
-            all.hard.emplace_back(x - 4, top - 4, 8, spine.dots.back().at.y() - top + 8);
+            all.areas.emplace_back(x - 4, top - 4, 8, spine.dots.back().at.y() - top + 8);
         }
     }
     for (const StopGeometry& stop : geometry.stops) {
         for (const StopMarkGeometry& post : stop.posts) {
-            all.soft.emplace_back(post.x - 3, post.y0, 6, post.y1 - post.y0);
+            all.areas.emplace_back(post.x - 3, post.y0, 6, post.y1 - post.y0);
         }
     }
     for (const LineGeometry& drawn : geometry.lines) {
-        for (const LineStep& step : drawn.steps) {
-            all.soft.emplace_back(step.x - 2, step.y0, 4, step.y1 - step.y0);
+        for (std::size_t i = 0; i < drawn.steps.size(); ++i) {
+            const LineStep& step = drawn.steps[i];
+            all.areas.emplace_back(step.x - 2, step.y0, 4, step.y1 - step.y0);
+            if (i > 0) {
+                all.lines.emplace_back(drawn.steps[i - 1].x, step.y0, step.x, step.y0);
+            }
         }
     }
     for (const RaceRing& ring : geometry.races) {
-        all.soft.emplace_back(ring.at.x() - ring.radius, ring.at.y() - ring.radius, 2 * ring.radius,
+        all.areas.emplace_back(ring.at.x() - ring.radius, ring.at.y() - ring.radius, 2 * ring.radius,
                               2 * ring.radius);
     }
     for (const GhostLine& other : geometry.selection->alternatives) {
         all.lines.emplace_back(other.from, other.to);
     }
-    for (const MessageLine& other : geometry.selection->messages) {
-        all.lines.emplace_back(other.from, other.to);
+    for (const auto* messages : {&geometry.selection->messages, &geometry.messages, &geometry.pending}) {
+        for (const MessageLine& other : *messages) {
+            if (crosses(QLineF(other.from, other.to), reach)) {
+                all.lines.emplace_back(other.from, other.to);
+            }
+        }
     }
     return all;
 }
@@ -100,23 +91,21 @@ Obstacles obstaclesNear(const Geometry& geometry, const MessageLine& line, const
 std::optional<QRectF> roomBeside(const Geometry& geometry, const MessageLine& line, const QSizeF& size,
                                  const std::vector<QRectF>& taken) {
     Obstacles obstacles = obstaclesNear(geometry, line, size);
-    obstacles.hard.insert(obstacles.hard.end(), taken.begin(), taken.end());
+    obstacles.areas.insert(obstacles.areas.end(), taken.begin(), taken.end());
     const double wide = size.width();
     const double high = size.height();
     const QRectF view(2, 0, geometry.view.width - 4, geometry.layout.viewportHeight);
     constexpr int kSteps = 24;
-    for (const bool also : {true, false}) {
-        for (int step = 0; step <= kSteps; ++step) {
-            // From the middle outwards, to one side and the other.
-            const int from = (step + 1) / 2;
-            const double along = 0.5 + (step % 2 == 0 ? 0.46 : -0.46) * from / (kSteps / 2.0);
-            const QPointF at = line.from + along * (line.to - line.from);
-            for (const QPointF& corner : {QPointF(8, -high / 2), QPointF(-8 - wide, -high / 2),
-                                          QPointF(-wide / 2, -high - 4), QPointF(-wide / 2, 4)}) {
-                const QRectF area(at + corner, size);
-                if (view.contains(area) && obstacles.free(area, also)) {
-                    return area;
-                }
+    for (int step = 0; step <= kSteps; ++step) {
+        // From the middle outwards, to one side and the other.
+        const int from = (step + 1) / 2;
+        const double along = 0.5 + (step % 2 == 0 ? 0.46 : -0.46) * from / (kSteps / 2.0);
+        const QPointF at = line.from + along * (line.to - line.from);
+        for (const QPointF& corner : {QPointF(8, -high / 2), QPointF(-8 - wide, -high / 2),
+                                      QPointF(-wide / 2, -high - 4), QPointF(-wide / 2, 4)}) {
+            const QRectF area(at + corner, size);
+            if (view.contains(area) && obstacles.free(area)) {
+                return area;
             }
         }
     }

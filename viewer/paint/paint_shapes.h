@@ -2,9 +2,11 @@
 #pragma once
 
 #include <QColor>
+#include <QLineF>
 #include <QPainter>
 #include <QPointF>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 
@@ -25,6 +27,18 @@ inline void drawHead(QPainter& painter, const QPointF& from, const QPointF& to, 
     painter.setPen(Qt::NoPen);
     painter.setBrush(colour);
     painter.drawConvexPolygon(tip.data(), int(tip.size()));
+}
+
+inline bool crosses(const QLineF& line, const QRectF& area) {
+    if (area.contains(line.p1()) || area.contains(line.p2())) {
+        return true;
+    }
+    const std::array<QLineF, 4> sides{
+        QLineF{area.topLeft(), area.topRight()}, QLineF{area.topRight(), area.bottomRight()},
+        QLineF{area.bottomRight(), area.bottomLeft()}, QLineF{area.bottomLeft(), area.topLeft()}};
+    return std::ranges::any_of(sides, [&line](const QLineF& side) {
+        return side.intersects(line, nullptr) == QLineF::BoundedIntersection;
+    });
 }
 
 inline void drawCross(QPainter& painter, const QPointF& at, double r) {

@@ -58,7 +58,7 @@ void DiagramWidget::Impl::themeChanged() {
 
 void DiagramWidget::Impl::relayout() {
     const FrameLayout before = frame;
-    frame = FrameLayout::of(q.size(), q.font(), !stops.empty(), iterations != nullptr);
+    frame = FrameLayout::of(q.size(), q.font(), showsDetails && !stops.empty(), iterations != nullptr);
     if (frame == before && layout.rows == model.ranks()) {
         return;
     }
@@ -78,7 +78,13 @@ void DiagramWidget::Impl::relayout() {
 
 void DiagramWidget::Impl::applyFit() {
     const int width = frame.plot.width();
-    const auto recent = fitTo == FitTo::Recent ? recentView(model, rows, focus, axis, width) : std::nullopt;
+    std::optional<AxisView> recent;
+    if (fitTo == FitTo::Recent && iterations) {
+        recent = lastStepsView(model, rows, *iterations, axis, width);
+    }
+    if (fitTo == FitTo::Recent && !recent) {
+        recent = recentView(model, rows, focus, axis, width);
+    }
     view = recent ? *recent : fitTo == FitTo::Whole ? wholeView(model, axis, width) : workView(model, axis, width);
     if (fitTo == FitTo::Recent && !recent && focus) {
         view = withPlaceOf(*focus, view, model, rows, axis);
@@ -288,7 +294,7 @@ void DiagramWidget::Impl::ensureGeometry() {
     scene.point = point;
     scene.past = past ? &*past : nullptr;
     scene.future = future ? &*future : nullptr;
-    scene.futureChosen = futureChosen;
+    scene.showsDetails = showsDetails;
     scene.stopline = stopline ? &*stopline : nullptr;
     scene.ghost = ghost ? &*ghost : nullptr;
     scene.selection = selected;

@@ -58,7 +58,6 @@ struct DiagramWidget::Impl {
     std::optional<replay::Point> point;
     std::optional<replay::Line> past;
     std::optional<replay::Line> future;
-    bool futureChosen = false;
     std::optional<replay::Line> stopline;
     std::optional<replay::Cut> ghost;
     std::optional<replay::CallRef> selected;
@@ -67,6 +66,7 @@ struct DiagramWidget::Impl {
     std::optional<std::vector<replay::CallRef>> selectedAlternatives; ///< of the selected call, once asked for
     std::shared_ptr<const replay::Iterations> iterations;
     bool showsTimeSteps = false;
+    bool showsDetails = false;
 
     // --- view
     Axis wantedAxis = Axis::Time; ///< differs from `axis` while its coordinates are computed
@@ -115,6 +115,7 @@ struct DiagramWidget::Impl {
         int lastRow = 0;
         /// The events that `begin` and `end` stand for, if the range was selected by them.
         std::optional<std::pair<RankId, replay::RunRange::Events>> events{};
+        bool isStep = false; ///< `events` are a time step or an iteration.
     };
     std::optional<Range> range;
     std::int64_t measureFrom = 0;

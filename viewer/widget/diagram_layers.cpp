@@ -129,7 +129,7 @@ void DiagramWidget::Impl::paintOverlay(QPainter& p) {
     if (!frame.overview.isEmpty() && !model.empty()) {
         const AxisView whole = wholeView(model, axis, frame.overview.width());
         const FramePainter framePainter(colours, q.font());
-        for (const StopPost& stop : stops) {
+        for (const StopPost& stop : showsDetails ? stops : std::span<const StopPost>()) {
             std::int64_t at = -1;
             for (std::size_t r = 0; r < std::min(stop.places.size(), std::size_t(model.ranks())); ++r) {
                 at = std::max(at, model.position(int(r), stop.places[r], axis));

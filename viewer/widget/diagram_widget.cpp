@@ -23,7 +23,7 @@ DiagramWidget::DiagramWidget(QWidget* parent) : QWidget(parent), m_impl(std::mak
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
     setAccessibleName(tr("Space-time diagram"));
-    m_impl->help = new HelpOverlay(this);
+    m_impl->help = new HelpOverlay(this, [this] { return geometry(); });
     m_impl->makeActions();
     m_impl->themeChanged();
     m_impl->selectionText();
@@ -154,6 +154,9 @@ const replay::CallFilter& DiagramWidget::filter() const {
 void DiagramWidget::setIterations(std::shared_ptr<const replay::Iterations> iterations, bool areTimeSteps) {
     m_impl->showsTimeSteps = areTimeSteps;
     m_impl->iterations = std::move(iterations);
+    if (m_impl->fit && m_impl->fitTo == FitTo::Recent) {
+        m_impl->applyFit();
+    }
     m_impl->invalidate();
 }
 
@@ -167,7 +170,7 @@ void DiagramWidget::selectRange(RankId rank, EventIndex from, EventIndex to) {
     Impl& d = *m_impl;
     if (rank.value() >= 0 && rank.value() < d.model.ranks()) {
         d.setRange(Impl::Range{d.model.position(rank.value(), from, d.axis), d.model.position(rank.value(), to, d.axis), 0,
-                               d.model.ranks() - 1, std::pair(rank, replay::RunRange::Events{from, to})});
+                               d.model.ranks() - 1, std::pair(rank, replay::RunRange::Events{from, to}), true});
     }
 }
 
@@ -187,6 +190,9 @@ replay::RunRange DiagramWidget::range() const {
     replay::RunRange selected(std::move(events));
     if (d.range->events) {
         selected.setEvents(d.range->events->first, d.range->events->second);
+        if (d.range->isStep) {
+            selected.markAsStepOf(d.range->events->first);
+        }
     }
     if (d.axis == Axis::Time) {
         selected.clipTo(d.range->begin, d.range->end);
@@ -229,8 +235,8 @@ void DiagramWidget::setFutureFrontier(std::optional<replay::Line> line) {
     m_impl->invalidate();
 }
 
-void DiagramWidget::setChosenFrontier(bool future) {
-    m_impl->futureChosen = future;
+void DiagramWidget::setShowsDetails(bool shows) {
+    m_impl->showsDetails = shows;
     m_impl->invalidate();
 }
 

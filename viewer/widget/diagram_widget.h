@@ -48,12 +48,14 @@ class DiagramWidget : public QWidget {
     /// Hides the rows of other ranks and the messages that do not pass, and fades the calls that do not.
     void setFilter(const replay::CallFilter& filter);
     [[nodiscard]] const replay::CallFilter& filter() const;
+    /// Details are earlier stops, new events, checkpoints, and the marks and event numbers of the lines.
+    void setShowsDetails(bool shows);
     /// Numbers them on the ruler. setTimeline() drops them.
     void setIterations(std::shared_ptr<const replay::Iterations> iterations, bool areTimeSteps = false);
 
     /// Selects the span between two coordinates of `axis` on all ranks, in nanoseconds, events or steps.
     void selectRange(Axis axis, std::int64_t from, std::int64_t to);
-    /// The same between two events of one rank.
+    /// The same for a time step or an iteration, between two events of one rank.
     void selectRange(RankId rank, EventIndex from, EventIndex to);
     void clearRange();
     /// The whole run unless a range is selected.
@@ -66,8 +68,6 @@ class DiagramWidget : public QWidget {
     void setPoint(std::optional<replay::Point> point);
     void setPastFrontier(std::optional<replay::Line> line);
     void setFutureFrontier(std::optional<replay::Line> line);
-    /// Which of the two a stopline would be made of: it is drawn stronger.
-    void setChosenFrontier(bool future);
     void setStopline(std::optional<replay::Line> line);
     void setGhost(std::optional<replay::Cut> target); ///< where undo or rollback would go
 
@@ -93,7 +93,8 @@ class DiagramWidget : public QWidget {
     void fitAll();
     void fitLastStop();
     void fitWork(); ///< as a run looks at first: all of it, without MPI_Init, and what comes
-    /// Shows the last few dozen calls before the ranks' places, now and as they move.
+    /// Shows the last few dozen calls before the ranks' places, now and as they move. After MPI_Finalize, it
+    /// shows the last few iterations.
     void fitRecent();
     /// Widens a view that the user has not chosen, so that it shows the stopline.
     void fitStopline();

@@ -59,10 +59,11 @@ LegendEntry messageEntry(const QString& text, MessageShape shape) {
             }};
 }
 
-LegendEntry lineEntry(const QString& text, LineKind kind) {
+LegendEntry lineEntry(const QString& text, LineKind kind, bool plain) {
     return {text, [=](QPainter& painter, DiagramPainter& marks, const Palette&, const QRect& area) {
                 LineGeometry line;
                 line.kind = kind;
+                line.plain = plain;
                 LineStep step;
                 step.x = area.center().x();
                 step.y0 = area.top();
@@ -124,46 +125,102 @@ LegendEntry sharesEntry(const QString& text) {
             }};
 }
 
-std::vector<LegendEntry> legend() {
-    std::vector<LegendEntry> entries;
-    entries.push_back(boxEntry(u"send side"_s, CallStyle::Send));
-    entries.push_back(boxEntry(u"receive side"_s, CallStyle::Receive));
-    entries.push_back(boxEntry(u"wait, test"_s, CallStyle::Wait));
-    entries.push_back(boxEntry(u"collective"_s, CallStyle::Collective));
-    entries.push_back(boxEntry(u"communicators"_s, CallStyle::Management));
-    entries.push_back(boxEntry(u"failed call"_s, CallStyle::Error));
-    entries.push_back(boxEntry(u"other MPI"_s, CallStyle::Other));
-    entries.push_back(boxEntry(u"not finished"_s, CallStyle::Receive, true));
-    entries.push_back(boxEntry(u"not yet replayed, or filtered"_s, CallStyle::Send, false, true));
-    entries.push_back(sharesEntry(u"many calls: share of each kind"_s));
-    entries.push_back(messageEntry(u"message"_s, MessageShape::Matched));
-    entries.push_back(messageEntry(u"sent, not received"_s, MessageShape::Sent));
-    entries.push_back(messageEntry(u"awaited, not sent"_s, MessageShape::Awaited));
-    entries.push_back(messageEntry(u"wildcard receive"_s, MessageShape::WildcardStub));
-    entries.push_back(messageEntry(u"will never match"_s, MessageShape::UnmatchedSend));
-    entries.push_back(messageEntry(u"backwards (clocks differ)"_s, MessageShape::Backwards));
-    entries.push_back(raceEntry(u"receive that raced"_s, false));
-    entries.push_back(raceEntry(u"several races (many: a line)"_s, true));
-    entries.push_back(ghostEntry(u"could have come instead"_s));
-    entries.push_back(pointEntry(u"point before a call"_s, false));
-    entries.push_back(pointEntry(u"point after a call"_s, true));
-    entries.push_back(lineEntry(u"past frontier"_s, LineKind::Past));
-    entries.push_back(lineEntry(u"future frontier"_s, LineKind::Future));
-    entries.push_back(lineEntry(u"stopline (hollow: inside a call)"_s, LineKind::Stopline));
-    entries.push_back(lineEntry(u"undo target"_s, LineKind::Ghost));
-    entries.push_back(checkpointEntry(u"checkpoints, instant range"_s));
-    entries.push_back(stopEntry(u"stopped: breakpoint"_s, StopMark::Breakpoint));
-    entries.push_back(stopEntry(u"stopped: pause"_s, StopMark::Pause));
-    entries.push_back(stopEntry(u"stopped: step"_s, StopMark::Step));
-    entries.push_back(stopEntry(u"stopped: stopline"_s, StopMark::Stopline));
-    entries.push_back(stopEntry(u"stopped: signal"_s, StopMark::Signal));
-    entries.push_back(stopEntry(u"stopped: error"_s, StopMark::Error));
-    return entries;
+/// The entries of a legend. Without details, it leaves out the rarer symbols that the picture does not have.
+class Legend {
+  public:
+    explicit Legend(const Geometry& picture) : m_picture(picture) {
+        addCalls();
+        addMessages();
+        addPlaces();
+    }
+    [[nodiscard]] std::vector<LegendEntry> take() { return std::move(m_entries); }
+
+  private:
+    void add(LegendEntry entry, bool isInPicture = true) {
+        if (isInPicture || m_picture.showsDetails) {
+            m_entries.push_back(std::move(entry));
+        }
+    }
+
+    void addCalls() {
+        const auto has = [this](CallStyle style) {
+            const auto inStrip = [style](const Strip& strip) {
+                return std::ranges::count(strip.cells, style, &Cell::style) > 0;
+            };
+            return std::ranges::any_of(m_picture.strips, inStrip) ||
+                   std::ranges::count(m_picture.boxes, style, &Box::style) > 0;
+        };
+        const bool hasShares = !m_picture.shares.empty();
+        const bool hasFailure = has(CallStyle::Error) ||
+                                std::ranges::count(m_picture.boxes, Severity::Error, &Box::severity) > 0;
+        const bool hasDimmed = std::ranges::any_of(m_picture.boxes, &Box::dimmed) ||
+                               std::ranges::any_of(m_picture.rows, [](const RowMarks& row) { return row.dimX.has_value(); });
+        add(boxEntry(u"send side"_s, CallStyle::Send));
+        add(boxEntry(u"receive side"_s, CallStyle::Receive));
+        add(boxEntry(u"wait, test"_s, CallStyle::Wait), hasShares || has(CallStyle::Wait) || !m_picture.waits.empty());
+        add(boxEntry(u"collective"_s, CallStyle::Collective));
+        add(boxEntry(u"communicators"_s, CallStyle::Management), hasShares || has(CallStyle::Management));
+        add(boxEntry(u"failed call"_s, CallStyle::Error), hasFailure);
+        add(boxEntry(u"other MPI"_s, CallStyle::Other), hasShares || has(CallStyle::Other));
+        add(boxEntry(u"not finished"_s, CallStyle::Receive, true), std::ranges::any_of(m_picture.boxes, &Box::unfinished));
+        add(boxEntry(u"not yet replayed, or filtered"_s, CallStyle::Send, false, true), hasDimmed);
+        add(sharesEntry(u"many calls: share of each kind"_s), hasShares);
+    }
+
+    void addMessages() {
+        const auto has = [this](MessageShape shape) {
+            return std::ranges::count(m_picture.messages, shape, &MessageLine::shape) > 0 ||
+                   std::ranges::count(m_picture.pending, shape, &MessageLine::shape) > 0;
+        };
+        const auto addShape = [&](const QString& text, MessageShape shape) { add(messageEntry(text, shape), has(shape)); };
+        add(messageEntry(u"message"_s, MessageShape::Matched));
+        addShape(u"sent, not received"_s, MessageShape::Sent);
+        addShape(u"awaited, not sent"_s, MessageShape::Awaited);
+        addShape(u"wildcard receive"_s, MessageShape::WildcardStub);
+        add(messageEntry(u"will never match"_s, MessageShape::UnmatchedSend),
+            has(MessageShape::UnmatchedSend) || has(MessageShape::UnmatchedReceive));
+        addShape(u"backwards (clocks differ)"_s, MessageShape::Backwards);
+        add(raceEntry(u"receive that raced"_s, false), !m_picture.races.empty());
+        add(raceEntry(u"several races (many: a line)"_s, true),
+            std::ranges::any_of(m_picture.races, [](const RaceRing& ring) { return ring.merged || ring.crowded; }));
+        add(ghostEntry(u"could have come instead"_s), m_picture.selection && !m_picture.selection->alternatives.empty());
+    }
+
+    void addPlaces() {
+        const bool plain = !m_picture.showsDetails;
+        const auto addStop = [this](const QString& text, StopMark mark) {
+            add(stopEntry(text, mark), std::ranges::any_of(m_picture.stops, [mark](const StopGeometry& stop) {
+                    return std::ranges::count(stop.posts, mark, &StopMarkGeometry::mark) > 0;
+                }));
+        };
+        add(pointEntry(u"point before a call"_s, false), m_picture.point && !m_picture.point->after);
+        add(pointEntry(u"point after a call"_s, true), m_picture.point && m_picture.point->after);
+        add(lineEntry(u"stopline (hollow: inside a call)"_s, LineKind::Stopline, plain));
+        add(lineEntry(u"past frontier"_s, LineKind::Past, plain));
+        add(lineEntry(u"future frontier"_s, LineKind::Future, plain));
+        add(lineEntry(u"undo target"_s, LineKind::Ghost, plain),
+            std::ranges::count(m_picture.lines, LineKind::Ghost, &LineGeometry::kind) > 0);
+        add(checkpointEntry(u"checkpoints, instant range"_s), false);
+        addStop(u"stopped: breakpoint"_s, StopMark::Breakpoint);
+        addStop(u"stopped: pause"_s, StopMark::Pause);
+        addStop(u"stopped: step"_s, StopMark::Step);
+        addStop(u"stopped: stopline"_s, StopMark::Stopline);
+        addStop(u"stopped: signal"_s, StopMark::Signal);
+        addStop(u"stopped: error"_s, StopMark::Error);
+    }
+
+    const Geometry& m_picture;
+    std::vector<LegendEntry> m_entries;
+};
+
+std::vector<LegendEntry> legend(const Geometry& picture) {
+    return Legend(picture).take();
 }
 
 } // namespace
 
-HelpOverlay::HelpOverlay(QWidget* host) : QWidget(host), m_host(host) {
+HelpOverlay::HelpOverlay(QWidget* host, std::function<Geometry()> picture)
+    : QWidget(host), m_host(host), m_picture(std::move(picture)) {
     connect(host, &QObject::destroyed, this, &QObject::deleteLater); // it may lie over the window
     setObjectName(u"diagramHelp"_s);
     setFocusPolicy(Qt::NoFocus);
@@ -181,15 +238,24 @@ void HelpOverlay::toggle(Content content) {
         return;
     }
     m_content = content;
+    m_explained = m_picture();
     place();
     show();
     raise();
 }
 
+QStringList HelpOverlay::legendTexts() const {
+    QStringList texts;
+    for (const LegendEntry& entry : legend(m_explained)) {
+        texts << entry.text;
+    }
+    return texts;
+}
+
 HelpOverlay::Arrangement HelpOverlay::arrangement() const {
     const bool keys = m_content == Content::Keys;
     const int heading = keys ? 1 : 0;
-    const int entries = keys ? int(m_keys.size()) : int(legend().size());
+    const int entries = keys ? int(m_keys.size()) : int(legend(m_explained).size());
     const int least = QFontMetrics(font()).height();
     const int most = least + (keys ? 5 : 9);
     const int height = parentWidget()->height() - 2 * kPad;
@@ -217,7 +283,7 @@ QSize HelpOverlay::wanted() const {
         }
         column = keys + texts + 18 + kRounding;
     } else {
-        for (const LegendEntry& entry : legend()) {
+        for (const LegendEntry& entry : legend(m_explained)) {
             column = std::max(column, kSample + 10 + metrics.horizontalAdvance(entry.text) + kRounding);
         }
     }
@@ -287,7 +353,7 @@ void HelpOverlay::paintLegend(QPainter& painter) const {
     DiagramPainter marks(m_colours);
     marks.setFont(font());
     const QFontMetrics metrics(font());
-    const std::vector<LegendEntry> entries = legend();
+    const std::vector<LegendEntry> entries = legend(m_explained);
     const auto [columns, rows, line] = arrangement();
     const int wide = (width() - kPad) / columns - kPad; // of a column
     for (std::size_t i = 0; i < entries.size(); ++i) {

@@ -1,5 +1,6 @@
 #include "app/panels/diagram/diagram_pane.h"
 
+#include "app/dispatch/front_end_state.h"
 #include "app/panels/diagram/difference_overlay.h"
 #include "app/panels/diagram/move_follower.h"
 #include "app/panels/diagram/origin_overlay.h"
@@ -12,6 +13,7 @@
 
 #include <QAction>
 #include <QEvent>
+#include <QLabel>
 #include <QMenu>
 #include <QSizePolicy>
 #include <QTimer>
@@ -22,6 +24,10 @@
 namespace stopline::app {
 
 using namespace replay;
+
+namespace {
+constexpr std::array kStoplineKinds{StoplineKind::Nearest, StoplineKind::Past, StoplineKind::Future};
+} // namespace
 
 DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent)
     : QWidget(parent), m_look(look), m_session(session), m_actions(actions),
@@ -45,22 +51,21 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
                     m_look->showCall(call, call.has_value());
                 }
             });
-    connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
-    connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
-        chooseFrontier(future ? Frontier::Future : Frontier::Past);
-        m_session.stoplines().point() ? makeChosenFrontierTheStopline() : setStopline();
-    });
-    connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this] {
-        // There the point is meant, which its menu has just set; F4 means the selected call.
+    connect(m_diagram, &viewer::DiagramWidget::pointPicked, this,
+            [this](const Point& point) { setStoplineAt(point, m_chosen); });
+    // In the diagram the point is meant, which its menu has just set; F4 means the selected call.
+    const auto throughPoint = [this](StoplineKind kind) {
         if (m_session.stoplines().point()) {
-            makeChosenFrontierTheStopline();
+            setStoplineAtPoint(kind);
         } else {
-            setStopline();
+            setStopline(kind);
         }
-    });
+    };
+    connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this,
+            [throughPoint](bool future) { throughPoint(future ? StoplineKind::Future : StoplineKind::Past); });
+    connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this, throughPoint] { throughPoint(m_chosen); });
     m_diagram->setSiteText([this](const CallRef& call) { return locationText(m_session.recording().sourceOf(call)); });
-    connect(m_diagram, &viewer::DiagramWidget::goRequested, this,
-            [this] { perform(Verb::Go, QStringLiteral("go")); });
+    connect(m_diagram, &viewer::DiagramWidget::goRequested, this, &DiagramPane::goToStopline);
     connect(m_diagram, &viewer::DiagramWidget::undoRequested, this,
             [this] { trigger(m_actions->undo); });
     connect(m_diagram, &viewer::DiagramWidget::rollbackRequested, this,
@@ -82,7 +87,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
         }
         m_actions->setSelectionAvailable(m_look->call().has_value());
     });
-    connect(look, &Look::callSelected, this, &DiagramPane::setStopline);
+    connect(look, &Look::callSelected, this, [this] { setStopline(m_chosen); });
     // Another execution: places on the axis of the one before mean nothing.
     connect(m_session.events(), &SessionEvents::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
     connect(m_session.events(), &SessionEvents::racesChanged, this, &DiagramPane::updateRaces);
@@ -107,7 +112,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     followMovesOn(m_diagram, m_session, look);
     connect(m_session.events(), &SessionEvents::jobEnded, this, [this] {
         if (!m_diagram->viewChosen()) {
-            m_diagram->fitWork();
+            m_diagram->fitRecent();
         }
     });
     connect(m_session.events(), &SessionEvents::historyChanged, this, &DiagramPane::updateStops);
@@ -149,14 +154,22 @@ void DiagramPane::buildToolBar() {
         m_bar->addAction(action);
         action->setIconText(shortText);
     };
+    auto* title = new QLabel(tr("Stopline:"), m_bar);
+    title->setContentsMargins(6, 0, 4, 0);
+    m_bar->addWidget(title);
+    add(m_actions->nearestCut, tr("Nearest cut"));
     add(m_actions->pastFrontier, tr("Past frontier"));
     add(m_actions->futureFrontier, tr("Future frontier"));
+    m_bar->addSeparator();
     add(m_actions->go, tr("Go to stopline"));
     auto* gap = new QWidget(this);
     gap->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
     m_bar->addWidget(gap);
     add(m_actions->zoomOut, tr("Zoom out"));
     add(m_actions->zoomIn, tr("Zoom in"));
+    for (QAction* zoom : {m_actions->zoomOut, m_actions->zoomIn}) {
+        qobject_cast<QToolButton*>(m_bar->widgetForAction(zoom))->setToolButtonStyle(Qt::ToolButtonIconOnly);
+    }
     auto* view = new QToolButton(this);
     view->setDefaultAction(m_actions->fitAll);
     view->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
@@ -165,7 +178,7 @@ void DiagramPane::buildToolBar() {
     for (const QList<QAction*>& group :
          {QList{m_actions->recentCalls, m_actions->lastStop},
           QList{m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents},
-          QList{m_actions->refresh, m_actions->follow, m_actions->analysisBar}}) {
+          QList{m_actions->refresh, m_actions->follow, m_actions->analysisBar, m_actions->details}}) {
         view->menu()->addActions(group);
         view->menu()->addSeparator();
     }
@@ -173,20 +186,11 @@ void DiagramPane::buildToolBar() {
 
     connect(m_actions->pointBefore, &QAction::triggered, this, [this] { setPoint(false); });
     connect(m_actions->pointAfter, &QAction::triggered, this, [this] { setPoint(true); });
-    connect(m_actions->pastFrontier, &QAction::triggered, this, [this] {
-        chooseFrontier(Frontier::Past);
-        setStopline();
-    });
-    connect(m_actions->futureFrontier, &QAction::triggered, this, [this] {
-        chooseFrontier(Frontier::Future);
-        setStopline();
-    });
-    connect(m_actions->stoplineHere, &QAction::triggered, this, &DiagramPane::setStopline);
-    connect(m_actions->nearestCut, &QAction::triggered, this, [this] {
-        if (takeSelectedPoint()) {
-            m_actions->commands()->start(QStringLiteral("stopline nearest"));
-        }
-    });
+    for (const StoplineKind kind : kStoplineKinds) {
+        connect(actionOf(kind), &QAction::triggered, this, [this, kind] { setStopline(kind); });
+    }
+    connect(m_actions->stoplineHere, &QAction::triggered, this, [this] { setStopline(m_chosen); });
+    connect(m_actions->details, &QAction::toggled, m_diagram, &viewer::DiagramWidget::setShowsDetails);
     const std::array axisActions{m_actions->axisTime, m_actions->axisEvents, m_actions->axisLogical};
     for (const viewer::Axis axis : viewer::kAxes) {
         connect(axisActions[std::size_t(axis)], &QAction::triggered, this, [this, axis] { m_diagram->setAxis(axis); });
@@ -198,7 +202,6 @@ void DiagramPane::buildToolBar() {
     connect(m_actions->lastStop, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitLastStop);
     connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(2); });
     connect(m_actions->zoomOut, &QAction::triggered, this, [this] { m_diagram->zoomBy(0.5); });
-    m_actions->pastFrontier->setChecked(true);
 }
 
 void DiagramPane::perform(Verb verb, const QString& command) {
@@ -225,8 +228,13 @@ void DiagramPane::visit(const CallRef& call) {
         return;
     }
     m_look->showRank(call.rank);
-    pickPoint({call, false});
-    perform(Verb::Go, QStringLiteral("go nearest"));
+    if (m_chosen == StoplineKind::Nearest) {
+        pickPoint({call, false});
+        perform(Verb::Go, QStringLiteral("go nearest"));
+    } else {
+        setStoplineAt({call, false}, m_chosen);
+        goToStopline();
+    }
 }
 
 void DiagramPane::setPoint(bool after) {
@@ -239,32 +247,25 @@ void DiagramPane::setPoint(bool after) {
         emit hovered(tr("The call has not ended: there is no place after it yet."));
         return;
     }
-    pickPoint(Point{*call, after});
+    setStoplineAt({*call, after}, m_chosen);
 }
 
-void DiagramPane::chooseFrontier(Frontier which) {
-    m_chosen = which;
-    (which == Frontier::Past ? m_actions->pastFrontier : m_actions->futureFrontier)->setChecked(true);
-    updateLines();
+QAction* DiagramPane::actionOf(StoplineKind kind) const {
+    return std::array{m_actions->nearestCut, m_actions->pastFrontier, m_actions->futureFrontier}.at(std::size_t(kind));
 }
 
 /// The selected call wins over a point set earlier: that is what the user looks at.
-bool DiagramPane::takeSelectedPoint() {
+void DiagramPane::setStopline(StoplineKind kind) {
     const auto call = m_look->call();
     const auto point = m_session.stoplines().point();
-    if (call && (!point || point->call != *call)) {
-        setPoint(false);
-    }
-    if (!m_session.stoplines().point()) {
-        emit hovered(tr("Select a call first: the stopline goes through it."));
-        return false;
-    }
-    return true;
-}
-
-void DiagramPane::setStopline() {
-    if (takeSelectedPoint()) {
-        makeChosenFrontierTheStopline();
+    if (call && hasCall(m_session.recording().timeline(), *call) && (!point || point->call != *call)) {
+        setStoplineAt({*call, false}, kind);
+    } else if (point) {
+        setStoplineAtPoint(kind);
+    } else {
+        m_chosen = kind;
+        actionOf(kind)->setChecked(true);
+        emit hovered(tr("Select a call: the stopline goes through it."));
     }
 }
 
@@ -273,12 +274,23 @@ void DiagramPane::pickPoint(const Point& point) {
                                      .arg(rankText(point.call.rank))
                                      .arg(point.call.call.value())
                                      .arg(point.after ? u"after" : u"before"));
-    makeChosenFrontierTheStopline();
 }
 
-void DiagramPane::makeChosenFrontierTheStopline() {
-    m_actions->commands()->start(m_chosen == Frontier::Past ? QStringLiteral("stopline past")
-                                                            : QStringLiteral("stopline future"));
+void DiagramPane::setStoplineAt(const Point& point, StoplineKind kind) {
+    pickPoint(point);
+    setStoplineAtPoint(kind);
+}
+
+void DiagramPane::setStoplineAtPoint(StoplineKind kind) {
+    static constexpr std::array kCommands{"stopline nearest", "stopline past", "stopline future"};
+    m_chosen = kind;
+    m_actions->commands()->start(QString::fromLatin1(kCommands.at(std::size_t(kind))));
+}
+
+/// In a long run, the nearest cut takes a moment, and the stopline is still that of the last point.
+void DiagramPane::goToStopline() {
+    const bool isPending = m_actions->commands()->isAtWork(QStringLiteral("stopline"));
+    perform(Verb::Go, isPending ? QStringLiteral("go nearest") : QStringLiteral("go"));
 }
 
 void DiagramPane::preview(const std::optional<Cut>& places) {
@@ -307,10 +319,13 @@ void DiagramPane::updateLines() {
     m_diagram->setPoint(m_session.stoplines().point());
     m_diagram->setPastFrontier(m_session.stoplines().frontier(Frontier::Past));
     m_diagram->setFutureFrontier(m_session.stoplines().frontier(Frontier::Future));
-    m_diagram->setChosenFrontier(m_chosen == Frontier::Future);
     m_diagram->setStopline(m_session.stoplines().stopline());
-    m_actions->stoplineHere->setText(m_chosen == Frontier::Past ? tr("&Set stopline (past frontier)")
-                                                                : tr("&Set stopline (future frontier)"));
+    const std::optional<StoplineKind> kind = m_look->frontEnd()->stoplineChoice().kind(m_session.stoplines());
+    const bool isOfOtherKind = m_session.stoplines().stopline() && !kind;
+    m_chosen = isOfOtherKind ? StoplineKind::Nearest : kind.value_or(m_chosen);
+    for (const StoplineKind one : kStoplineKinds) {
+        actionOf(one)->setChecked(one == m_chosen && !isOfOtherKind);
+    }
 }
 
 void DiagramPane::updateRaces() {

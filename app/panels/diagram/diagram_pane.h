@@ -1,6 +1,7 @@
 // The diagram with its own tool bar, fed from the session.
 #pragma once
 
+#include "app/dispatch/stopline_choice.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QWidget>
@@ -45,13 +46,14 @@ class DiagramPane : public QWidget {
   private:
     void buildToolBar();
     void followTimeline();
-    /// Takes the job to just before the call, with all ranks at the same moment, and shows its rank.
+    /// Takes the job to the chosen stopline before the call, and shows its rank.
     void visit(const replay::CallRef& call);
     void setPoint(bool after);
-    void chooseFrontier(replay::Frontier which);
-    /// False if there is no point.
-    bool takeSelectedPoint();
-    void setStopline();
+    /// The stopline goes through the selected call, or else through the point.
+    void setStopline(StoplineKind kind);
+    void setStoplineAt(const replay::Point& point, StoplineKind kind);
+    void setStoplineAtPoint(StoplineKind kind);
+    void goToStopline();
     void updateLines();
     void updateRaces();
     void scheduleRows();
@@ -60,7 +62,7 @@ class DiagramPane : public QWidget {
     void perform(replay::Verb verb, const QString& command);
     void trigger(QAction* action);
     void pickPoint(const replay::Point& point);
-    void makeChosenFrontierTheStopline();
+    [[nodiscard]] QAction* actionOf(StoplineKind kind) const;
 
     Look* m_look;
     Access m_session;
@@ -68,7 +70,7 @@ class DiagramPane : public QWidget {
     viewer::DiagramWidget* m_diagram;
     QToolBar* m_bar;
     bool m_rowsDue = false;
-    replay::Frontier m_chosen = replay::Frontier::Past;
+    StoplineKind m_chosen = StoplineKind::Nearest; ///< The next click sets a stopline of this kind.
 };
 
 } // namespace stopline::app

@@ -46,7 +46,8 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
     m_view->header()->setSectionResizeMode(StackModel::Level, QHeaderView::ResizeToContents);
     m_view->header()->setStretchLastSection(false);
     m_view->header()->setSectionResizeMode(StackModel::Function, QHeaderView::Stretch);
-    m_view->header()->setSectionResizeMode(StackModel::Location, QHeaderView::Stretch);
+    m_view->header()->setSectionResizeMode(StackModel::Location, QHeaderView::Fixed);
+    connect(m_model, &QAbstractItemModel::modelReset, this, &StackDock::shareColumns);
     m_view->setTextElideMode(Qt::ElideMiddle);
     m_showInternal->setCheckable(true);
     m_showInternal->setChecked(QSettings().value(QStringLiteral("stack/showInternal"), false).toBool());
@@ -79,6 +80,30 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
         });
     }
     reload();
+}
+
+void StackDock::resizeEvent(QResizeEvent* event) {
+    QDockWidget::resizeEvent(event);
+    shareColumns();
+}
+
+/// The function and the line each get half of the width, and what the other one does not need.
+void StackDock::shareColumns() {
+    constexpr int kMostRows = 64;
+    constexpr int kMargins = 10;
+    QFont bold = m_view->font(); // as the selected frame is written
+    bold.setBold(true);
+    const QFontMetrics metrics(bold);
+    const auto wanted = [&](int column) {
+        int width = m_view->header()->sectionSizeHint(column);
+        for (int row = 0; row < std::min(m_model->rowCount(), kMostRows); ++row) {
+            width = std::max(width, metrics.horizontalAdvance(m_model->index(row, column).data().toString()) + kMargins);
+        }
+        return width;
+    };
+    const int room = width() - m_view->header()->sectionSizeHint(StackModel::Level);
+    m_view->header()->resizeSection(StackModel::Location,
+                                    std::min(wanted(StackModel::Location), std::max(room / 2, room - wanted(StackModel::Function))));
 }
 
 void StackDock::reload() {

@@ -20,7 +20,11 @@ class StackDock : public QDockWidget {
     StackDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] StackModel* model() const { return m_model; }
 
+  protected:
+    void resizeEvent(QResizeEvent* event) override;
+
   private:
+    void shareColumns();
     void reload();
     void markSelected();
 

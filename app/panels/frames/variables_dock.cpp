@@ -304,7 +304,9 @@ void VariablesDock::reload() {
                 }
                 // The opened values end with their process, and with their gdb.
                 const replay::RankView view = m_session.ranks().rank(rank);
-                m_model->setLineNames(m_lineNames.at(frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line));
+                const QString file = frame.fullName.isEmpty() ? frame.file : frame.fullName;
+                m_model->setLineNames(m_lineNames.at(file, frame.line));
+                m_model->setConstants(m_lineNames.constantsAt(file, frame.line));
                 m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
                 m_lastValues->offer(rank, frame, answer.value());
                 m_debugBuild->setHidden(m_lastValues->isHidden() || m_session.ranks().rank(rank).untraced);

@@ -46,6 +46,7 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
     QVector<mi::Variable> sorted = variables;
     std::stable_partition(sorted.begin(), sorted.end(), [](const mi::Variable& v) { return v.argument; });
     std::stable_partition(sorted.begin(), sorted.end(), [this](const mi::Variable& v) { return m_lineNames.contains(v.name); });
+    std::stable_partition(sorted.begin(), sorted.end(), [this](const mi::Variable& v) { return v.argument || !m_constants.contains(v.name); });
     setNote({});
     m_optimised.reset();
     const bool sameScope = scope == m_scope;

@@ -18,7 +18,7 @@ struct OptimisedVariables;
 
 namespace stopline::app {
 
-/// Top rows: watched expressions first, then the variables of the current line, arguments and locals, then one empty row to type a new expression
+/// Top rows: watched expressions first, then the variables of the current line, arguments, locals and named constants, then one empty row to type a new expression
 /// into. Structures, arrays and pointers have their parts below them: asked for when somebody opens the row, at most
 /// kPartsAtOnce at a time. Rows of a scope stay what they are from stop to stop, and so do views' expansions.
 class VariablesModel : public QAbstractItemModel {
@@ -33,6 +33,8 @@ class VariablesModel : public QAbstractItemModel {
     void setVariables(const QString& scope, const QVector<mi::Variable>& variables, qint64 process = 0);
     /// Applies to the next setVariables().
     void setLineNames(QSet<QString> names) { m_lineNames = std::move(names); }
+    /// The same for the named constants, which come last.
+    void setConstants(QSet<QString> names) { m_constants = std::move(names); }
     void clearVariables();
     /// A last row that says why there is nothing to see, or not yet; empty: none. Variables take its place.
     void setNote(const QString& note);
@@ -44,6 +46,7 @@ class VariablesModel : public QAbstractItemModel {
     void setLastValues(const replay::OptimisedVariables& found);
     void setWatches(const QStringList& expressions);
     [[nodiscard]] QStringList watches() const;
+    [[nodiscard]] QStringList variableNames() const { return m_last.keys(); }
     /// `caller` names the function in which it was evaluated, unless that is the selected frame's.
     void setWatchValue(const QString& expression, const QString& value, bool error,
                        const QString& caller = {}, const QString& doubt = {});
@@ -108,6 +111,7 @@ class VariablesModel : public QAbstractItemModel {
     int m_watchCount = 0;
     QString m_scope;
     QSet<QString> m_lineNames;
+    QSet<QString> m_constants;
     QHash<QString, QString> m_watchCallers; ///< by expression
     QHash<QString, QString> m_last; ///< values of m_scope by name, also while no rows are shown
     qint64 m_process = 0;

@@ -218,7 +218,7 @@ std::optional<CallRef> callOfLink(const QString& text) {
 }
 
 QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi, FindingApi> session, CallRef ref, const QPalette& palette,
-                        const CallStack& stack) {
+                        const CallStack& stack, const QStringList& counts) {
     const Timeline& timeline = session.recording().timeline();
     if (!hasCall(timeline, ref)) {
         return {};
@@ -269,6 +269,7 @@ QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi, FindingApi> sess
     if (begin.root != kNoPeer) {
         table.row(QStringLiteral("root"), peerArgumentText(begin.root));
     }
+    table.row(QStringLiteral("count"), counts.join(QStringLiteral(", ")).toHtmlEscaped());
     const QString comm = commMembersText(timeline, ref.rank, begin.comm);
     table.row(QStringLiteral("in"), comm.toHtmlEscaped());
     const bool moves = timeline.transferOf(ref).has_value();

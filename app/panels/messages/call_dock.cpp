@@ -24,7 +24,12 @@ CallDock::CallDock(Access session, Look* look, QWidget* parent)
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
     layout->addWidget(m_view, 1);
-    layout->addWidget(new PayloadPreview(session, look, widget()));
+    auto* preview = new PayloadPreview(session, look, widget());
+    layout->addWidget(preview);
+    connect(preview, &PayloadPreview::countsRead, this, [this](const QStringList& counts) {
+        m_counts = counts;
+        reload();
+    });
     connect(m_view, &QTextBrowser::anchorClicked, this, [this](const QUrl& url) {
         if (const auto call = callOfLink(url.toString())) {
             m_look->selectCall(*call, true);
@@ -42,6 +47,7 @@ CallDock::CallDock(Access session, Look* look, QWidget* parent)
     connect(&m_stackDue, &QTimer::timeout, this, &CallDock::readStack);
     connect(look, &Look::callChanged, this, [this] {
         m_stack.clear();
+        m_counts.clear();
         m_stackDue.start();
         reload();
     });
@@ -52,7 +58,7 @@ CallDock::CallDock(Access session, Look* look, QWidget* parent)
 
 void CallDock::reload() {
     const auto call = m_look->call();
-    const QString html = call ? callDetailsHtml(m_session, *call, palette(), m_stack) : QString();
+    const QString html = call ? callDetailsHtml(m_session, *call, palette(), m_stack, m_counts) : QString();
     if (html.isEmpty()) {
         m_view->clear();
     } else if (html != m_view->property("shown").toString()) {

@@ -34,6 +34,7 @@ class CallDock : public QDockWidget {
     Look* m_look;
     QTextBrowser* m_view;
     replay::CallStack m_stack; ///< of the selected call
+    QStringList m_counts;      ///< of its data, with their datatypes
     QTimer m_stackDue;
     TaskGroup m_requests;
 };

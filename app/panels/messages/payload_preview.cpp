@@ -58,6 +58,13 @@ void PayloadPreview::reload() {
             setText(tr("No data: %1.").arg(payloads.error().text.toHtmlEscaped()));
             return;
         }
+        QStringList counts;
+        for (const Payload& payload : payloads.value()) {
+            counts
+                << u"%1 × %2"_s.arg(payload.size / quint64(payload.elementBytes())).arg(payload.typeText());
+        }
+        counts.removeDuplicates();
+        emit countsRead(counts);
         QString html;
         QStringList exact;
         for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {

@@ -10,10 +10,15 @@ namespace stopline::app {
 /// The first values that the selected call moves, with a link to the array viewer. CallDock creates it, and
 /// its Qt parent owns it.
 class PayloadPreview : public QLabel {
+    Q_OBJECT
   public:
     using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::SearchApi>;
 
     PayloadPreview(Access session, Look* look, QWidget* parent);
+
+  signals:
+    /// Each text is such as "128 × double", for one message or one side of a collective.
+    void countsRead(const QStringList& counts);
 
   private:
     void reload();

@@ -69,8 +69,13 @@ void MessageBar::show(Severity severity, const QString& text, const QString& rem
         m_text->setText(m_html + QStringLiteral(" <i>%1</i>").arg(tr("(%1 more in the log)").arg(m_more)));
         return;
     }
+    const std::optional<Advice> advice = adviceIn(text + remedy);
     m_do = nullptr;
-    m_action->setVisible(false);
+    m_action->setVisible(advice.has_value());
+    if (advice) {
+        m_action->setText(advice->label);
+        m_do = [this, advice] { emit adviceTaken(*advice); };
+    }
     QString html = QStringLiteral("<b>%1</b>").arg(text.toHtmlEscaped());
     if (!remedy.isEmpty()) {
         html += QStringLiteral("<br>%1").arg(remedy.toHtmlEscaped());

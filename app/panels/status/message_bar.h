@@ -1,6 +1,7 @@
 // A bar above the source that names a problem and the remedy, instead of a modal box.
 #pragma once
 
+#include "app/widgets/advice.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QFrame>
@@ -26,6 +27,10 @@ class MessageBar : public QFrame {
     void clear();
     void withdraw(const QString& text); ///< clears if it is that text which is shown
     [[nodiscard]] QString text() const;
+
+  signals:
+    /// The user has pressed the button of a verb that the message advises.
+    void adviceTaken(const stopline::app::Advice& advice);
 
   protected:
     void changeEvent(QEvent* event) override;

@@ -61,6 +61,11 @@ QString StatusLine::text() const {
     return parts.join(QStringLiteral(" | "));
 }
 
+void StatusLine::setShowsCounters(bool shows) {
+    m_showsCounters = shows;
+    update();
+}
+
 void StatusLine::update() {
     const int count = m_session.ranks().rankCount();
     QString operation = m_session.control().operation();
@@ -70,10 +75,11 @@ void StatusLine::update() {
     m_operation->setText(operation);
     m_operation->setVisible(!operation.isEmpty());
     m_cancel->setVisible(!operation.isEmpty());
-    for (QLabel* label : {m_rank, m_stop, m_events, m_gdb}) {
-        label->setVisible(count > 0);
+    for (QLabel* label : {m_rank, m_stop, m_events}) {
+        label->setVisible(count > 0 && m_showsCounters);
     }
     if (count == 0) {
+        m_gdb->hide();
         for (QLabel* label : {m_rank, m_stop, m_events, m_gdb}) {
             label->clear();
         }
@@ -111,6 +117,7 @@ void StatusLine::update() {
             silent << rank;
         }
     }
+    m_gdb->setVisible(m_showsCounters || trouble || !silent.isEmpty());
     const QString of = gdbs == 0 ? tr("no gdb started") : tr("gdb %1/%2").arg(well).arg(gdbs);
     const QString fine = gdbs == 0 ? of : tr("%1 ok").arg(of);
     m_gdb->setText(live == 0            ? tr("no rank alive")

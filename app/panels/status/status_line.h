@@ -22,6 +22,8 @@ class StatusLine : public QObject {
     /// Puts its widgets into `bar`, which owns them. Cancel is offered while an operation or a command is at work.
     StatusLine(Access session, QStatusBar* bar, Actions* actions);
     [[nodiscard]] QString text() const; ///< all fields, for tests
+    /// Without counters it shows only the operation, and gdbs that are in trouble.
+    void setShowsCounters(bool shows);
 
   public slots:
     void update(); ///< also to be called when running ranks have got further
@@ -35,6 +37,7 @@ class StatusLine : public QObject {
     QLabel* m_stop;
     QLabel* m_events;
     QLabel* m_gdb;
+    bool m_showsCounters = false;
 };
 
 } // namespace stopline::app

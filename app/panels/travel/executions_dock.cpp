@@ -45,12 +45,12 @@ ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
     layout->setSpacing(0);
     auto* bar = new QToolBar(body);
     bar->addAction(m_show);
-    auto* parts = new QSplitter(Qt::Horizontal, body);
+    auto* parts = new QSplitter(Qt::Vertical, body);
     m_list = list({tr("#"), tr("Execution"), tr("Events"), tr("Outcome")}, parts);
     m_ranks = list({tr("Rank"), tr("Same through"), tr("There"), tr("Here")}, parts);
     m_list->setObjectName(QStringLiteral("list"));
     m_ranks->setObjectName(QStringLiteral("differences"));
-    parts->setSizes({500, 600});
+    parts->setSizes({600, 500});
     m_list->header()->setStretchLastSection(false);
     m_list->header()->setSectionResizeMode(0, QHeaderView::ResizeToContents);
     m_list->header()->setSectionResizeMode(1, QHeaderView::Stretch);
@@ -60,7 +60,7 @@ ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
     WrappingDelegate::wrap(m_ranks, {2, 3});
     m_ranks->header()->resizeSection(0, 60);
     m_ranks->header()->resizeSection(1, 100);
-    m_ranks->header()->resizeSection(2, 260);
+    m_ranks->header()->resizeSection(2, 135);
     layout->addWidget(bar);
     layout->addWidget(parts, 1);
     setWidget(body);

@@ -1,5 +1,6 @@
 // The point, its frontiers and the stopline.
 #include "app/dispatch/context.h"
+#include "app/dispatch/front_end_state.h"
 #include "app/script/text.h"
 #include "app/verbs/control/breakpoint_numbers.h"
 #include "app/verbs/json_values.h"
@@ -97,9 +98,12 @@ Task<> stoplineVerb(Context& c) {
     if (c.line.words.value(0) == u"nearest") {
         const Point point = *c.session.stoplines().point();
         const Line nearest = co_await findNearestCut(c, point);
-        c.session.stoplines().setStopline(nearest);
+        if (c.session.stoplines().point() != point) {
+            co_return failure(u"another point was set meanwhile"_s);
+        }
+        c.dispatcher.frontEnd().stoplineChoice().setNearest(c.session.stoplines(), nearest);
     } else if (!c.line.words.isEmpty()) {
-        c.session.stoplines().setStopline(namedFrontier(c));
+        c.dispatcher.frontEnd().stoplineChoice().setFrontier(c.session.stoplines(), namedFrontier(c));
     }
     const auto line = c.session.stoplines().stopline();
     if (!line) {

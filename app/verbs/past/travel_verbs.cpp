@@ -1,4 +1,5 @@
 // Taking the ranks to recorded places.
+#include "app/dispatch/front_end_state.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/past/source_call_move.h"
@@ -31,13 +32,18 @@ QString whyNotGo(const Context& c) {
 }
 
 Task<> goVerb(Context& c) {
+    StoplineChoice& choice = c.dispatcher.frontEnd().stoplineChoice();
     if (c.line.words.value(0) == u"nearest") {
         const Point point = *c.session.stoplines().point();
         const Line line = co_await findNearestCut(c, point);
-        c.session.stoplines().setStopline(line);
-        if (c.session.ranks().focus().contains(point.call.rank)) {
-            c.session.ranks().setShownRank(point.call.rank);
-        }
+        choice.setNearest(c.session.stoplines(), line);
+    }
+    // For a frontier, the session shows the point's rank itself.
+    const bool goesToStopline = c.line.words.isEmpty() || c.line.words.first() == u"nearest";
+    if (const auto point = c.session.stoplines().point();
+        goesToStopline && point && choice.kind(c.session.stoplines()) == StoplineKind::Nearest &&
+        c.session.ranks().focus().contains(point->call.rank)) {
+        c.session.ranks().setShownRank(point->call.rank);
     }
     co_await performMove(c, [&c] {
         TravelApi& travel = c.session.travel();

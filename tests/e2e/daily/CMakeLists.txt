@@ -13,9 +13,9 @@ add_test(NAME e2e.daily.source COMMAND daily_source_test showsTheCall:c outlines
 add_test(NAME e2e.daily.source_in_full COMMAND daily_source_test)
 add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
 add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMouseNamesElementsAndCallsNothing coloursFreeFormByItsText
-    theHoverOpens textsKeepTheirContent)
+    theHoverOpens textsKeepTheirContent findsFunctionsByName)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
-    arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass panelsFollowAMove
+    anUnchangedRunIsTheSame arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass panelsFollowAMove
     printedOutputIsNotDimmed anInterruptedSearchShowsNoOtherSteps aLongRunHasItsOwnNumbers survivesRandomKeys)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
 set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse

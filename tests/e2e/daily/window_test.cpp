@@ -172,6 +172,36 @@ class DailyWindowTest : public LaptopWindow {
         }));
     }
 
+    void findsFunctionsByName() {
+        prepare(u"sums.c"_s, u"mpicc"_s);
+        SOON(editor() != nullptr);
+        const int line = 30;
+        editor()->setCursorPosition(line - 1, int(editor()->text(line - 1).indexOf(u"weigh")) + 1);
+        press(Qt::Key_F12);
+        SOON(currentLine().startsWith(u"static double weigh("));
+        m_window->activateWindow();
+        SOON(m_window->isActiveWindow());
+        m_window->actions()->palette->trigger();
+        auto* entry = qobject_cast<QLineEdit*>(QApplication::focusWidget());
+        QTest::keyClicks(entry, u"break we\t"_s);
+        QCOMPARE(entry->text(), u"break weigh"_s);
+    }
+
+    void anUnchangedRunIsTheSame() {
+        run(u"springs.cpp"_s, u"mpicxx"_s);
+        click(u"Keep as the good run"_s);
+        SOON(named(u"goodRunOffer"_s)->isVisible());
+        emit m_window->look()->viewWanted(u"array"_s, u"size"_s);
+        click(u"Restart"_s);
+        click(u"Compare with the good run"_s);
+        SOON(in<QTextBrowser>(u"explanation"_s)->toPlainText().startsWith(u"Same as the good run."));
+        QVERIFY(named(u"array"_s)->isVisible());
+        emit m_window->look()->viewWanted(u"comparison"_s, {});
+        SOON(std::ranges::any_of(named(u"comparison"_s)->findChildren<QLabel*>(), [](const QLabel* one) {
+            return one->text().startsWith(u"Same as the good run. No difference in ");
+        }));
+    }
+
     void textsKeepTheirContent() {
         QCOMPARE(withShortFile(u"module_of_the_heat_solver.f90:295: 1.5"_s), u"modul…eat_solver:295: 1.5"_s);
         QCOMPARE(withShortFile(u"heat.c:7"_s), u"heat.c:7"_s);
@@ -331,7 +361,7 @@ class DailyWindowTest : public LaptopWindow {
         named<QSlider>(u"timeStep"_s)->setValue(9);
         SOON(isInStep(9) && picture->scan() != nullptr && picture->scan()->range().high > before);
         QCOMPARE(picture->scan()->count(), 256);
-        QVERIFY(picture->plotRect().height() >= 300);
+        QVERIFY(picture->plotRect().height() >= 240); // the panels above it keep their room
         QCOMPARE(named(u"timeStep"_s)->geometry(), slider);
         SOON(output->extraSelections().value(0).cursor.selectedText().startsWith(u"[0] step 9 row 1:"));
         shoot(u"array"_s);

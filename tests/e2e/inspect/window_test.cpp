@@ -138,12 +138,12 @@ class InspectWindowTest : public QObject {
         open(u"cells"_s, 2);
         QVERIFY(dock(u"call"_s)->isHidden()); // closed in the sample
         QVERIFY(dock(u"variables"_s)->isVisible());
-        QVERIFY(m_window->tabifiedDockWidgets(dock(u"output"_s)).contains(dock(u"ranks"_s)));
+        QVERIFY(m_window->panelArea()->tabifiedDockWidgets(dock(u"output"_s)).contains(dock(u"ranks"_s)));
         for (const QString& name : {u"across"_s, u"array"_s, u"console"_s, u"threads"_s}) {
             QVERIFY(dock(name)->isHidden());
         }
         QVERIFY(choose(u"array"_s)->isVisible());
-        QVERIFY(m_window->tabifiedDockWidgets(choose(u"files"_s)).contains(dock(u"output"_s)));
+        QVERIFY(m_window->panelArea()->tabifiedDockWidgets(choose(u"files"_s)).contains(dock(u"output"_s)));
         m_window->close();
         open(u"cells"_s, 2);
         QVERIFY(!dock(u"files"_s)->isHidden() && dock(u"array"_s)->isHidden());

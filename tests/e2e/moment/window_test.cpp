@@ -155,6 +155,7 @@ class MomentWindowTest : public LaptopWindow {
         settleWindow(m_window.get());
         QTest::mouseDClick(diagram, Qt::LeftButton, {}, middleOf(9));
         SOON(isAt(0, 9) && valueOf(u"i"_s) == u"3");
+        QVERIFY(isAt(1, 9) && isAt(2, 3) && isAt(3, 3)); // rank 1 is about to receive that row
         click(u"Message back"_s);
         SOON(isAt(0, 7) && valueOf(u"i"_s) == u"2");
         press(Qt::Key_Z, Qt::ControlModifier);
@@ -303,8 +304,9 @@ class MomentWindowTest : public LaptopWindow {
         SOON(m_window->findChild<RunAnnotator*>()->busy());
         click(u"Line back"_s);
         SOON(idle() && api().ranks().rank(RankId(0)).location.line == 28);
-        BECOMES(noteAt(26), u"cells[0] = 1.5, 3, 4.5"_s);
-        BECOMES(named<QLabel>(u"runRemarks"_s)->text(), u"Optimised: values of all passes so far"_s);
+        BECOMES(noteAt(26), u"cells[0] = 4.5"_s);
+        BECOMES(tipOfPiece(26, Kind::Value), u"cells[0] = 4.5 Earlier passes: 1.5, 3"_s);
+        BECOMES(named<QLabel>(u"runRemarks"_s)->text(), u"Optimised: values of the latest pass"_s);
     }
 
     void theHoverFollowsAPythonIteration() {
@@ -394,9 +396,10 @@ class MomentWindowTest : public LaptopWindow {
         auto* map = named(u"array"_s)->findChildren<ArrayPlot*>().last();
         SOON(map->isVisible());
         settleWindow(m_window.get());
-        QTest::mouseClick(map, Qt::RightButton, {}, map->rect().center());
+        const QPoint third(map->width() * 3 / 5, map->height() / 2); // the labels are left of the five cells
+        QTest::mouseClick(map, Qt::RightButton, {}, third);
         QVERIFY(map->isVisible());
-        chooseInMenuOf(map, map->rect().center(), u"Where did this value come from?"_s);
+        chooseInMenuOf(map, third, u"Where did this value come from?"_s);
         BECOMES(originValue(), u"7.2072"_s);
 
         BECOMES(arrayStatus(), u"Read in the caller time_loop."_s);

@@ -14,6 +14,7 @@
 #include <QTableView>
 #include <QTemporaryDir>
 #include <QTest>
+#include <QTextBrowser>
 #include <QTreeWidget>
 
 using namespace stopline;
@@ -131,6 +132,7 @@ class ReverseWindowTest : public QObject {
         m_window->findChild<QDockWidget*>(u"call"_s)->raise();
         m_window->look()->selectCall(m_session->api().recording.timeline().callAt(RankId(0), EventIndex(3)));
         SOON(preview->text().contains(u"rank 1 to rank 0, tag 0: 1 x double<br><code>  1</code>"));
+        QVERIFY(inDock<QTextBrowser>(u"call"_s)->toPlainText().contains(u"count\n1 × double"));
         emit preview->linkActivated(u"array"_s);
         const QAbstractItemModel* table = inDock<QTableView>(u"array"_s)->model();
         SOON(table->rowCount() == 1 && table->index(0, 0).data().toString() == u"1");

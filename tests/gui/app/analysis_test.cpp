@@ -128,6 +128,17 @@ class AnalysisTest : public WindowFixture {
         QVERIFY(diagram().filter().ranks == std::vector{RankId{1}});
     }
 
+    void theLoadOfEachRankIsListed() {
+        openPingPong();
+        m_window->diagramTools()->showPanel(u"load"_s);
+        diagram().selectRange(viewer::Axis::Time, 5000, 15'000);
+        settle();
+        const QAbstractItemModel* rows =
+            m_window->findChild<QWidget*>(u"load"_s)->findChild<QTreeView*>()->model();
+        QTRY_COMPARE(rowText(rows->index(0, 0), 4), u"0|4.10 µs|5.90 µs|59.0%"_s);
+        QCOMPARE(rowText(rows->index(1, 0), 4), u"1|7.10 µs|2.90 µs|29.0%"_s);
+    }
+
     void aStopShowsTheLastCallsUnlessAViewWasChosen() {
         openPingPong();
         emit m_session->stopped();
@@ -142,7 +153,7 @@ class AnalysisTest : public WindowFixture {
         const int usual = m_window->sourceView()->height();
         scriptOf(*m_session).opened = u"run.stopline"_s;
         emit m_session->timelineReplaced();
-        QVERIFY(m_window->diagramPane()->height() > 3 * m_window->sourceView()->height());
+        QVERIFY(m_window->diagramPane()->height() > m_window->sourceView()->height());
         stop({1});
         QCOMPARE(m_window->sourceView()->height(), usual);
     }

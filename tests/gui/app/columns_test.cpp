@@ -28,9 +28,10 @@ class ColumnsTest : public QObject {
         constexpr int kType = 40;
         // Room for all: what is left over is the value's.
         QCOMPARE(shareWidth(600, {80, 100, 50}, kNumber, kType), (ColumnWidths{80, 470, 50}));
-        // A long name gets half, and a long type what the value leaves.
-        QCOMPARE(shareWidth(600, {500, 100, 500}, kNumber, kType), (ColumnWidths{300, 100, 200}));
-        // A number is shown in full before there is a type, and before a name gets its half.
+        // A long name gets what the value leaves, and a long type the rest.
+        QCOMPARE(shareWidth(600, {400, 100, 500}, kNumber, kType), (ColumnWidths{400, 100, 100}));
+        QCOMPARE(shareWidth(600, {550, 100, 500}, kNumber, kType), (ColumnWidths{500, 100, 0}));
+        // A number is shown in full before there is a type, and before a name is.
         QCOMPARE(shareWidth(340, {90, 190, 120}, kNumber, kType), (ColumnWidths{90, 190, 60}));
         QCOMPARE(shareWidth(300, {90, 190, 120}, kNumber, kType), (ColumnWidths{90, 210, 0}));
         QCOMPARE(shareWidth(250, {83, 190, 120}, kNumber, kType), (ColumnWidths{60, 190, 0}));

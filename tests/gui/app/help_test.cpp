@@ -149,13 +149,13 @@ class HelpTest : public WindowFixture {
                 names << dock->objectName();
             }
         }
-        QCOMPARE(names.size(), 24);
+        QCOMPARE(names.size(), 25);
         const QString help = scriptHelp(commandsWithWindow());
         const qsizetype begin = help.indexOf(QStringLiteral("dock NAME"));
         const QString of = help.mid(begin, help.indexOf(QStringLiteral("(only"), begin) - begin);
         const QRegularExpression word(
             QStringLiteral("\\b(variables|stack|call|output|openMessages|races|breakpoints|history|executions|log|files|"
-                           "calls|matrix|profile|findings|origin|values|comparison|explanation|stacks|threads|across|array|console)\\b"));
+                           "calls|matrix|profile|load|findings|origin|values|comparison|explanation|stacks|threads|across|array|console)\\b"));
         QStringList told;
         for (auto it = word.globalMatch(of); it.hasNext();) {
             told << it.next().captured();

@@ -157,6 +157,13 @@ class KeysTest : public WindowFixture {
         QCOMPARE(actions().find->shortcut(), key("Ctrl+F"));
     }
 
+    void aStoredKeyWinsOverANewDefault() {
+        QSettings().setValue("keys/changed/stepOver", QStringLiteral("F12"));
+        open();
+        QCOMPARE(actions().stepOver->shortcut(), key("F12"));
+        QCOMPARE(actions().goToDefinition->shortcut(), QKeySequence());
+    }
+
     void theNoteTellsOfKeysThatGo() {
         open();
         keys().setScheme(QStringLiteral("gdb"));
@@ -173,9 +180,9 @@ class KeysTest : public WindowFixture {
         QCOMPARE(note->text(), QStringLiteral("F6 is the key of Step over now, and no longer that of Pause. N and F10 do "
                                               "nothing any more."));
         edit->setFocus();
-        QTest::keyClick(edit, Qt::Key_F12);
+        QTest::keyClick(edit, Qt::Key_F2);
         QTRY_COMPARE(note->text(),
-                     QStringLiteral("F12 is the key of Step over now. F6 does nothing any more."));
+                     QStringLiteral("F2 is the key of Step over now. F6 does nothing any more."));
     }
 
     void dialog() {

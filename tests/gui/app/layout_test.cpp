@@ -30,6 +30,7 @@
 #include <QRect>
 #include <QScrollBar>
 #include <QSettings>
+#include <QTabWidget>
 #include <QToolButton>
 #include <QTreeView>
 
@@ -59,7 +60,8 @@ class LayoutTest : public WindowFixture {
 
     [[nodiscard]] QString openPanels() const {
         QStringList names;
-        for (const auto* panel : m_window->findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
+        for (const auto* panel :
+             m_window->panelArea()->findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
             if (!panel->isHidden()) {
                 names << panel->objectName();
             }
@@ -97,13 +99,14 @@ class LayoutTest : public WindowFixture {
                  lines);
         const QRect source = m_window->sourceView()->geometry();
         const QSize before = diagram()->size();
+        QCOMPARE(before.width(), size.width());
         const QRect state = dock(u"variables"_s)->geometry();
         const auto* variables = dock(u"variables"_s)->findChild<QTreeView*>();
         QVERIFY(variables->viewport()->height() >= 12 * variables->sizeHintForRow(0));
         m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
         for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
-            if (m_window->centralWidget()->isAncestorOf(panel)) {
-                continue; // it takes the place of the diagram
+            if (!m_window->panelArea()->isAncestorOf(panel)) {
+                continue; // it opens beside the diagram
             }
             m_window->inspection()->open(panel->objectName());
             settle();
@@ -139,7 +142,7 @@ class LayoutTest : public WindowFixture {
                 labels << button->text();
             }
         }
-        QCOMPARE(labels.size(), 20);
+        QCOMPARE(labels.size(), 21);
         QCOMPARE(labels.removeDuplicates(), 0);
         QCOMPARE(std::ranges::count(m_window->findChildren<QDockWidget*>(), nullptr, &PanelGroup::of), 13);
         QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
@@ -201,7 +204,7 @@ class LayoutTest : public WindowFixture {
         }
     }
 
-    void pagesLeaveTheSourceInSight() {
+    void pagesLeaveSourceAndDiagramInSight() {
         stopEightRanks({1366, 768});
         const QRect before = m_window->sourceView()->geometry();
         for (const QString& name : {u"array"_s, u"values"_s}) {
@@ -211,12 +214,18 @@ class LayoutTest : public WindowFixture {
             if (editor == nullptr) {
                 QFAIL("the source view has no editor");
             }
-            QVERIFY(dock(name)->isVisible() && editor->isVisible());
+            QVERIFY(dock(name)->isVisible() && editor->isVisible() && diagram()->isVisible());
+            QVERIFY(diagram()->width() > 720 && dock(name)->width() > 620);
             QVERIFY(editor->SendScintilla(QsciScintilla::SCI_LINESONSCREEN) >= 10);
         }
         emit m_session->timelineReplaced();
         settle();
-        QVERIFY(diagram()->isVisible());
+        QVERIFY(dock(u"values"_s)->isVisible());
+        auto* pages = m_window->findChild<QTabWidget*>(u"pages"_s);
+        emit pages->tabCloseRequested(0);
+        emit pages->tabCloseRequested(0);
+        settle();
+        QCOMPARE(diagram()->width(), 1366);
         QCOMPARE(m_window->sourceView()->geometry(), before);
     }
 
@@ -327,7 +336,7 @@ class LayoutTest : public WindowFixture {
         emit m_session->ranksChanged();
         emit m_session->stopped();
         settle();
-        QCOMPARE(m_window->sourceView()->height(), 152);
+        QCOMPARE(m_window->sourceView()->height(), 334);
         QVERIFY(dock(u"stack"_s)->isVisible() && dock(u"variables"_s)->isVisible());
         stop({10, 10});
         settle();
@@ -348,25 +357,25 @@ class LayoutTest : public WindowFixture {
 
     void aDraggedSeparatorStays() {
         stopEightRanks({1440, 920});
-        const QPoint grip(dock(u"variables"_s)->x() - 3, 500);
+        const QPoint grip = dock(u"output"_s)->mapTo(m_window.get(), QPoint(-3, 100));
         QTest::mouseMove(m_window->windowHandle(), grip);
         QTest::mousePress(m_window->windowHandle(), Qt::LeftButton, {}, grip);
         QTest::mouseMove(m_window->windowHandle(), grip + QPoint(-100, 0));
         QTest::mouseRelease(m_window->windowHandle(), Qt::LeftButton, {}, grip + QPoint(-100, 0));
         m_window->resize(1440, 900);
         settle();
-        QCOMPARE(dock(u"output"_s)->width(), 704);
+        QCOMPARE(dock(u"output"_s)->width(), 534);
         m_window->inspection()->open(u"explanation"_s);
         m_window->close();
         QTRY_VERIFY(!m_window->isVisible());
         open();
         m_window->resize(1440, 900);
         settle();
-        QCOMPARE(dock(u"output"_s)->width(), 704);
+        QCOMPARE(dock(u"output"_s)->width(), 534);
         QVERIFY(!dock(u"explanation"_s)->isVisible());
         m_window->resetLayout();
         settle();
-        QCOMPARE(dock(u"output"_s)->width(), 604);
+        QCOMPARE(dock(u"output"_s)->width(), 434);
     }
 
     void theReleasedLayoutLoads() {
@@ -374,18 +383,37 @@ class LayoutTest : public WindowFixture {
         open();
         settle();
         QCOMPARE(openPanels(), u"breakpoints causes messages output ranks stack variables"_s);
-        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
+        QCOMPARE(m_window->panelArea()->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
         QCOMPARE(dock(u"variables"_s)->width(), 360);
         QVERIFY(m_window->findChild<QWidget*>(u"goBack"_s)->isVisible());
         QVERIFY(m_window->messageBar()->text().startsWith(u"This layout was saved by an earlier version."));
         m_window->close();
         open();
         settle();
-        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
+        QCOMPARE(m_window->panelArea()->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
         QVERIFY(m_window->messageBar()->isHidden()); // the offer is made once
         m_window->resetLayout();
-        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::RightDockWidgetArea);
+        QCOMPARE(m_window->panelArea()->dockWidgetArea(dock(u"output"_s)), Qt::RightDockWidgetArea);
         QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
+    }
+
+    /// Release 0.7 had the panels in two rows beside the source and the diagram.
+    void theLayoutWithPanelsBesideTheDiagramLoads() {
+        const QSettings sample(QFINDTESTDATA("settings-0.7.conf"), QSettings::IniFormat);
+        for (const bool isArranged : {false, true}) {
+            QSettings().clear();
+            for (const QString& key : sample.allKeys()) {
+                QSettings().setValue(key, sample.value(key));
+            }
+            QCOMPARE(QSettings().value("window/panels").toInt(), 2);
+            QSettings().setValue("window/panels", isArranged ? 1 : 2);
+            open();
+            settle();
+            QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
+            QCOMPARE(diagram()->width(), m_window->width());
+            QCOMPARE(dock(u"stack"_s)->y() == dock(u"variables"_s)->y(), isArranged);
+            QCOMPARE(m_window->messageBar()->isVisible(), isArranged);
+        }
     }
 
     void goingBackHasOneGroup() {

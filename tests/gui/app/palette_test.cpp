@@ -36,6 +36,20 @@ class PaletteTest : public WindowFixture {
     }
 
   private slots:
+    void tabCompletesVariables() {
+        for (const QString& name : {u"residual"_s, u"result"_s}) {
+            scriptOf(*m_session).variables << mi::Variable{name, u"int"_s, u"1"_s};
+        }
+        type(u"print 2*r"_s);
+        QVERIFY(stopline::test::becomesIdle(*m_window));
+        QTest::keyClick(entry(), Qt::Key_Tab);
+        QCOMPARE(entry()->text(), u"print 2*res"_s);
+        QCOMPARE(reply(), u"residual\nresult"_s);
+        QTest::keyClicks(entry(), u"i"_s);
+        QTest::keyClick(entry(), Qt::Key_Tab);
+        QCOMPARE(entry()->text(), u"print 2*residual"_s);
+    }
+
     void theBestMatchIsFirst_data() {
         QTest::addColumn<QString>("text");
         QTest::addColumn<QString>("first");

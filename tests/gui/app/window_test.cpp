@@ -211,6 +211,7 @@ class WindowTest : public WindowFixture {
         QVERIFY(m_session->point());
         QCOMPARE(m_session->point()->call, call);
         QVERIFY(m_session->stopline());
+        m_window->actions()->pastFrontier->trigger();
         QVERIFY(calls().contains(QStringLiteral("stopline past")));
         m_window->actions()->futureFrontier->trigger();
         QVERIFY(!m_window->actions()->pastFrontier->isChecked());

@@ -132,7 +132,7 @@ class DiagramLabelsTest : public QObject {
         QVERIFY(!text.intersects(QRect(x - 5, 0, 10, g.layout.viewportHeight)));
     }
 
-    void aTextAvoidsMessagesWhereItCan() {
+    void aTextIsNeverOnAMessage() {
         Geometry g = empty(3);
         g.boxes.push_back(block(g, 1, 100, 500));
         MessageLine line;
@@ -142,13 +142,25 @@ class DiagramLabelsTest : public QObject {
         const QRegion text = boxTexts(g);
         QVERIFY(!text.isEmpty());
         QVERIFY(text.boundingRect().left() > 160);
-        // Where they are everywhere, it stands where it would without them.
+        // Where they are everywhere, it is left out.
         for (int x = 100; x < 500; x += 20) {
             line.from.setX(x);
             line.to.setX(x);
             g.messages.push_back(line);
         }
-        QVERIFY(!boxTexts(g).isEmpty());
+        QVERIFY(boxTexts(g).isEmpty());
+    }
+
+    void aMessagesTextIsNotOnOtherMessages() {
+        Geometry g = empty(2);
+        select(g, {300, double(g.rows[0].barBottom)}, {300, double(g.rows[1].barTop)});
+        QVERIFY(messageTexts(g).boundingRect().left() > 300);
+        MessageLine other;
+        other.from = {340, 0};
+        other.to = {340, double(g.layout.viewportHeight)};
+        g.messages.push_back(other);
+        QVERIFY(!messageTexts(g).isEmpty());
+        QVERIFY(messageTexts(g).boundingRect().right() < 300);
     }
 
     void aMessagesTextIsNotOverABlock() {

@@ -2,6 +2,7 @@
 // painted.
 #include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
+#include "viewer/widget/help_overlay.h"
 
 using namespace stopline;
 using namespace stopline::viewer;
@@ -171,6 +172,7 @@ class DiagramMarksTest : public QObject {
 
     void frontiersAndStopline() {
         WidgetFixture f(hangStory(4, 6, 3));
+        f.widget.setShowsDetails(true);
         replay::Line past;
         replay::Line future;
         replay::Line stopline;
@@ -232,6 +234,50 @@ class DiagramMarksTest : public QObject {
         }
     }
 
+    void detailsComeOnRequest() {
+        WidgetFixture f(hangStory(4, 6, 3));
+        std::vector<RowState> rows = statesOf(f.timeline());
+        for (RowState& row : rows) {
+            row.mark = StopMark::Pause;
+            row.checkpoints = {EventIndex{2}};
+        }
+        const replay::Point point{Story::ref(0, 4), false};
+        f.widget.setRowStates(rows);
+        const int plotHeight = f.widget.plotRect().height();
+        f.widget.setStops({{1, replay::Cut(4, {EventIndex{2}}), std::vector(4, StopMark::Step)}});
+        f.widget.select(point.call);
+        f.widget.setPoint(point);
+        f.widget.setPastFrontier(f.timeline().pastFrontier(point));
+        f.widget.setFutureFrontier(f.timeline().futureFrontier(point));
+        f.widget.setStopline(f.timeline().pastFrontier(point));
+        auto* help = f.widget.findChild<HelpOverlay*>();
+        const auto legend = [help] {
+            help->toggle(HelpOverlay::Content::Legend);
+            help->hide();
+            return help->legendTexts();
+        };
+        const auto hasPill = [&f] {
+            const LineStep step = f.widget.geometry().lines.back().steps.at(2);
+            return distance(f.plot().pixelColor(int(step.x) + 6, step.y0 + 2), f.colours().stopline) <= 9;
+        };
+
+        const Geometry plain = f.widget.geometry();
+        QCOMPARE(plain.lines.size(), 3U);
+        QCOMPARE(plain.stops.size(), 1U); // where the ranks stand now
+        QVERIFY(!plain.point && plain.rows[0].checkpointXs.empty() && !hasPill());
+        QCOMPARE(f.widget.plotRect().height(), plotHeight);
+        QCOMPARE(legend().join(u';'),
+                 u"send side;receive side;wait, test;collective;other MPI;not finished;message;awaited, not sent;"
+                 u"stopline (hollow: inside a call);past frontier;future frontier;stopped: pause"_s);
+
+        f.widget.setShowsDetails(true);
+        const Geometry full = f.widget.geometry();
+        QCOMPARE(full.stops.size(), 2U);
+        QVERIFY(full.point && full.rows[0].checkpointXs.size() == 1 && hasPill());
+        QVERIFY(f.widget.plotRect().height() < plotHeight);
+        QCOMPARE(legend().size(), 32);
+    }
+
     void ghostOfAnUndo() {
         WidgetFixture f(hangStory(4, 6, 3));
         f.widget.setGhost(replay::Cut(4, replay::Place{EventIndex{4}, false}));
@@ -279,6 +325,7 @@ class DiagramMarksTest : public QObject {
 
     void newSinceTheLastStop() {
         WidgetFixture f(hangStory(4, 6, 3));
+        f.widget.setShowsDetails(true);
         std::vector<RowState> rows = statesOf(f.timeline());
         rows[0].freshFrom = EventIndex{8};
         rows[2].freshFrom = f.timeline().lastEvent(RankId{2}); // nothing new

@@ -291,6 +291,7 @@ class DiagramRacesTest : public QObject {
         QVERIFY(f.ready());
         auto* help = f.widget.findChild<HelpOverlay*>(u"diagramHelp"_s);
         QVERIFY(help != nullptr);
+        f.widget.setRaces(marksOf(calls));
         help->toggle(HelpOverlay::Content::Legend);
         const QImage legend = help->grab().toImage();
         QVERIFY(count(legend, f.colours().race, legend.rect()) > 30);

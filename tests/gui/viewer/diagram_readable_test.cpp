@@ -1,4 +1,5 @@
 // Logical time, the view after a stop, crowded marks, the filter, chains and export.
+#include "replay/model/summaries/iterations.h"
 #include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
@@ -60,6 +61,40 @@ class DiagramReadableTest : public QObject {
         QVERIFY(!f.widget.viewChosen());
         f.widget.zoomBy(2);
         QVERIFY(f.widget.viewChosen());
+    }
+
+    void aFinishedRunShowsItsLastSteps() {
+        constexpr std::uint32_t kSteps = 50;
+        constexpr std::uint32_t kCallsOfStep = 20;
+        constexpr std::uint32_t kCallsForResults = 100;
+        Story story(1);
+        TimeNs now = 0;
+        story.init(0, now, now + 500);
+        std::vector<std::uint32_t> starts;
+        for (std::uint32_t call = 0; call < kSteps * kCallsOfStep + kCallsForResults; ++call) {
+            now += 1000;
+            story.collective(0, trace::FunctionId::Barrier, kNoPeer, now, now + 500);
+            if (call % kCallsOfStep == 0 && starts.size() < kSteps) {
+                starts.push_back(call + 1);
+            }
+        }
+        story.finalize(0, now + 1000, now + 1500);
+        WidgetFixture f(std::move(story));
+        std::vector<RowState> rows(1);
+        rows[0].place.event = f.timeline().lastEvent(RankId{0});
+        f.widget.setRowStates(rows);
+        f.widget.fitRecent();
+        f.widget.setIterations(std::make_shared<replay::Iterations>(
+            f.timeline(), RankId{0}, starts, kSteps * kCallsOfStep + 1, std::vector<std::int64_t>(kSteps)));
+        const auto shownSteps = [&] {
+            return std::ranges::count_if(starts,
+                                         [&](auto call) { return f.boxOf(Story::ref(0, call)) != nullptr; });
+        };
+        QCOMPARE(shownSteps(), 3);
+        QVERIFY(f.boxOf(Story::ref(0, kSteps * kCallsOfStep)) != nullptr);
+        rows[0].place.event = EventIndex{101}; // in the past, the view follows the rank
+        f.widget.setRowStates(rows);
+        QVERIFY(f.boxOf(Story::ref(0, 50)) != nullptr);
     }
 
     void aHangAfterASlowStartEndsInView() {

@@ -102,6 +102,7 @@ class DiagramWidgetTest : public QObject {
 
     void linesAndDimmingAreDrawn() {
         const replay::Point point{Story::ref(0, 4), true};
+        m_fixture->widget.setShowsDetails(true);
         m_fixture->widget.setPoint(point);
         m_fixture->widget.setPastFrontier(m_fixture->timeline().pastFrontier(point));
         m_fixture->widget.setFutureFrontier(m_fixture->timeline().futureFrontier(point));

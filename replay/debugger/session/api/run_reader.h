@@ -28,6 +28,7 @@ struct NotedValue {
     Role role = Role::Assigned;
     QString good = {}; ///< It is set if the good run has another value.
     QString now = {};  ///< It is set if no later line shows that the variable has another value at the stop.
+    QString earlier = {}; ///< It lists the values of the line's earlier passes, from the first one on.
 };
 
 struct LineNote {

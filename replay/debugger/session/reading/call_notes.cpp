@@ -59,7 +59,9 @@ QVector<NotedValue> notedValues(const seek::ReadLine& line) {
             texts.insert(texts.size() - 1, u"…"_s);
         }
         if (std::ranges::any_of(one.values, isWorthNoting)) {
-            noted << NotedValue{QString::fromStdString(one.target), texts.join(u", ")};
+            const QString latest = texts.takeLast();
+            noted << NotedValue{
+                .name = QString::fromStdString(one.target), .text = latest, .earlier = texts.join(u", ")};
         }
     }
     return noted;
