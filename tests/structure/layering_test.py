@@ -28,7 +28,7 @@ ANALYSES_SESSION = Path("replay/analyses/session")
 ASSEMBLY = Path("replay/analyses/assembly")
 PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
-SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
+SESSION_PUBLIC = ["api", "inspect", "language", "over_time", "steps"]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 # The API's headers include these for their types. A client that used them would go around the session.
 PROCESS_HEADERS = ["replay/debugger/job/rank_table.h", "replay/debugger/job/rank_process.h",
