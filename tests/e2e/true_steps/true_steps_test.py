@@ -115,6 +115,12 @@ class Tests(ClaimsCase):
         self.assertIn("its passes 0 to 39", output)
         self.assertEqual(re.findall(r"visit \d+: (\S+)", output), ["100"], output)
 
+    def test_inner_loop_comes_first(self):
+        """The counter is optimised out, and the first lines of the body run many times in each pass."""
+        self.build("inner_first.c", "-O2")
+        output = self.script("run; wait; time-steps; goto-time-step 17; expect print done = 17", *ALONE)
+        self.assertIn("30 steps of the loop", output)
+
     def test_copied_head(self):
         self.build("copied_head.f90", "-O2")
         output = self.script("run; wait; time-steps; goto-time-step 3; expect print q(2) = 7.5; "

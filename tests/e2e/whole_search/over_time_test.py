@@ -173,10 +173,10 @@ class Tests(ClaimsCase):
         self.stopline("record", "--history", "2G", "--checkpoint-interval", interval, "-o", "run.stopline", *command,
                       code=None)
 
-    def expect_true_sets(self, array):
+    def expect_true_sets(self, array, before=""):
         """Each rank's `ages` has the number of its step. No replay may be needed for that."""
         verbs = [f"values sum({array}) - 32 * step rank all", f"values max({array}) rank 0"]
-        differences, ages = map(self.all_replies("; ".join(verbs), *OPEN).get, verbs)
+        differences, ages = map(self.all_replies(before + "; ".join(verbs), *OPEN).get, verbs)
         inside = [one for one in differences["data"]["moments"] if "MPI_Init" not in one["label"]][:-1]
         self.assertGreater(len(inside), 0, self.output)
         self.assertEqual({value.get("value") for one in inside for value in one["values"]}, {"0"}, self.output)
@@ -200,7 +200,8 @@ class Tests(ClaimsCase):
     def test_sets_in_python(self):
         self.build("shift.py")
         self.record_history(*self.command(0.08))
-        self.expect_true_sets("ages")
+        self.assertIn("several functions have a variable `step`", self.script("values step", *OPEN, code=1))
+        self.expect_true_sets("ages", before="time-steps; ")
         self.expect_search("u[1:,:]", "u[10,1]", *OPEN)
 
     def test_damage_spreads_through_stencil(self):

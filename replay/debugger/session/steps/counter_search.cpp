@@ -95,7 +95,8 @@ class CounterSearch {
                     }
                 }
                 const bool isBetter =
-                    sharesGaps(countedGaps) && !place.isLoopHead && mergesVisits(gapsOf(passes), countedGaps);
+                    place.isLoopHead ? headMergesVisits(gapsOf(passes), countedGaps)
+                                     : sharesGaps(countedGaps) && mergesVisits(gapsOf(passes), countedGaps);
                 const std::size_t separate = passesBetweenCalls(place, passes);
                 if (!passes.empty() &&
                     (!counted || isBetter || (!counted->isSettled && separate > countedPasses))) {
@@ -117,6 +118,18 @@ class CounterSearch {
 
   private:
     static constexpr std::size_t kTrialPasses = 4;
+
+    /// The head can have too few visits in an unrolled loop. So it replaces only a line that has many visits
+    /// in one gap, as that of an inner loop has.
+    [[nodiscard]] static bool headMergesVisits(const std::vector<Gap>& head, std::vector<Gap> repeated) {
+        if (head.size() < kTrialPasses || repeated.size() < kTrialPasses) {
+            return false;
+        }
+        const auto mostInOneGap = std::max(std::ranges::count(repeated, repeated.front()),
+                                           std::ranges::count(repeated, repeated[kTrialPasses - 1]));
+        std::erase_if(repeated, [&head](Gap gap) { return gap > head.back(); });
+        return std::size_t(mostInOneGap) >= kTrialPasses && mergesVisits(head, repeated);
+    }
 
     /// An optimiser can move or copy the first statement, so the test of the loop and the next statements
     /// are tried too.

@@ -33,6 +33,8 @@ class PythonOperands {
     [[nodiscard]] expression::ThreadView view();
     /// Returns the origins of the slice that was compiled last.
     [[nodiscard]] const std::vector<SliceOrigin>& origins() const { return m_origins; }
+    /// Returns the object that the name has in the frame or its module.
+    [[nodiscard]] std::optional<seek::Address> variable(const std::string& name);
 
   private:
     /// An object, or else the numbers that some subscripts have selected.
@@ -42,7 +44,6 @@ class PythonOperands {
         std::vector<SliceOrigin> origins = {};
     };
 
-    [[nodiscard]] std::optional<seek::Address> variable(const std::string& name);
     [[nodiscard]] std::int64_t integer(const expression::Syntax& syntax);
     [[nodiscard]] Value valueOf(const expression::Syntax& designator);
     [[nodiscard]] Value partOf(const Value& whole, const std::string& name);

@@ -43,7 +43,7 @@ auto inFrameWithNames(const std::vector<Frame>& frames, const HasLoop& hasLoop, 
             unknown = unknown.empty() ? name.what() : unknown;
         }
     }
-    throw expression::Unsupported(unknown.empty() ? "no frame has source lines; compile with -g" : unknown);
+    throw expression::Unsupported(unknown.empty() ? "no frame with source lines is on the stack" : unknown);
 }
 
 OverRanks overRanksOf(const expression::RankFormula::Operand& operand) {
@@ -121,6 +121,9 @@ class PythonState {
   private:
     template <typename Use>
     std::invoke_result_t<Use, PythonOperands&> inFrame(const Use& use) const {
+        if (m_question.function.empty() && !m_question.expression.empty()) {
+            refuseAmbiguousNames(expression::parse(m_question.expression, expression::Dialect::Python));
+        }
         const auto hasLoop = [this](const PythonFrameAt& frame) {
             return frame.function == m_question.function;
         };
@@ -128,6 +131,26 @@ class PythonState {
             PythonOperands names(m_memory, m_layout, frame.address);
             return use(names);
         });
+    }
+
+    /// Without the time loop, nothing tells which function's variable is meant.
+    void refuseAmbiguousNames(const expression::Syntax& syntax) const {
+        for (const expression::Syntax& operand : syntax.operands) {
+            refuseAmbiguousNames(operand);
+        }
+        if (syntax.kind != expression::Syntax::Kind::Name) {
+            return;
+        }
+        std::set<seek::Address> objects;
+        for (const PythonFrameAt& frame : m_frames) {
+            if (const auto object = PythonOperands(m_memory, m_layout, frame.address).variable(syntax.text)) {
+                objects.insert(*object);
+            }
+        }
+        if (objects.size() > 1) {
+            throw expression::Unsupported("several functions have a variable `" + syntax.text +
+                                          "`; after `time-steps`, it means that of the time loop");
+        }
     }
 
     void readIntegers(Reading& reading) const {

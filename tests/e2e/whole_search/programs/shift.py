@@ -26,4 +26,5 @@ def run(comm, pause):
     return listed
 
 
+step = "another variable"
 run(MPI.COMM_WORLD, float(sys.argv[1]) if len(sys.argv) > 1 else 0)
