@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Stopline VERSION 0.7.0 LANGUAGES C CXX)
 
 set(STOPLINE_PROCESSOR ${CMAKE_SYSTEM_PROCESSOR})
@@ -6,9 +6,7 @@ if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/gdbmi/base/processor/${STOPLINE_PROCES
     message(FATAL_ERROR "Stopline runs only on x86_64 and aarch64, not on ${STOPLINE_PROCESSOR}. See resources/docs/internals/languages.md for porting.")
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_EXTENSIONS OFF)
+include(resources/cmake/languages.cmake)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo)

@@ -1,4 +1,4 @@
-"""Finds C++ statements that GCC 12 miscompiles, or that hide a branch. It reads tokens, and needs no build."""
+"""Finds C++ statements that GCC miscompiles, or that hide a branch. It reads tokens, and needs no build."""
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -100,27 +100,6 @@ def sequences(statement: list[Node]) -> Iterator[list[Node]]:
         yield from (node.inner for node in top.walk() if node.inner and not node.is_block)
 
 
-def captures_value(capture: Node) -> bool:
-    parts = " ".join(node.text for node in capture.inner).split(",")
-    return any(part.strip() not in ("", "this") and not part.strip().startswith("&") for part in parts)
-
-
-def faults_beside_await(statement: list[Node]) -> Iterator[str]:
-    nodes = [node for top in statement for node in top.walk()]
-    texts = {node.text for node in nodes}
-    if "co_await" not in texts:
-        return
-    if any(node.text in CONDITIONS for node in statement):
-        yield "co_await in a condition"
-    if any(node.text == "{" and not node.is_block for node in nodes):
-        yield "co_await beside a braced initialiser"
-    if texts & {"?", "&&", "||"}:
-        yield "co_await beside ?:, && or ||"
-    if any(is_capture(part, at) and captures_value(part[at])
-           for part in sequences(statement) for at in range(len(part))):
-        yield "co_await beside a lambda that captures by value"
-
-
 def is_conditional_statement(statement: list[Node]) -> bool:
     texts = [node.text for node in statement]
     if "?" not in texts or texts[-1] != ";":
@@ -140,7 +119,7 @@ def called_names(nodes: list[Node]) -> Iterator[str]:
 
 
 def has_throw_after_nested_braces(statement: list[Node], throwing: set[str]) -> bool:
-    """As in `A{{x}, mayThrow()}`, where GCC 12 destroys the inner object twice."""
+    """As in `A{{x}, mayThrow()}`, where GCC destroys the inner object twice."""
     for braces in (node for top in statement for node in top.walk() if node.text == "{" and not node.is_block):
         for at, node in enumerate(braces.inner):
             is_untyped = node.text == "{" and (at == 0 or braces.inner[at - 1].text in (",", "="))
@@ -173,10 +152,8 @@ def faults(source: str) -> list[tuple[int, str]]:
     found = []
     for statement in statements(tree):
         line = statement[0].line
-        found += [(line, f"{text}; GCC 12 miscompiles it, so use a variable")
-                  for text in faults_beside_await(statement)]
         if is_conditional_statement(statement):
             found.append((line, CONDITIONAL_STATEMENT))
         if has_throw_after_nested_braces(statement, throwing):
-            found.append((line, "nested braces before a call that can throw; GCC 12 needs the inner type's name"))
+            found.append((line, "nested braces before a call that can throw; GCC needs the inner type's name"))
     return sorted(found)

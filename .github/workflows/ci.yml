@@ -25,10 +25,11 @@ jobs:
       - name: Install the tools that the checks expect
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends bzip2 ca-certificates ccache git nodejs npm
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates ccache git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - uses: actions/cache@v4
         with:
           path: |
@@ -49,9 +50,11 @@ jobs:
       - name: Install the tools that the checks expect
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates ccache git
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates ccache git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - uses: actions/cache@v4
         with:
           path: ~/.cache/ccache

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [long, sanitizers, fuzz, gcc15, abi]
+        step: [long, sanitizers, fuzz, includes, abi]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
@@ -24,8 +24,9 @@ jobs:
       - name: Install the tools that the checks expect
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends bzip2 ca-certificates git nodejs npm
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - run: .ci/nightly ${{ matrix.step }}

@@ -22,6 +22,7 @@ jobs:
           apt-get install --yes --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/toolchain
       - run: .ci/release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:

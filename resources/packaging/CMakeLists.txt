@@ -14,9 +14,11 @@ endif()
 configure_file(stopline-add-mpi ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ @ONLY)
 install(PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/stopline-add-mpi stopline-remote DESTINATION bin)
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/app/build_jobs DESTINATION share/stopline/module)
+install(FILES ../cmake/languages.cmake DESTINATION share/stopline/module)
 install(DIRECTORY module/ ${PROJECT_SOURCE_DIR}/tracelib DESTINATION share/stopline/module PATTERN __pycache__ EXCLUDE)
 # The same layout in the build tree.
 configure_file(module/CMakeLists.txt ${CMAKE_BINARY_DIR}/share/stopline/module/CMakeLists.txt COPYONLY)
+configure_file(../cmake/languages.cmake ${CMAKE_BINARY_DIR}/share/stopline/module/ COPYONLY)
 configure_file(${PROJECT_SOURCE_DIR}/app/build_jobs ${CMAKE_BINARY_DIR}/share/stopline/module/ COPYONLY)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/tracelib ${CMAKE_BINARY_DIR}/share/stopline/module/tracelib SYMBOLIC)
 

@@ -16,12 +16,6 @@ def faults(body):
 class Tests(unittest.TestCase):
     def test_refused(self):
         for body, expected in (
-                ("if (const Status added = co_await g(); !added) { h(); }", "in a condition"),
-                ("while (co_await g()) {}", "in a condition"),
-                ("co_await g({1, 2});", "braced initialiser"),
-                ("co_await g(a ? b : c);", "?:"),
-                ("const bool ok = a && co_await g();", "&&"),
-                ("co_await g([a] { return a; });", "captures by value"),
                 ("c ? f() : g();", "as a statement"),
                 ("if (a) { c ? void(m_next = save) : request(save); }", "as a statement"),
                 ("connect([this] { ready ? launch() : void(); });", "as a statement"),
@@ -32,10 +26,10 @@ class Tests(unittest.TestCase):
                 self.assertIn(expected, found[0])
 
     def test_accepted(self):
-        for body in ("const int n = co_await g(a[i]); if (n && m) { co_await h(); }",
+        for body in ("while (a && co_await g({1, 2})) { co_await h(a ? b : c); }",
                      "co_await until([&] { return a && (b ? c : d); });",
                      "x = c ? f() : g(); h(c ? 1 : 2); return c ? f() : g();",
-                     'say("c ? f() : g();"); // co_await g({});\n',
+                     'say("c ? f() : g();"); // c ? f() : g();\n',
                      'const auto pattern = uR"re(a?"; b ? c : d;)re"_s;',
                      "A a{B{x}, outer()}; A b{{x}, plain()}; A c{outer(), {x}};"):
             with self.subTest(body):

@@ -1,11 +1,11 @@
 // The coroutine type of command handlers, of searches, and of the steps that they share.
 //
 // An error ends the whole command, however deeply it is nested. `co_return error` does that, and so does
-// `co_await result` if the Result holds an error. A cancelled command is not resumed either. In both cases
-// its frames are destroyed, so cleanup belongs in destructors and scope guards.
+// `co_await result` if the Result holds an error.
 //
-// GCC 12 miscompiles some temporaries in a statement that contains co_await. Keep such statements plain: no
-// braced initializer, no lambda that captures by value, no ?:, && or ||, and no co_await in a condition.
+// A cancelled command is not resumed either.
+//
+// In both cases its frames are destroyed, so cleanup belongs in destructors and scope guards.
 #pragma once
 
 #include "gdbmi/base/tasks/result.h"

@@ -1,9 +1,8 @@
 # Builds the MPI modules alone, for stopline-add-mpi. STOPLINE_SOURCES is the folder that holds tracelib.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(StoplineModule LANGUAGES C CXX ASM)
 
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_EXTENSIONS OFF)
+include(languages.cmake)
 set(STOPLINE_PRIVATE_DIR .)
 set(STOPLINE_UNITY_BUILD ON)
 find_package(ZLIB REQUIRED)

@@ -1,6 +1,6 @@
 # A static QScintilla for Qt 6, which conda-forge lacks. build-qscintilla runs this.
 # It has only the window's three languages and no printing, which would need Qt PrintSupport and CUPS.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(QScintilla LANGUAGES CXX)
 find_package(Qt6 6.4 REQUIRED COMPONENTS Widgets)
 

@@ -13,14 +13,14 @@ PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpic
             "shell": ["bash", "coreutils", "tar", "gzip"], "cuda_gdb": ["cuda-gdb=13.1", "python=3.11"],
             **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"]
                for minor in (9, 10, 12, 13, 14)},
-            "gcc15": ["gcc=15", "gxx=15"], "gfortran15": ["gcc=15", "gxx=15", "gfortran=15"], "gdb18": ["gdb=18"],
+            "gfortran15": ["gcc=15", "gxx=15", "gfortran=15"], "gdb18": ["gdb=18"],
             "clang": ["clang=23", "clangxx=23", "llvm-openmp"], "icx": ["dpcpp_impl_linux-64=2025.3"],
             "mkl": ["mkl", "mkl-include"], "eigen": ["eigen=5"],
             "python315": ["python=3.15"], "apptainer": ["apptainer"], "rattler": ["rattler-build"],
             "python_cython": ["python=3.10", "mpi4py", "h5py", "pandas", "openmpi=5.*=h*"],
             "python_mpich": ["python=3.11", "mpi4py", "numpy", "mpich=4.2.*=h*"],
             "python_mpich34": ["python=3.11", "mpi4py=4.1", "mpich=3.4.3=h*"],
-            "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",
+            "build": ["gcc=16", "gxx=16", "sysroot_linux-64=2.28", "cmake=4.4", "ninja", "pkg-config", "python",
                       "qt6-main", "elfutils", "openssl", "readline", "ncurses",
                       "zlib", "xxhash", "gdb", "mpich=5.*=h*"]}
 

@@ -22,7 +22,8 @@ trace::EndControl* ownEndControl() {
 
 } // namespace
 
-SignalFrameScope::SignalFrameScope(const siginfo_t& info, const void* context)
+// If this is inlined, GCC does not see that the destructor clears the pointer, and warns that it dangles.
+[[gnu::noinline]] SignalFrameScope::SignalFrameScope(const siginfo_t& info, const void* context)
     : m_frame{.context = addressOfObject(context), .info = addressOfObject(&info)} {
     // An abandoned frame can have had this very address, so the check is written last.
     if (currentSignal() == 0) {

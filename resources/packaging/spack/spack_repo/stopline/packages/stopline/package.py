@@ -2,7 +2,7 @@
 # mypy: ignore-errors
 from pathlib import Path
 
-from spack.package import depends_on, license, requires, variant, version
+from spack.package import conflicts, depends_on, license, requires, variant, version
 from spack_repo.builtin.build_systems.cmake import CMakePackage, generator
 
 
@@ -15,6 +15,7 @@ class Stopline(CMakePackage):
     license("GPL-3.0-or-later AND MIT")
     version("main", branch="main")
     generator("ninja")
+    conflicts("%gcc@:15")
     requires("platform=linux")
     requires("target=x86_64:", "target=aarch64:", policy="one_of")
     # Spack removes Zydis_ROOT from the environment of a build.
@@ -24,7 +25,7 @@ class Stopline(CMakePackage):
 
     depends_on("c", type="build")
     depends_on("cxx", type="build")
-    depends_on("cmake@3.25:", type="build")
+    depends_on("cmake@4.4:", type="build")
     depends_on("pkgconfig", type="build")
     depends_on("python@3:", type="build")
     depends_on("elfutils@0.188:")
