@@ -52,6 +52,12 @@ if(STOPLINE_SANITIZE)
     endif()
 endif()
 
+# The installed programs also run where the C++ library is older than the compiler's: on compute nodes, and as a package.
+add_library(stopline_own_runtime INTERFACE)
+if(NOT STOPLINE_SANITIZE)
+    target_link_options(stopline_own_runtime INTERFACE -static-libstdc++)
+endif()
+
 # Qt asks for this flag later. Before glibc 2.34, the second configuration would otherwise add it and rebuild everything.
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)

@@ -23,7 +23,7 @@ stopline_component(stopline_mcp mcp QT core USES stopline_remote)
 stopline_component(stopline_serve serve QT core USES stopline_prompt stopline_remote)
 
 add_executable(stopline main.cpp)
-target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_serve stopline_mcp stopline_commands stopline_dap stopline_replay)
+target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_serve stopline_mcp stopline_commands stopline_dap stopline_replay stopline_own_runtime)
 target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
 add_dependencies(stopline stopline-jobs)

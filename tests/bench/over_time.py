@@ -62,7 +62,8 @@ def main(stopline: str, megabytes: str = "128", rounds: str = "3") -> None:
         bad_step = recorded.find(r"wrong write in step (\d+)")[1]
         sets = len(re.findall(r"Set \d+ is complete", recorded.text()))
         measured = [one_round(program, array_bytes, bad_step) for _ in range(int(rounds))]
-    for name, column in zip((f"`values` over {sets} sets / reading the arrays", "`when` / one interval"), zip(*measured)):
+    names = (f"`values` over {sets} sets / reading the arrays", "`when` / one interval")
+    for name, column in zip(names, zip(*measured)):
         print(f"{name:45} {median(column):6.2f}  {spread(list(column))}")
 
 

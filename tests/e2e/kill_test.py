@@ -11,6 +11,7 @@ gets a SIGTERM as soon as such a process exists, and must end with 143. With --l
 far since anybody looked at them; all that they have done must be there afterwards, and come again in a replay.
 """
 import argparse
+import contextlib
 import math
 import os
 import re
@@ -172,7 +173,8 @@ def main():
         failures.append(f"{len(left)} processes are left")
         states(left)
         for pid, _ in left:
-            os.kill(pid, signal.SIGKILL)
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
     if files:
         failures.append(f"files are left: {sorted(files)}")
     os.unlink(f.name)

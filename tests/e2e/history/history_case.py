@@ -29,6 +29,11 @@ def value(output: str, rank: int, expression: str) -> str:
     return re.findall(rf"^\[{rank}\] {re.escape(expression)} = (.*)", output, re.M)[-1]
 
 
+def seconds(text: str) -> float:
+    minutes, _, rest = text.rpartition("m")
+    return 60 * int(minutes or 0) + float(rest.rstrip("s") or 0)
+
+
 class HistoryCase(Case):
     def record(self, *arguments: object, budget: str = "2G", code: int | None = 0) -> str:
         output = self.stopline("record", "--history", budget, *arguments, code=code)
@@ -105,7 +110,7 @@ class HistoryCase(Case):
         chance = random.Random(seed)
         for first in chance.sample(range(len(sets) - 1), min(replays, len(sets) - 1)):
             last = chance.randrange(first + 1, min(first + 3, len(sets)))
-            length = float(sets[last][1][:-1]) - float(sets[first][1][:-1])
+            length = seconds(sets[last][1]) - seconds(sets[first][1])
             output = self.extract("--at", sets[last][1], "--last", f"{length:.1f}s", "--save", "all", *options)
             self.assertIn(f"from set {sets[first][0]},", output)
             self.assertRegex(output, EXACT)

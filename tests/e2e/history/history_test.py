@@ -12,7 +12,7 @@ from pathlib import Path
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("checkpoints", "flight")]
 from checkpoint_case import BUILD, STOPLINE, job  # noqa: E402
 from chunks import STAGING, chunks_of  # noqa: E402
-from history_case import EXACT, OFTEN, OPEN, SOURCES, STEPS, TRAFFIC, HistoryCase, line, value  # noqa: E402
+from history_case import EXACT, OFTEN, OPEN, SOURCES, STEPS, TRAFFIC, HistoryCase, line, seconds, value  # noqa: E402
 from memory_cgroup import memory_cgroup  # noqa: E402
 
 
@@ -319,7 +319,7 @@ class Tests(HistoryCase):
             path.write_bytes(data)
 
         def interval(number: int, code: int) -> str:
-            length = float(sets[number + 1][:-1]) - float(sets[number][:-1])
+            length = seconds(sets[number + 1]) - seconds(sets[number])
             return self.extract("--at", sets[number + 1], "--last", f"{length:.1f}s", "--save", "all", code=code)
 
         for kind in ("images", "states", "counts", "log"):

@@ -58,7 +58,8 @@ class Tests(ClaimsCase):
 
     def expect_numbers(self, expected):
         """gdb's helpers and the replays give the same numbers."""
-        verbs = [f"{verb} {one}{clause}" for one in expected for verb, clause in (("print", ""), ("values", " steps 40"))]
+        verbs = [f"{verb} {one}{clause}" for one in expected
+                 for verb, clause in (("print", ""), ("values", " steps 40"))]
         replies = self.all_replies("; ".join([self.to_last(), "focus 0", *verbs]), *self.command())
         printed = {one: float(replies[f"print {one}"]["data"]["values"][0]["value"]) for one in expected}
         replayed = {one: float(by_step(replies[f"values {one} steps 40"])[41]) for one in expected}
@@ -109,7 +110,8 @@ class Tests(ClaimsCase):
     def test_names_and_refusals(self):
         self.build("shift.c")
         refused = {"print sum(u)": "The length is unknown", "print sum(ages[0:33])": "outside the bounds",
-                   "values sum(ages[0:33])": "subscript out of bounds", "values sum(nothing[0:2])": "`nothing` is unknown",
+                   "values sum(ages[0:33])": "subscript out of bounds",
+                   "values sum(nothing[0:2])": "`nothing` is unknown",
                    "values max(ages)": "it calls a function", "when sum(ages[0:allmax(n)]) > 0": "cannot stand in",
                    "when allsum(ages) < 0": "held at none", "values --reductions 3": "has the curves 1 to 2"}
         verbs = [self.to_last(), "print max(ages) rank 0", *(f"-{verb}" for verb in refused)]

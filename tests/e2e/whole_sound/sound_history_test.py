@@ -9,18 +9,13 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "history"))
-from history_case import BUILD, EXACT, OFTEN, OPEN, STEPS, TRAFFIC, HistoryCase, job, value  # noqa: E402
+from history_case import BUILD, EXACT, OFTEN, OPEN, STEPS, TRAFFIC, HistoryCase, job, seconds, value  # noqa: E402
 
 BUILT = BUILD / "tests/e2e/whole_sound"
 ODD_JOB = BUILT / "odd_job"
 SOURCES = Path(__file__).resolve().parent / "programs"
 LOOK = next(i for i, text in enumerate((SOURCES / "odd_job.c").read_text().splitlines(), 1) if "/* LOOK */" in text)
 RECORDING = ("open", "run.stopline")
-
-
-def seconds(text: str) -> float:
-    minutes, _, rest = text.rpartition("m")
-    return 60 * int(minutes or 0) + float(rest.rstrip("s") or 0)
 
 
 class Tests(HistoryCase):

@@ -4,7 +4,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "history"))
-from history_case import BUILD, EXACT, OPEN, HistoryCase, job, value  # noqa: E402
+from history_case import BUILD, EXACT, OPEN, HistoryCase, job, seconds, value  # noqa: E402
 
 THREADS = BUILD / "tests/e2e/whole_sound/threads"
 SOURCE = Path(__file__).resolve().parent / "programs/threads.c"
@@ -16,7 +16,7 @@ class Tests(HistoryCase):
         """The job sleeps for 1.6 s after its only set, so the part begins well after that."""
         self.environment["OMP_WAIT_POLICY"] = "passive"
         self.record(*job(THREADS, threads))
-        start = float(self.sets()[1][:-1])
+        start = seconds(self.sets()[1])
         self.assertRegex(self.extract("--at", f"{start + 1.2:.1f}s", "--last", "600ms", "--save", "1"), EXACT)
         output = self.script(f"focus 1; print step; values trail[step] at threads.c:{REDUCE}; "
                              f"break threads.c:{REDUCE}; reverse-continue; reverse-continue; print step + 0; "

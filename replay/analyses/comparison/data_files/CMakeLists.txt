@@ -1,7 +1,7 @@
 # stopline-files reads the binary files of a job. A damaged file can crash the libraries, and they load slowly.
 stopline_component(stopline_data_files ../data_files USES stopline_protocol)
 add_executable(stopline-files main/files_main.cpp)
-target_link_libraries(stopline-files PRIVATE stopline_data_files stopline_warnings stopline_sanitizers)
+target_link_libraries(stopline-files PRIVATE stopline_data_files stopline_warnings stopline_sanitizers stopline_own_runtime)
 add_dependencies(stopline-agent stopline-files)
 
 option(STOPLINE_DATA_FORMATS "Read HDF5 and NetCDF files if their libraries are installed" ON)

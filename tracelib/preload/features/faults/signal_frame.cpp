@@ -22,13 +22,16 @@ trace::EndControl* ownEndControl() {
 
 } // namespace
 
-// If this is inlined, GCC does not see that the destructor clears the pointer, and warns that it dangles.
-[[gnu::noinline]] SignalFrameScope::SignalFrameScope(const siginfo_t& info, const void* context)
+SignalFrameScope::SignalFrameScope(const siginfo_t& info, const void* context)
     : m_frame{.context = addressOfObject(context), .info = addressOfObject(&info)} {
     // An abandoned frame can have had this very address, so the check is written last.
     if (currentSignal() == 0) {
         m_frame.check = trace::SignalFrame::checkOf(addressOfObject(&m_frame));
+        // GCC does not see that the destructor clears the pointer.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdangling-pointer"
         outermostSignalFrame = &m_frame;
+#pragma GCC diagnostic pop
     }
 }
 

@@ -138,7 +138,11 @@ Status SearchOperation::beginTask(Verb verb, Task<Destinations> task, std::optio
                 needs.push_back(history()->needAtPlace(rank, PastNeed::Extent::Past));
             }
             searchAfterSteps(history()->serve(needs), [this, work](const Status& served) {
-                served ? work() : end(served.error().text);
+                if (served) {
+                    work();
+                } else {
+                    end(served.error().text);
+                }
             });
         } else if (revives) {
             revive(work, whole);

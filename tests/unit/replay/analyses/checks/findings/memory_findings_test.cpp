@@ -46,8 +46,10 @@ class MemoryFindings : public testing::Test {
             return site.value() < 1000 ? u"/home/app"_s : u"/usr/lib/libc.so.6"_s;
         };
         evidence.framesAt = [](RankId, CodeAddress site) {
-            return site.value() < 1000 ? CallStack{{u"/home/app.c"_s, int(site.value()), u"step"_s}}
-                                       : CallStack{{{}, 0, u"__memmove_avx_unaligned_erms"_s}};
+            if (site.value() < 1000) {
+                return CallStack{{u"/home/app.c"_s, int(site.value()), u"step"_s}};
+            }
+            return CallStack{{{}, 0, u"__memmove_avx_unaligned_erms"_s}};
         };
         findings = memoryFindings(evidence, ranks);
         Lines all;
