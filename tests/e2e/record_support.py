@@ -78,7 +78,7 @@ class Case:
         text = re.sub(r"  build [0-9a-f]{40}", "  build …", text)
         text = re.sub(r"^  (\S*/)(\S+)  build", r"  \2  build", text, flags=re.MULTILINE)
         text = re.sub(r"libmpi\.so\.[0-9.]+", "libmpi.so…", text)
-        text = text.replace("libmpi.so…  build unknown", "libmpi.so…  build …")  # conda-forge links without a build id
+        text = text.replace("  build unknown  ", "  build …  ")  # conda-forge links without a build id
         return re.sub(r"(\nBytes of the recording.*\n)(  .*\n)+", r"\1  …\n", text)
 
     def batch(self, script, expected=None, file=FILE, code=0, options=()):

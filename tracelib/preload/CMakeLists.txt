@@ -80,7 +80,8 @@ function(stopline_preload_module name)
     set(target stopline_mpi_${name})
     add_library(${target} MODULE)
     target_link_libraries(${target} PRIVATE ${common_units} ${ARGN} ${STOPLINE_STATIC_ZLIB} ${libc_parts})
-    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -Wl,-z,now -static-libgcc)
+    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -Wl,-z,now -static-libgcc
+        -Wl,--strip-debug) # the compiler's own libraries can have debug information
     add_dependencies(${target} stopline-checks)
     set_target_properties(${target} PROPERTIES OUTPUT_NAME stopline-mpi-${name} PREFIX lib LINKER_LANGUAGE C)
     install(TARGETS ${target} DESTINATION ${STOPLINE_PRIVATE_DIR})

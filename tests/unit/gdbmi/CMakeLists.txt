@@ -25,6 +25,7 @@ endforeach()
 set(definitions
     PROGRAM_SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
     PROGRAM_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}/programs"
+    STL_PRINTERS="${PROJECT_SOURCE_DIR}/gdbmi/gdb/python/stopline_gdb/values/stl_printers.py"
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 

@@ -8,10 +8,26 @@
 
 #include <QDateTime>
 #include <QDir>
-#include <QFile>
 #include <QFileInfo>
 
+#include <algorithm>
+
 namespace stopline::replay {
+
+namespace {
+
+/// Returns the build id of a program or library, and an empty text for any other file. Some linkers write no
+/// id, and then the size and the modification time take its place.
+std::string buildOfFile(const QString& path) {
+    const debuginfo::ElfFile elf(toNative(path));
+    if (std::string id = elf.buildId(); !id.empty() || elf.kind() != debuginfo::ElfFile::Kind::Program) {
+        return id;
+    }
+    const QFileInfo file(path);
+    return std::to_string(file.size()) + ' ' + std::to_string(file.lastModified().toMSecsSinceEpoch());
+}
+
+} // namespace
 
 LaunchFiles::LaunchFiles(Core& core) : m_notices(core.notices) {}
 
@@ -27,9 +43,7 @@ void LaunchFiles::note(const LaunchSpec& launch) {
         const QFileInfo file(folder, name);
         if (!name.isEmpty() && !name.startsWith(u'-') && file.isFile()) {
             m_files[file.absoluteFilePath()] = {file.size(), file.lastModified().toMSecsSinceEpoch()};
-            if (const std::string build =
-                    debuginfo::ElfFile(QFile::encodeName(file.absoluteFilePath()).toStdString()).buildId();
-                !build.empty()) {
+            if (const std::string build = buildOfFile(file.absoluteFilePath()); !build.empty()) {
                 m_builds[file.absoluteFilePath()] = build;
             }
         }
@@ -42,8 +56,13 @@ void LaunchFiles::noteBuilds(const LoadedRecording& loaded) {
     m_rebuilt.clear();
     m_journaledInputs.clear();
     for (const CallSites::Code& code : loaded.sites.callers()) {
+        const QString path = fromNative(code.path);
         if (!code.build.empty()) {
-            m_builds[fromNative(code.path)] = code.build;
+            m_builds[path] = code.build;
+        } else if (std::ranges::contains(loaded.sites.changed(), code.path, &CallSites::Changed::path)) {
+            m_builds[path] = {}; // It differs from every build.
+        } else {
+            m_builds[path] = buildOfFile(path);
         }
     }
 }
@@ -76,14 +95,14 @@ void LaunchFiles::warnOfChanges() {
 
 bool LaunchFiles::programChanged() const {
     return std::ranges::any_of(m_builds, [](const auto& build) {
-        const std::string now = debuginfo::ElfFile(QFile::encodeName(build.first).toStdString()).buildId();
+        const std::string now = buildOfFile(build.first);
         return now != build.second && !now.empty();
     });
 }
 
 bool LaunchFiles::refusesProgram() {
     for (auto& [name, was] : m_builds) {
-        std::string now = debuginfo::ElfFile(QFile::encodeName(name).toStdString()).buildId();
+        std::string now = buildOfFile(name);
         if (now != was && !now.empty()) {
             was = std::move(now);
             m_rebuilt.insert(name);

@@ -139,7 +139,9 @@ class GdbTest : public ::testing::Test {
                          [this](const StopEvent& event) { exits.append(event); });
         QObject::connect(session.get(), &GdbSession::died, session.get(),
                          [this](const QString& why) { deaths.append(why); });
-        gdb->start();
+        // As in the debugger, since gdb does not find the printers of a libstdc++ from another installation.
+        gdb->start(QStringLiteral("gdb"), GdbProcess::arguments() << QStringLiteral("-ix")
+                                                                  << QStringLiteral(STL_PRINTERS));
         const auto status = answerOf<Unit>([this](auto handler) { session->initialise(handler); });
         ASSERT_TRUE(status.ok()) << status.error().text.toStdString();
     }

@@ -10,7 +10,7 @@ find_program(STOPLINE_GFORTRAN gfortran)
 function(variant name compiler options)
     list(TRANSFORM ARGN PREPEND ${source}/)
     add_custom_command(OUTPUT ${folder}/${name}
-        COMMAND ${compiler} ${options} -o ${folder}/${name} ${ARGN}
+        COMMAND ${compiler} ${options} -Wl,--build-id -o ${folder}/${name} ${ARGN}
         WORKING_DIRECTORY ${folder} DEPENDS ${ARGN} ${headers}
         COMMENT "Building look-up program ${name}" COMMAND_EXPAND_LISTS VERBATIM)
     set(outputs ${outputs} ${folder}/${name} PARENT_SCOPE)
