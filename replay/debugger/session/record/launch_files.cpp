@@ -59,7 +59,7 @@ void LaunchFiles::noteBuilds(const LoadedRecording& loaded) {
         const QString path = fromNative(code.path);
         if (!code.build.empty()) {
             m_builds[path] = code.build;
-        } else if (std::ranges::contains(loaded.sites.changed(), code.path, &CallSites::Changed::path)) {
+        } else if (matchBuild(code.path, code.build, loaded.file.started) != BuildMatch::Same) {
             m_builds[path] = {}; // It differs from every build.
         } else {
             m_builds[path] = buildOfFile(path);

@@ -238,9 +238,11 @@ void InputCall::awaitTimeOf(std::uint64_t position) const {
         wasCancelled = record->result == kCancelled;
         nextCall = record->header.call;
     }
-    while (wasCancelled) {
-        logUse.heldInput = 0;
-        pause(); // until the replay cancels the thread too
+    if (wasCancelled) {
+        for (;;) {
+            logUse.heldInput = 0;
+            pause(); // until the replay cancels the thread too
+        }
     }
     // A sleeping thread wakes no earlier than it did live.
     while (m_query.sleeps && !m_query.mainThread && replayer.calls() + 1 < nextCall) {
