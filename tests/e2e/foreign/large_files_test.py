@@ -28,7 +28,9 @@ class Tests(Case):
         self.enlarge("app")
 
     def indexes(self) -> dict[Path, int]:
-        return {path: path.stat().st_mtime_ns for path in self.cache.glob("*/*.gdb-index")}
+        """Without that of the system's libstdc++, which is large enough for one if it has debug information."""
+        return {path: path.stat().st_mtime_ns for path in self.cache.glob("*/*.gdb-index")
+                if b"__cxa_throw" not in path.read_bytes()}
 
     def check_index_is_built_once(self, build_id: str) -> None:
         self.build_large(build_id)

@@ -262,9 +262,19 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
     if (chooses && (!m_compares || endsBad(cycle))) {
         computation.summary = "the minimum or maximum of a loop; the deciding term is listed";
         computation.isSelection = true;
-        nameOfStart = first.carried.value == first.result.value ? "the value before the loop" : "";
-        if (nameOfStart.empty()) {
+        // A compiler can replace some of the choices by a branch and a move. The first update that is seen
+        // then carries the deciding term.
+        const auto carriesTerm = [&] {
+            const Slice slice = sliceBefore(first.before, first.carried, true);
+            return slice.cycles().empty() && slice.leaves().size() > 1;
+        };
+        nameOfStart.clear();
+        if (first.carried.value != first.result.value) {
             addTerm(first, true, {}, computation);
+        } else if (carriesTerm()) {
+            addTerm({first.before, first.carried, first.before, {}}, true, {}, computation);
+        } else {
+            nameOfStart = "the value before the loop";
         }
     } else if (!endsBad(cycle) && !m_compares && isOnly && sum.count == 1 && !sum.isWhole) {
         // The earlier updates lie before an MPI call, so this one is an ordinary statement.

@@ -25,7 +25,8 @@ std::map<seek::Address, std::string> entriesOf(seek::ProgramImage& image, const 
 
 FileHooks fileHooksOf(seek::ProgramImage& image) {
     using enum FileHook::Action;
-    // The mangled names are the hooks of stdio in libc_streams.cpp.
+    // The mangled names are the hooks of stdio in libc_streams.cpp. GCC 16 marks a file-local function with
+    // an L. A restored image can hold a library from an older compiler.
     static const std::map<std::string, FileHook> kHooks{
         {"open", {Open}},
         {"open64", {Open}},
@@ -41,6 +42,9 @@ FileHooks fileHooksOf(seek::ProgramImage& image) {
         {"pread", {ReadAt}},
         {"lseek", {Seek}},
         {"close", {Close}},
+        {"_ZN12_GLOBAL__N_1L16readStreamBufferEP8_IO_FILEPvl", {Read, true}},
+        {"_ZN12_GLOBAL__N_1L10seekStreamEP8_IO_FILEli", {Seek, true}},
+        {"_ZN12_GLOBAL__N_1L11closeStreamEP8_IO_FILE", {Close, true}},
         {"_ZN12_GLOBAL__N_116readStreamBufferEP8_IO_FILEPvl", {Read, true}},
         {"_ZN12_GLOBAL__N_110seekStreamEP8_IO_FILEli", {Seek, true}},
         {"_ZN12_GLOBAL__N_111closeStreamEP8_IO_FILE", {Close, true}}};
