@@ -8,6 +8,8 @@
 #include <QPainter>
 #include <QToolTip>
 
+#include <numeric>
+
 namespace stopline::app {
 
 using namespace replay;

@@ -140,7 +140,9 @@ class Tests(PauseCase):
         return list(self.processes().values()).count("stopline-ckpt")
 
     def test_set_without_commit_room(self):
-        with self.running(*HISTORY, *job(MEMORY, "mb=50", ranks=1), prefix=self.strict_overcommit(100)):
+        with self.running(*HISTORY, *job(MEMORY, "mb=50", ranks=1), prefix=self.strict_overcommit(10)):
+            self.await_text(r"about [5-9]\d\.\d MiB")  # before its allocation, the rank may fit twice into 110 MiB
+            self.set_commit_room(110)
             self.await_text(r"the host's commit limit has no room for its forks \(vm.overcommit_memory is 2\)", 2)
             self.assertNotIn("is complete", self.printed())
             self.set_commit_room(100_000)

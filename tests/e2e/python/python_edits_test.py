@@ -29,6 +29,8 @@ class Tests(PythonCase):
             > continue
             > wait
             > undo
+            > down
+            ...
             > print factor, shared rank 1
             [1] factor, shared = (6, 20)
             > -print factor = 0 rank 1

@@ -17,6 +17,7 @@
 #include <QCoreApplication>
 
 #include <cstdio>
+#include <map>
 
 namespace {
 

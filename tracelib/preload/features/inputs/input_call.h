@@ -6,6 +6,7 @@
 #include "tracelib/preload/logs/data/input_finder.h"
 
 #include <cstddef>
+#include <optional>
 
 namespace stopline::preload {
 
