@@ -1,6 +1,7 @@
 """Checks that a stored data log still replays. usage: replay_test.py STOPLINE MPICC SAMPLE
 
-The sample's source lies beside it. The log fits only that code, compiled in /tmp/sample, so it must not change.
+The sample's source lies beside it. The log fits only that code, compiled by Debian's GCC 12 in /tmp/sample, so
+it must not change.
 """
 import os
 import re
@@ -43,7 +44,8 @@ with tempfile.TemporaryDirectory() as folder:
         return done.stdout
 
     shutil.copy(source, folder)
-    run(mpicc, "-g", *options, f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
+    run("env", f"OMPI_CC={shutil.which('gcc-12') or 'gcc'}", mpicc, "-g", *options, "-Wl,--build-id",
+        f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
     if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):
         print("This compiler does not make the recorded program.")
         sys.exit(SKIPPED)

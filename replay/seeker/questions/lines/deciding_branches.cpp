@@ -532,8 +532,22 @@ void DecidingBranches::addBranches(const FunctionEdges& edges, Address instructi
         }
     }
     auto branches = graph.branchesDeciding({instruction});
+    // Where the compiler jumps past the loop's test, an `if` can become the exit of a loop that the source
+    // does not have. Both of its ways then run straight into a copy.
+    const auto isIfBeforeCopies = [&](Address jump) {
+        const auto reachesCopy = [&](Address code) {
+            return nextBranchFrom(code, 0) != 0 && std::ranges::any_of(goal.copies, [&](Address copy) {
+                       return nextBranchFrom(code, copy) == 0;
+                   });
+        };
+        const flow::Instruction* test = m_code.at(m_memory, jump);
+        const auto statement = m_statements.statementOf(statementOf(jump));
+        return test != nullptr && statement && expression::wordAt(*statement, 0) == "if" &&
+               reachesCopy(test->next) && reachesCopy(test->target());
+    };
     const auto onlyChoosesCopy = [&](Address jump) {
-        return goal.copies.size() > 1 && !goal.copies.contains(jump) && !leavesLoopOf(goal, graph, jump) &&
+        return goal.copies.size() > 1 && !goal.copies.contains(jump) &&
+               (!leavesLoopOf(goal, graph, jump) || isIfBeforeCopies(jump)) &&
                !bypassesOf(graph, edges.instructions().front()->address, jump, goal.copies).areComplete();
     };
     std::erase_if(branches,
