@@ -44,7 +44,11 @@ with tempfile.TemporaryDirectory() as folder:
         return done.stdout
 
     shutil.copy(source, folder)
-    run("env", f"OMPI_CC={shutil.which('gcc-12') or 'gcc'}", mpicc, "-g", *options, "-Wl,--build-id",
+    compiler = shutil.which("gcc-12") or "gcc"
+    if options:  # the order of the threads was logged with this compiler's OpenMP runtime
+        runtime = Path(run(compiler, "-print-file-name=libgomp.so").strip())
+        os.environ["LD_LIBRARY_PATH"] = str(runtime.resolve().parent)
+    run("env", f"OMPI_CC={compiler}", mpicc, "-g", *options, "-Wl,--build-id",
         f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
     if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):
         print("This compiler does not make the recorded program.")
