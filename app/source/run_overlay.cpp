@@ -16,6 +16,7 @@
 #include <QToolTip>
 
 #include <algorithm>
+#include <climits>
 
 namespace stopline::app {
 

@@ -6,6 +6,8 @@
 #include "replay/analyses/session/api/comparison_api.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 
+#include <climits>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;

@@ -5,6 +5,7 @@
 #include "replay/analyses/comparison/short_list.h"
 
 #include <algorithm>
+#include <climits>
 
 namespace stopline::compare {
 

@@ -27,7 +27,7 @@ SliceAxis addSliceAxis(const SliceRange& range, const Term& end, std::vector<Ter
 }
 
 /// Further ranges give flat storage a shape.
-SliceAxis withColumns(SliceAxis rows, const SliceRange& columns, std::vector<Term>& extents) {
+SliceAxis withColumns(const SliceAxis& rows, const SliceRange& columns, std::vector<Term>& extents) {
     if (!columns.width && (!columns.to || columns.step || (columns.from && columns.from->integer() != 0))) {
         throw Unsupported("a part of the rows of a flat array needs their length, as in p[2:5][1:9 of 10]");
     }

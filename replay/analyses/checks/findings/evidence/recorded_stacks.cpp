@@ -2,6 +2,8 @@
 
 #include "replay/model/recording/check_records.h"
 
+#include <climits>
+
 namespace stopline::replay {
 
 RecordedStacks::RecordedStacks(const QByteArray& values) {
