@@ -132,6 +132,23 @@ void DecidingBranches::addStatement(const Spot& statement, const std::set<Addres
         part != nullptr && isOptimisedAt(m_image.files(), wanted.front())) {
         dropUnrelated(goal, *part);
     }
+    // An `if` decides nothing if each of its ways runs straight into a copy. This happens where the compiler
+    // jumps past a loop's test, which makes the `if` the exit of a loop that the source does not have.
+    const auto reachesCopy = [&](Address code) {
+        return nextBranchFrom(code, 0) != 0 && std::ranges::any_of(goal.copies, [&](Address copy) {
+                   return nextBranchFrom(code, copy) == 0;
+               });
+    };
+    std::erase_if(m_ways, [&](const Way& way) {
+        const flow::Instruction* jump = m_code.at(m_memory, way.jump);
+        if (goal.copies.size() < 2 || jump == nullptr || !isConditionalJump(*jump)) {
+            return false;
+        }
+        const Spot test = statementOf(way.jump);
+        const auto text = m_statements.statementOf(test);
+        return text && expression::wordAt(*text, 0) == "if" && test.place() != statement.place() &&
+               reachesCopy(jump->next) && reachesCopy(jump->target());
+    });
     const std::size_t later = std::erase_if(m_ways, [&](const Way& way) {
         const Spot test = statementOf(way.jump);
         return way.kind != Way::Kind::Exception && isOptimisedAt(m_image.files(), way.jump) &&
@@ -532,22 +549,8 @@ void DecidingBranches::addBranches(const FunctionEdges& edges, Address instructi
         }
     }
     auto branches = graph.branchesDeciding({instruction});
-    // Where the compiler jumps past the loop's test, an `if` can become the exit of a loop that the source
-    // does not have. Both of its ways then run straight into a copy.
-    const auto isIfBeforeCopies = [&](Address jump) {
-        const auto reachesCopy = [&](Address code) {
-            return nextBranchFrom(code, 0) != 0 && std::ranges::any_of(goal.copies, [&](Address copy) {
-                       return nextBranchFrom(code, copy) == 0;
-                   });
-        };
-        const flow::Instruction* test = m_code.at(m_memory, jump);
-        const auto statement = m_statements.statementOf(statementOf(jump));
-        return test != nullptr && statement && expression::wordAt(*statement, 0) == "if" &&
-               reachesCopy(test->next) && reachesCopy(test->target());
-    };
     const auto onlyChoosesCopy = [&](Address jump) {
-        return goal.copies.size() > 1 && !goal.copies.contains(jump) &&
-               (!leavesLoopOf(goal, graph, jump) || isIfBeforeCopies(jump)) &&
+        return goal.copies.size() > 1 && !goal.copies.contains(jump) && !leavesLoopOf(goal, graph, jump) &&
                !bypassesOf(graph, edges.instructions().front()->address, jump, goal.copies).areComplete();
     };
     std::erase_if(branches,
