@@ -24,7 +24,7 @@ std::optional<std::uint64_t> eventBeforeGrowth(const states::Curve& curve) {
             continue;
         }
         const double before = previous != nullptr ? numberOf(previous->value).value() : value;
-        if (value != before) {
+        if (previous != nullptr && value != before) {
             // A long curve is thinned, so the change is spread over the results in between.
             series.samples.push_back(
                 {.index = point.number,

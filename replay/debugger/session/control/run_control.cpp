@@ -42,8 +42,11 @@ RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, Re
 
 bool RunControl::entersNextSpan(Verb verb, const std::function<void()>& then) {
     HistoryPast* history = m_operation.history();
+    if (history == nullptr) {
+        return false;
+    }
     std::vector<PastNeed> needs;
-    for (const RankProcess* rank : history != nullptr ? m_focus.processes() : std::vector<RankProcess*>()) {
+    for (const RankProcess* rank : m_focus.processes()) {
         if (const std::optional<PastNeed> need = history->needToRunOn(rank->rank())) {
             needs.push_back(*need);
         }

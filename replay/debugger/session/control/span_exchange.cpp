@@ -44,6 +44,7 @@ Task<> SpanExchange::apply(std::vector<Assignment> wanted) {
         co_return failure(tr("ranks are running; pause them first"));
     }
     std::vector<std::shared_ptr<const RankImages>> images;
+    images.reserve(wanted.size());
     for (const auto& [rank, span] : wanted) {
         images.push_back(span->ranks.at(rank));
     }

@@ -32,7 +32,7 @@ Task<std::string> runSeekerTool(std::string_view option, std::string input) {
             }
         },
         Qt::QueuedConnection);
-    process->start(seekerProgram(), {QString::fromLatin1(option.data(), std::ssize(option))});
+    process->start(seekerProgram(), {QString::fromLatin1(QByteArrayView(option))});
     process->write(input.data(), std::ssize(input));
     process->closeWriteChannel();
     co_await ended;

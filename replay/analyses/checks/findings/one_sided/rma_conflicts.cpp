@@ -126,8 +126,7 @@ void RmaConflicts::add(const WindowAccess& access, FindingList& findings) {
                 one = repeated || (done && isObsolete(one->second)) ? entries.erase(one) : std::next(one);
             }
         }
-        classes[int(std::bit_width(std::uint64_t(region.end() - region.begin - 1)))].emplace(region.begin,
-                                                                                             later);
+        classes[std::bit_width(std::uint64_t(region.end() - region.begin - 1))].emplace(region.begin, later);
     }
 }
 
