@@ -131,14 +131,13 @@ void StepBar::refresh() {
     }
     if (const std::optional<int> number = std::exchange(m_wanted, std::nullopt)) {
         const StepLoop* loop = m_session.timeSteps().chosen(m_look->rank());
-        if (m_slider->isHidden() && *number != m_number->minimum()) { // the history has all steps
-            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(*number), u"same-line"_s});
-        } else if (loop == nullptr || *number == m_number->minimum()) {
+        const bool usesLoop = !m_slider->isHidden(); // otherwise the history has all steps
+        if (*number == m_number->minimum() || (usesLoop && loop == nullptr)) {
             present();
-        } else if (*number < loop->firstWhole()) {
+        } else if (usesLoop && *number < loop->firstWhole()) {
             warnOfUnsavedStep(*loop);
             present();
-        } else if (*number == loop->last() &&
+        } else if (usesLoop && *number == loop->last() &&
                    loop->passes.back().head.gap == m_session.recording().timeline().callCount(loop->rank)) {
             emit m_look->commandWanted(u"present"_s, {}); // the step has made no call yet
         } else {

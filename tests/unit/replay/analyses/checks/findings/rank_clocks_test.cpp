@@ -83,6 +83,7 @@ TEST(RankClocks, KeepAMessageAfterACollectiveInFewBytes) {
     constexpr std::size_t kRanks = 400;
     ClockedJob job(kRanks);
     std::vector<std::size_t> all;
+    all.reserve(kRanks);
     for (std::size_t rank = 0; rank < kRanks; ++rank) {
         all.push_back(rank);
     }
