@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/base/tasks/task.h"
+#include "gdbmi/base/tasks/task_group.h"
 #include "replay/model/timeline/background_tasks.h"
 #include "replay/protocol/history/history_error.h"
 
