@@ -1,6 +1,8 @@
 #include "tracelib/machine/stack_fill.h"
 
 #include <atomic>
+#include <cstdint>
+#include <iterator>
 #include <unwind.h>
 
 // A diverted return arrives here. The results in x0 and d0 survive. Calls preserve d8 to d15.

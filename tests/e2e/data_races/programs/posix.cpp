@@ -27,7 +27,7 @@ volatile int ready;
 namespace {
 
 template <typename Work>
-void inTwoThreads(Work work) {
+void inTwoThreads(const Work& work) {
     std::thread first(work, 0);
     std::thread second(work, 1);
     first.join();
