@@ -7,7 +7,7 @@ stopline_component(stopline_scanner source)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBDW REQUIRED IMPORTED_TARGET GLOBAL libdw>=0.188 libelf)
 # The agent links only the files that stay alone, so it loads libelf but not libdw.
-stopline_component(stopline_debuginfo debuginfo USES stopline_process stopline_processor stopline_scanner stopline_trace_format PRIVATE PkgConfig::LIBDW ALONE elf_file.cpp link_facts.cpp)
+stopline_component(stopline_debuginfo debuginfo USES stopline_process stopline_processor stopline_scanner stopline_trace_format PRIVATE PkgConfig::LIBDW ALONE build_identity.cpp elf_file.cpp link_facts.cpp)
 stopline_component(stopline_native base/native QT core)
 stopline_component(stopline_mi mi QT core USES stopline_native stopline_tasks)
 stopline_component(stopline_environment gdb/environment USES stopline_process)

@@ -44,6 +44,7 @@ class ElfFile {
     [[nodiscard]] bool valid() const { return m_elf != nullptr; }
     /// The handle is meant for libdw, and is valid as long as this object.
     [[nodiscard]] Elf* handle() const { return m_elf; }
+    [[nodiscard]] int descriptor() const { return m_file.get(); }
     [[nodiscard]] Kind kind() const;
     [[nodiscard]] Architecture architecture() const;
     /// The id is in hexadecimal.

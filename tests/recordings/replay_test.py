@@ -1,9 +1,8 @@
 """Checks that a stored data log still replays. usage: replay_test.py STOPLINE MPICC SAMPLE
 
 The sample's source lies beside it. The log fits only that code, compiled by Debian's GCC 12 in /tmp/sample, so
-it must not change.
+it must not change. The replay uses the present OpenMP runtime, which can be newer than the recorded one.
 """
-import os
 import re
 import shutil
 import subprocess
@@ -45,9 +44,6 @@ with tempfile.TemporaryDirectory() as folder:
 
     shutil.copy(source, folder)
     compiler = shutil.which("gcc-12") or "gcc"
-    if options:  # the order of the threads was logged with this compiler's OpenMP runtime
-        runtime = Path(run(compiler, "-print-file-name=libgomp.so").strip())
-        os.environ["LD_LIBRARY_PATH"] = str(runtime.resolve().parent)
     run("env", f"OMPI_CC={compiler}", mpicc, "-g", *options, "-Wl,--build-id",
         f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
     if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/base/process/process_maps.h"
 
@@ -45,7 +46,7 @@ std::optional<std::string> ModuleReader::buildIdAt(const std::string& path) {
     if (const auto known = m_known.find(key); known != m_known.end()) {
         return known->second;
     }
-    std::string build = debuginfo::ElfFile(path).buildId();
+    std::string build = debuginfo::buildOf(debuginfo::ElfFile(path));
     if (build.empty() && ::stat(path.c_str(), &info) != 0) {
         return std::nullopt; // gone in between
     }
@@ -61,7 +62,7 @@ std::string ModuleReader::read(pid_t pid) {
     text << std::hex << std::setfill('0');
     for (const process::Mapping& code : mappings) {
         const std::string held = code.deleted ? process::heldFileOf(::getpid(), code.path) : std::string(); // see OwnLibraries
-        const auto build = code.deleted ? debuginfo::ElfFile(held.empty() ? process::pathOfDeleted(pid, code) : held).buildId()
+        const auto build = code.deleted ? debuginfo::buildOf(debuginfo::ElfFile(held.empty() ? process::pathOfDeleted(pid, code) : held))
                                         : buildIdAt(process::pathSeenBy(pid, code.path));
         if (!build) {
             return {}; // the way through a process that is just ending leads nowhere: what was seen of it before stays

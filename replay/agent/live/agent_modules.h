@@ -12,7 +12,7 @@
 namespace stopline::agent {
 
 /// Reads the modules of processes as text, one line for each piece of executable code of a file:
-/// "BEGIN END OFFSET BUILD PATH", the numbers hexadecimal without 0x, BUILD the GNU build id in hexadecimal
+/// "BEGIN END OFFSET BUILD PATH", the numbers hexadecimal without 0x, BUILD the text of debuginfo::buildOf()
 /// or "-" where the file has none or cannot be read. PATH is the rest of the line, as the process sees it.
 class ModuleReader {
   public:

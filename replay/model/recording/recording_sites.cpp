@@ -1,5 +1,6 @@
 #include "replay/model/recording/recording_sites.h"
 
+#include "gdbmi/debuginfo/build_identity.h"
 #include "replay/model/recording/python_sites.h"
 #include "tracelib/reader/decode.h"
 #include "tracelib/format/trace/signatures.h"
@@ -99,7 +100,8 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
     if (::stat(path.c_str(), &info) != 0) {
         return BuildMatch::Missing;
     }
-    const std::string found = debuginfo::ElfFile(path).buildId();
+    const debuginfo::ElfFile file(path);
+    const std::string found = debuginfo::buildOf(file);
     if (now != nullptr) {
         *now = found;
     }
@@ -107,7 +109,7 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
         return found == build ? BuildMatch::Same : BuildMatch::Rebuilt;
     }
     const std::int64_t changed = std::int64_t{info.st_mtim.tv_sec} * 1'000'000'000 + info.st_mtim.tv_nsec;
-    return found.empty() && notAfter > 0 && changed <= notAfter ? BuildMatch::Same : BuildMatch::Unknown;
+    return debuginfo::fitsBuild(file, build) && notAfter > 0 && changed <= notAfter ? BuildMatch::Same : BuildMatch::Unknown;
 }
 
 SiteTable resolveSites(const std::set<SiteKey>& sites, std::int64_t notAfter) {

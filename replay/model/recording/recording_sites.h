@@ -19,7 +19,7 @@ namespace stopline::replay {
 
 /// Why a file on disk is not the code that was recorded; Same: it is.
 enum class BuildMatch { Same, Missing, Rebuilt, Unknown };
-/// `notAfter` (ns since 1970): a file without a build id counts as the same if it has not been changed since.
+/// `notAfter` (ns since 1970): with an empty `build`, the file counts as the same if it has not been changed since.
 [[nodiscard]] BuildMatch matchBuild(const std::string& path, const std::string& build, std::int64_t notAfter,
                                     std::string* now = nullptr);
 

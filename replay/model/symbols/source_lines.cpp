@@ -1,6 +1,7 @@
 #include "replay/model/symbols/source_lines.h"
 
 #include "gdbmi/base/process/proc_files.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/debug_file.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/native/native_text.h"
@@ -112,7 +113,7 @@ QString SourceLines::loadProcess(qint64 pid) {
 
 void SourceLines::addModule(std::uint64_t begin, std::uint64_t end, std::uint64_t offset, const std::string& path,
                             const std::string& build) {
-    if (auto file = DebugFile::atPath(path); file && debuginfo::ElfFile(path).buildId() == build) {
+    if (auto file = DebugFile::atPath(path); file && debuginfo::fitsBuild(debuginfo::ElfFile(path), build)) {
         const std::unique_lock writing(m_impl->lock);
         m_impl->modules.insert(std::ranges::upper_bound(m_impl->modules, begin, {}, &Module::begin), {begin, end, offset, file});
     }

@@ -1,6 +1,7 @@
 #include "replay/analyses/explain/comparison/result_comparison.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/analyses/explain/plans/written_values.h"
 #include "replay/analyses/explain/results/output_files.h"
@@ -83,7 +84,7 @@ bool hasSameExecutable(const Inquest& inquest, const RecordingFile& good) {
         return false;
     }
     const std::string build =
-        debuginfo::ElfFile(toNative(QDir(hello->directory).filePath(hello->program))).buildId();
+        debuginfo::buildOf(debuginfo::ElfFile(toNative(QDir(hello->directory).filePath(hello->program))));
     return build.empty() ? toNative(hello->program) == good.ranks.front().program
                          : std::ranges::count(good.ranks.front().modules, build, &CodeModule::build) != 0;
 }

@@ -1,5 +1,6 @@
 // The good run has another input. Jobs with some of its lines restored show which ones matter.
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/source/input_text.h"
 #include "replay/analyses/explain/comparison/result_comparison.h"
@@ -54,7 +55,7 @@ QStringList settingsAmong(QStringList arguments, const std::vector<InputFile>& f
 
 bool hasSameProgram(const Inquest& inquest, const RecordingFile& good) {
     const auto isUnchanged = [](const CodeModule& one) {
-        const std::string build = debuginfo::ElfFile(one.path).buildId();
+        const std::string build = debuginfo::buildOf(debuginfo::ElfFile(one.path));
         return build.empty() || build == one.build || one.path.find("/libstopline") != std::string::npos;
     };
     return good.rankCount() == inquest.session.ranks.rankCount() && hasSameExecutable(inquest, good) &&

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/process/descriptors.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/source_files.h"
 #include "replay/model/describe/words.h"
 #include "replay/model/recording/check_records.h"
@@ -24,7 +25,7 @@ namespace {
 FileDescriptor openBuild(const std::string& path, const std::string& build) {
     FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
     const debuginfo::ElfFile elf(file.valid() ? process::descriptorPath(file.get()) : std::string());
-    return elf.valid() && elf.buildId() == build ? std::move(file) : FileDescriptor();
+    return elf.valid() && debuginfo::fitsBuild(elf, build) ? std::move(file) : FileDescriptor();
 }
 
 /// Stopline's own libraries and the vDSO.
@@ -144,7 +145,7 @@ QStringList ProgramKeeper::storeSources(const AddChunk& add) {
 
 QString ProgramKeeper::storeModule(const Module& module, const AddChunk& add) {
     if (!module.file.valid() ||
-        debuginfo::ElfFile(process::descriptorPath(module.file.get())).buildId() != module.build) {
+        !debuginfo::fitsBuild(debuginfo::ElfFile(process::descriptorPath(module.file.get())), module.build)) {
         return u"this host does not have the job's version of it"_s;
     }
     const auto size = std::uint64_t(::lseek(module.file.get(), 0, SEEK_END));

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/processor/call_site.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "replay/debugger/job/recorder/program_keeper.h"
 #include "replay/debugger/job/stored/saved_stack.h"
 #include "replay/model/symbols/code_owner.h"
@@ -38,7 +39,7 @@ std::uint64_t callBefore(const ProgramKeeper& programs, const CodeModule& module
     constexpr std::uint64_t kLookedAt = 8;
     const debuginfo::ElfFile file(programs.pathOf(module.path, module.build));
     const auto address = file.addressOf(returnAddress - kLookedAt - module.begin + module.offset);
-    const std::size_t bytes = address && file.buildId() == module.build
+    const std::size_t bytes = address && debuginfo::fitsBuild(file, module.build)
                                   ? processor::namedCallBytes(file.bytesAt(*address, kLookedAt))
                                   : 0;
     return bytes != 0 ? returnAddress - bytes : 0;

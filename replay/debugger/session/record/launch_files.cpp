@@ -1,6 +1,7 @@
 #include "replay/debugger/session/record/launch_files.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "replay/debugger/session/api/session_types.h"
 #include "replay/debugger/session/core/core.h"
@@ -16,11 +17,11 @@ namespace stopline::replay {
 
 namespace {
 
-/// Returns the build id of a program or library, and an empty text for any other file. Some linkers write no
-/// id, and then the size and the modification time take its place.
+/// Identifies the build of a program or library, and returns an empty text for any other file. If it has
+/// neither a build id nor a line table, the size and the modification time serve.
 std::string buildOfFile(const QString& path) {
     const debuginfo::ElfFile elf(toNative(path));
-    if (std::string id = elf.buildId(); !id.empty() || elf.kind() != debuginfo::ElfFile::Kind::Program) {
+    if (std::string id = debuginfo::buildOf(elf); !id.empty() || elf.kind() != debuginfo::ElfFile::Kind::Program) {
         return id;
     }
     const QFileInfo file(path);

@@ -3,6 +3,7 @@
 #include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/process/traced_thread.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "replay/protocol/wire.h"
 #include "replay/seeker/mechanisms/probe/trace_errors.h"
 #include "replay/seeker/questions/debug_build/deviation_meter.h"
@@ -82,7 +83,7 @@ void BuildRun::describeCode(int pid) {
             continue;
         }
         const debuginfo::ElfFile file(code.path);
-        m_run.modules.push_back({code.begin, code.end, code.offset, code.path, file.buildId()});
+        m_run.modules.push_back({code.begin, code.end, code.offset, code.path, debuginfo::buildOf(file)});
         m_checks.add(code.path, file);
         if (m_reportHook == 0 && file.exports("__ubsan_on_report")) {
             const auto functions = file.functions();

@@ -56,8 +56,11 @@ bool needsItsKind(Kind kind) {
 }
 
 bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
-    return (step.site % machine::kSmallestPageBytes == siteOf(caller) || otherBuild.isOn()) &&
-           step.kind != Kind::None && (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
+    // Most threads are started inside a runtime such as libgomp, whose code moves with each of its releases.
+    const bool fitsSite = kind == Kind::Spawned || otherBuild.isOn() ||
+                          step.site % machine::kSmallestPageBytes == siteOf(caller);
+    return fitsSite && step.kind != Kind::None &&
+           (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
 }
 
 /// Idle workers wait without a step for long, and must stay away from the lock.

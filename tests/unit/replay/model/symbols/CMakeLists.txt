@@ -45,6 +45,11 @@ add_custom_command(OUTPUT ${folder}/uses_library
     DEPENDS ${source}/uses_library.c ${folder}/libmarked.so ${headers}
     COMMENT "Building look-up program uses_library" VERBATIM)
 derived(no_aranges ${CMAKE_OBJCOPY} -R .debug_aranges pie no_aranges)
+derived(no_id ${CMAKE_OBJCOPY} -R .note.gnu.build-id pie no_id)
+derived(no_id_dwarf4 ${CMAKE_OBJCOPY} -R .note.gnu.build-id dwarf4 no_id_dwarf4)
+derived(no_id_optimised ${CMAKE_OBJCOPY} -R .note.gnu.build-id optimised no_id_optimised)
+derived(no_id_no_aranges ${CMAKE_OBJCOPY} -R .debug_aranges no_id no_id_no_aranges)
+derived(no_id_stripped ${CMAKE_STRIP} -o no_id_stripped no_id)
 derived(stripped ${CMAKE_STRIP} -o stripped pie)
 derived(separate sh -c
     "\"$1\" --only-keep-debug pie separate.debug && \"$1\" --strip-all --add-gnu-debuglink=separate.debug pie separate"
@@ -55,6 +60,7 @@ derived(mismatched sh -c
     sh ${CMAKE_OBJCOPY})
 add_custom_target(source_lines_programs DEPENDS ${outputs} ${folder}/uses_library)
 
-set_property(SOURCE ${CMAKE_CURRENT_SOURCE_DIR}/source_lines_test.cpp TARGET_DIRECTORY replay_tests
+set_property(SOURCE ${CMAKE_CURRENT_SOURCE_DIR}/source_lines_test.cpp
+    ${CMAKE_CURRENT_SOURCE_DIR}/build_identity_test.cpp TARGET_DIRECTORY replay_tests
     PROPERTY COMPILE_DEFINITIONS STOPLINE_LOOKUP_PROGRAMS="${folder}" STOPLINE_LOOKUP_SOURCES="${source}")
 add_dependencies(replay_tests source_lines_programs)
