@@ -2,6 +2,7 @@
 
 #include "app/cli/launch_options.h"
 #include "app/cli/quantity_options.h"
+#include "app/script/quantities.h"
 #include "replay/analyses/session/api/debug_build_api.h"
 
 #include <QFileInfo>
@@ -76,16 +77,15 @@ QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettin
     }
     if (parser.isSet(u"checkpoint-interval"_s)) {
         const QString text = parser.value(u"checkpoint-interval"_s);
-        const auto parts = QRegularExpression(u"^([1-9][0-9]{0,8})(ms|s|events)$"_s).match(text);
-        const int count = parts.captured(1).toInt();
-        if (!parts.hasMatch()) {
-            return u"--checkpoint-interval needs a value such as 200ms, 5s or 1000events, not `%1`."_s.arg(
-                text);
-        }
-        if (parts.captured(2) == u"events") {
-            settings.everyEvents = quint64(count);
+        const auto events = QRegularExpression(u"^ *([1-9][0-9]{0,8}) *events? *$"_s).match(text);
+        const auto period = readDuration(text, BareNumber::IsRefused);
+        if (events.hasMatch()) {
+            settings.everyEvents = events.captured(1).toULongLong();
+        } else if (period && period.value().count() > 0) {
+            settings.interval = period.value();
         } else {
-            settings.interval = std::chrono::milliseconds(count) * (parts.captured(2) == u"s" ? 1000 : 1);
+            return u"--checkpoint-interval needs a value such as 200ms, 5s or 1000events, not %1."_s.arg(
+                refusedText(text, period));
         }
     }
     const QString wrong = readDebugBuildOption(parser, settings);

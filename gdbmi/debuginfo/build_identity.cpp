@@ -43,7 +43,10 @@ std::vector<FilePart> loadedPartsOf(Elf* elf) {
     GElf_Phdr segment;
     for (int index = 0; gelf_getphdr(elf, index, &segment) != nullptr; ++index) {
         if (segment.p_type == PT_LOAD) {
-            parts.push_back({segment.p_offset, segment.p_filesz});
+            // The file's header tells where the sections lie, which changes with any debug information.
+            const std::uint64_t header =
+                segment.p_offset == 0 ? std::min<std::uint64_t>(sizeof(GElf_Ehdr), segment.p_filesz) : 0;
+            parts.push_back({segment.p_offset + header, segment.p_filesz - header});
         }
     }
     return parts;

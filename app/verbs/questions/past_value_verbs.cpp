@@ -20,7 +20,8 @@ namespace {
 
 /// Returns true for an expression without `at`, which is searched over time.
 bool lacksLine(const QuestionLine& line) {
-    static const QRegularExpression clause(uR"((^|\s)at(\s+\w|\s+\S+:|$))"_s);
+    // A place without its `at` is a mistake in the form with a line.
+    static const QRegularExpression clause(uR"((^|\s)at(\s+\w|\s+\S+:|$)|\w\s+[\w./-]+\.\w+:\d+$)"_s);
     return !line.subject.isEmpty() && !line.wantsSummary && !line.subject.contains(clause);
 }
 

@@ -35,6 +35,8 @@ def command(family, *arguments):
     prefix = toolchain(name)
     includes = re.findall(r"-I\S+", subprocess.check_output([WRAPPERS[0], "-show"], text=True))
     libraries = [f"{SYSTEM}/libmpi_mpifh.so"] * (SUFFIXES[language] == ".f90") + [f"{SYSTEM}/libmpi.so"]
+    # icx would look for the start files beside the `gcc` in PATH, which can be a script.
+    arguments += ("--gcc-toolchain=/usr",) * (family == "icx")
     # Debian's MPI needs a newer glibc than that of the toolchains.
     return [prefix / "bin" / programs[language], f"-I{portable_header()}", *includes, "-DOMPI_SKIP_MPICXX", *arguments,
             *libraries, "-lm", f"-L{prefix}/lib", f"-Wl,-rpath,{prefix}/lib,--allow-shlib-undefined"]

@@ -48,7 +48,9 @@ class Tests(Case):
         self.assertGreater(len(references), 100)
         (self.folder / "references.h").write_text("".join(f'REFERENCE(function{number}, "{name}", "{version}")\n'
                                                           for number, (name, version) in enumerate(references)))
-        self.build("libreferences.so", "bindings.c", *LIBRARY, "-DLIBRARY", "-I.", *linked(*libraries), compiler="cc")
+        # GNU ld 2.46 writes a damaged symbol table for these references, so the system's toolchain links them.
+        self.build("libreferences.so", "bindings.c", *LIBRARY, "-DLIBRARY", "-I.", *linked(*libraries),
+                   compiler="/usr/bin/cc")
         self.build("bindings", "bindings.c", *linked(*loaded_at_start), compiler="cc")
         sections = self.call("readelf", "-SW", MODULE)
         tables = [int(number, 16) for name in ("next", "second")

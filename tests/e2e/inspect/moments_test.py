@@ -50,6 +50,8 @@ class Tests(InspectCase):
         self.assertEqual(level["data"]["answers"][-1]["value"], "2")
         self.assertNotIn("iterationNote", level["data"])
         self.assertEqual(cell["text"], ["[1] cell = 11"])
+        for reply in (undone, apart):  # The verification ends in the background, at any time.
+            self.assertIn(reply["data"].pop("trust")["state"], ("unchecked", "verified"))
         self.assertEqual(undone["data"], apart["data"])
         self.assertEqual(self.values(nearest), [([0, 1, 2, 3], "3")])
 

@@ -132,7 +132,7 @@ class Tests(Case):
             f"values step at {at('NO CODE')}", "series_O0 2")
         self.assertIn('No symbol "enrgy"', unknown["error"]["message"])
         self.assertIn("has no code at or after other.c:3", nowhere["error"]["message"])
-        self.assertIn("usage: values EXPRESSION[, ...] at FILE:LINE", usage["error"]["message"])
+        self.assertIn("usage: values EXPRESSION[, ...] [at FILE:LINE", usage["error"]["message"])
         self.assertEqual(listed(moved), "0 1")
         self.assertRegex(moved["text"][-1], rf"has no code, so {at('STEP')} was used")
 

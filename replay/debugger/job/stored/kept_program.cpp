@@ -1,6 +1,7 @@
 #include "replay/debugger/job/stored/kept_program.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/build_identity.h"
 #include "gdbmi/source/kept_sources.h"
 #include "replay/debugger/job/launch/replay_launch.h"
 #include "replay/model/recording/file_bytes.h"
@@ -24,8 +25,11 @@ namespace {
 bool codeHasChanged(const StoredCode& code) {
     const FileFields fields = decodeFileFields(code.description);
     const std::string build = fileField(fields, "build");
-    return agent::fileIdentity(fileField(fields, "path")) !=
-           (build.empty() ? "SHA-256 " + fileField(fields, "sha256") : "build id " + build);
+    const std::string path = fileField(fields, "path");
+    if (build.empty()) {
+        return agent::fileIdentity(path) != "SHA-256 " + fileField(fields, "sha256");
+    }
+    return !debuginfo::fitsBuild(debuginfo::ElfFile(path), build);
 }
 
 bool sourceHasChanged(const std::string& path, const std::string& text) {

@@ -5,6 +5,7 @@
 #include "gdbmi/base/process/process_end.h"
 #include "gdbmi/base/process/process_use.h"
 #include "replay/seeker/mechanisms/probe/history_advice.h"
+#include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
 
 #include <algorithm>
@@ -283,7 +284,9 @@ std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& momen
         };
         try {
             // In a shadow, threads that work beside the calls can have got further than in a probe.
-            if (auto probe = isIntact() ? startAt(*shortcut) : nullptr; probe && beginsAlone(*probe)) {
+            // A probe traces the lines of Python and a shadow does not, so their heaps differ.
+            if (auto probe = isIntact() ? startAt(*shortcut) : nullptr;
+                probe && !runsPython(probe->memory()) && beginsAlone(*probe)) {
                 start = {segment};
                 return probe;
             }

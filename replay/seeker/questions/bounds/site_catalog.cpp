@@ -79,7 +79,7 @@ class SiteCatalog::Analysis {
         if (address.base == kStatic || m_context.isFrame(address.base)) {
             site.kind = address.base == kStatic ? Site::Kind::Static : Site::Kind::Frame;
             site.holder = address.base == kStatic ? std::nullopt : site.holder;
-            return (varies || site.isUnrolled()) && !address.isMixed &&
+            return (varies || site.isUnrolled()) && !address.isMixed() &&
                    (address.base == kStatic || site.holder);
         }
         site.runEnd = site.runBegin;
@@ -90,7 +90,7 @@ class SiteCatalog::Analysis {
         site.pointee = m_types.pointeeOf(address.base);
         if (site.pointee && m_catalog.m_holders.contains(site.pointee->type)) {
             site.kind = Site::Kind::Member;
-            return varies && !address.isMixed && (site.holder || saveBase(site));
+            return varies && !address.isMixed() && (site.holder || saveBase(site));
         }
         site.kind = Site::Kind::Passed;
         const bool isElement =

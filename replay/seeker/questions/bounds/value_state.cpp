@@ -20,7 +20,7 @@ Value joined(const Value& old, const Value& other, bool closesLoop) {
         Address(std::max(old.offset, other.offset)) - Address(std::min(old.offset, other.offset));
     const auto step = std::uint32_t(old.base != kNumber ? std::min<Address>(change, UINT32_MAX) : 0);
     return {old.base, old.offset, old.isIndexed || other.isIndexed || differs,
-            old.isMixed || other.isMixed || (differs && !closesLoop && old.base != kNumber),
+            std::max({old.spread, other.spread, closesLoop ? 0 : step}),
             std::max({old.step, other.step, step})};
 }
 
@@ -73,7 +73,7 @@ Value FlowContext::sum(Value one, Value other) const {
         return {};
     }
     return {one.base, std::int64_t(Address(one.offset) + Address(other.offset)),
-            one.isIndexed || other.isIndexed || other.base != kNumber, one.isMixed || other.isMixed,
+            one.isIndexed || other.isIndexed || other.base != kNumber, std::max(one.spread, other.spread),
             std::max(one.step, other.step)};
 }
 

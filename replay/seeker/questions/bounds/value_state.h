@@ -25,12 +25,15 @@ struct Value {
     BaseId base = kUnknown;
     std::int64_t offset = 0;
     bool isIndexed = false;
-    bool isMixed = false;   ///< the constant depends on the path, so it may choose among variables
+    std::uint32_t spread = 0; ///< the largest difference between a pointer's constants on two paths
     std::uint32_t step = 0; ///< the largest change of a pointer's constant in one iteration of a loop
 
     friend bool operator==(const Value&, const Value&) = default;
     [[nodiscard]] static Value index() { return {kNumber, 0, true}; }
     [[nodiscard]] bool isExact() const { return base != kUnknown && !isIndexed; }
+    /// Returns true if the path may choose among variables. A spread within one iteration comes instead from
+    /// the iterations that a compiler peels off before an unrolled loop.
+    [[nodiscard]] bool isMixed() const { return spread != 0 && spread >= step; }
 };
 using Slot = std::pair<BaseId, std::int64_t>;
 

@@ -10,6 +10,7 @@
 #include "replay/seeker/questions/python/python_calls.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 
@@ -79,6 +80,7 @@ class ReferenceSearch {
         const auto frames = m_search.replays().look(end, [&](Probe& probe) {
             m_watched = m_search.watch(probe, slot, sizeof slot);
             m_block = smallBlockAt(probe.memory(), slot);
+            m_finalText = textOfObjectAt(probe, objectIn(probe));
             return pythonFramesOf(probe.memory());
         });
         const auto owner = std::ranges::find_if(
@@ -197,6 +199,9 @@ class ReferenceSearch {
                                           textOfObjectAt(*probe, objectIn(*probe))});
             PythonSearch::addPlace(*probe, write.spot);
         }
+        if (!writes.empty() && m_finalText && writes.back().bytes != *std::exchange(m_finalText, {})) {
+            throw SearchError("keeps it at another address in each replay");
+        }
         m_list.writes.insert(m_list.writes.begin(), writes.begin(), writes.end());
     }
 
@@ -210,6 +215,8 @@ class ReferenceSearch {
     bool m_isLocal = false;
     trace::PythonVisit m_callBegin{};
     std::optional<Cell> m_first; ///< after its earliest write
+    /// The object at the end of the life. It is kept until the latest write, which must agree, is found.
+    std::optional<std::string> m_finalText;
 };
 
 } // namespace

@@ -49,7 +49,7 @@ int main(int argc, char** argv) {
         keep(energy, step); /* STEP */
         inlined(step, 1);
         inlined(step, 2);
-        inlined(step, 3);
+        inlined(step, 3); __asm__ volatile(""); /* The next line's code must not move into the copies. */
         if (step % 100 == 99 || steps < 100) {
             MPI_Barrier(MPI_COMM_WORLD);
         }

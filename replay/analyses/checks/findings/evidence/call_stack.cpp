@@ -42,7 +42,8 @@ bool isGenerated(const FindingSource& frame, const CallStack& inner) {
 /// The outermost of these runtime frames is what the program has called, unless that only leads to an MPI
 /// function or a `throw`.
 QString enteredFunction(std::span<const FindingSource> runtime, const FrameResolver& resolve) {
-    static const QRegularExpression prefix(u"^(P(?=MPI_)|_+(GI_+)?(libc_)?)"_s);
+    // A C++ runtime with debug information names its entry points with their namespace.
+    static const QRegularExpression prefix(u"^(P(?=MPI_)|(__cxxabiv1::)?_+(GI_+)?(libc_)?)"_s);
     const auto nameOf = [&](const FindingSource& frame) {
         return expandFrame(frame, resolve).back().function.remove(prefix);
     };

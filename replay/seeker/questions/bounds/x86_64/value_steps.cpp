@@ -184,7 +184,7 @@ class ValueState::Step {
         }
         from.base = taken.base != kNumber ? kNumber : from.base;
         return m_context.sum(from,
-                             {kNumber, std::int64_t(-Address(taken.offset)), taken.isIndexed, taken.isMixed});
+                             {kNumber, std::int64_t(-Address(taken.offset)), taken.isIndexed, taken.spread});
     }
 
     std::optional<Value> arithmetic() {
