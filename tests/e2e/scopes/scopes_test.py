@@ -152,7 +152,7 @@ class Tests(Case):
 
     def test_statement_at_the_top_of_a_loop(self):
         self.build("mpicc", "-O2 rows.c")
-        self.check('log @ELEMENT "{j}"; run; wait exited', ("logs", "\n".join(f"[0] {n // 5}" for n in range(20))))
+        self.check('log @ELEMENT "{i}"; run; wait exited', ("logs", "\n".join(f"[0] {n % 5}" for n in range(20))))
 
     def test_statics_of_a_region(self):
         self.build("mpicc", "-fopenmp statics.c")

@@ -8,7 +8,7 @@
 static volatile long rounds = 5000000, calls;
 
 INLINE long smooth(long seed) {
-    calls += 1; /* COUNT */
+    __asm__ volatile("nop"); calls += 1; /* COUNT */ // Without the nop, GCC moves the statement before its marker.
     for (long i = 0; i < rounds; ++i) {
         seed = (seed * 3 + i) % 1000;
     }

@@ -12,6 +12,8 @@
 
 #include <pthread.h>
 #include <semaphore.h>
+#include <tuple>
+#include <unistd.h>
 
 using namespace stopline::preload;
 
@@ -79,6 +81,23 @@ int takeForWriting(const void* caller, pthread_rwlock_t* lock, Attempt attempt) 
     return takeLock(caller, lock, attempt, STOPLINE_NEXT(pthread_rwlock_wrlock), pthread_rwlock_unlock);
 }
 
+/// Makes the program's call. If the thread is cancelled in it, that is logged as a failure with ECANCELED.
+long attemptCancellable(const void* caller, const sem_t* semaphore, Call<> attempt) {
+    struct Wait {
+        const void* caller;
+        const sem_t* semaphore;
+    } wait{caller, semaphore};
+    void (*const onCancel)(void*) = [](void* argument) {
+        const auto& cancelled = *static_cast<const Wait*>(argument);
+        std::ignore = threadOrder.logAttempt(ECANCELED, cancelled.semaphore, cancelled.caller);
+    };
+    long result = 0;
+    pthread_cleanup_push(onCancel, &wait);
+    result = attempt();
+    pthread_cleanup_pop(0);
+    return result;
+}
+
 /// Before Python 3.13, each lock of a script is a semaphore.
 int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt,
                   SharedSemaphores::Use use = SharedSemaphores::Use::Wait) {
@@ -97,8 +116,14 @@ int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt,
                    ? 0
                    : errorOf(attempt());
     };
-    const int error = threadOrder.acquire(
-        {semaphore, caller, [&] { return errorOf(attempt()); }, wait, [&] { return sem_post(semaphore); }});
+    const auto attemptOnce = [&] { return errorOf(attemptCancellable(caller, semaphore, attempt)); };
+    const int error =
+        threadOrder.acquire({semaphore, caller, attemptOnce, wait, [&] { return sem_post(semaphore); }});
+    if (error == ECANCELED) {
+        for (;;) {
+            pause(); // until the replay cancels the thread too
+        }
+    }
     errno = error != 0 ? error : savedErrno;
     return error != 0 ? -1 : 0;
 }
