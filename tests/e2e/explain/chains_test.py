@@ -41,12 +41,13 @@ class Tests(ExplainCase):
         self.assertNotIn("intermediate", output)
 
     def test_reused_slot(self):
-        source, verbs = "unset_member_in_reused_slot.cpp", 'goto-output "stiffness"; origin bonds[0].length'
+        source = "unset_member_in_reused_slot.cpp"
+        verbs = 'goto-output "stiffness"; origin bonds[0].length; operand auto'
         self.assertIn(f"{at(source, 'Bond bond;')}  0  uninitialised, as bond.length is not set",
                       self.ask(verbs, self.command(source)))
         for edit in ("Bond bond;", "Bond bond{};"), ("bond.to = i;", "bond.to = i, bond.length = 0;"):
             output = self.ask(verbs, self.command(source, edit))
-            self.assertIn("0  assigned", output)
+            self.assertRegex(output, r"3\. \[0\] app\.cpp:2[23]  0  (assigned|a constant)")
             self.assertNotIn("uninitialised", output)
 
     def test_lost_subscript(self):

@@ -39,9 +39,17 @@ class Tests(ExplainCase):
         self.expect_observation("MPI_Comm_split")
 
     def test_empty_vector(self):
-        verdict = self.explain_in_session("wait stopped 0", *job(self.build("empty_vector.cpp", options="-O2")))
-        self.expect("lead", "found[0]", "rank == owner", "MPI_Allreduce(&mine, &owner")
-        self.assertTrue(verdict["claim"].startswith("`found` is empty, so it has no element 0."), verdict)
+        """Without optimisation, the C++ library checks the index and aborts."""
+        in_memory = ("std::vector<int> found", "static std::vector<int> found")
+        for options in "-O0", "-O2":
+            program = self.build("empty_vector.cpp", in_memory, options=options)
+            verdict = self.explain_in_session("wait stopped 0", *job(program))
+            self.expect("lead", "found[0]", "rank == owner", "MPI_Allreduce(&mine, &owner")
+            self.assertTrue(verdict["claim"].startswith("`found` is empty, so it has no element 0."), verdict)
+
+    def test_empty_vector_that_is_optimised_out(self):
+        self.explain_in_session("wait stopped 0", *job(self.build("empty_vector.cpp", options="-O2")))
+        self.expect_traced("found(rank, 7)", "MPI_Allreduce(&mine, &owner")
 
     def test_index_that_is_a_sum(self):
         program = self.build("empty_vector.cpp", ("found[0]", "found[owner + 1]"))

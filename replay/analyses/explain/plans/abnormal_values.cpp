@@ -3,6 +3,8 @@
 #include "replay/analyses/explain/inquest/frame_values.h"
 #include "replay/analyses/explain/plans/failed_test.h"
 
+#include <algorithm>
+#include <csignal>
 #include <ranges>
 
 namespace stopline::replay {
@@ -133,6 +135,20 @@ Task<bool> blameBadOperand(Inquest& inquest, RankId rank) {
         co_await inquest.orNote(blameIndex(inquest, found, crash), u"The index was not followed: ");
     }
     co_return !found.toObject().isEmpty();
+}
+
+Task<bool> blameCheckedIndex(Inquest& inquest, RankId rank) {
+    if (inquest.ending.signal != SIGABRT) {
+        co_return false;
+    }
+    const Result<QVector<mi::Frame>> frames = co_await attempt(framesOfRank(inquest, rank));
+    const auto isAssertion = [](const mi::Frame& one) {
+        return one.function.contains(u"__glibcxx_assert_fail");
+    };
+    if (!frames || std::ranges::none_of(frames.value(), isAssertion)) {
+        co_return false;
+    }
+    co_return co_await blameBadOperand(inquest, rank);
 }
 
 } // namespace stopline::replay

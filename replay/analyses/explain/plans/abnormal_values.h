@@ -17,5 +17,8 @@ namespace stopline::replay {
 /// Examines a rank that stands at its crash for an index outside a vector, or an absent optional argument.
 /// Returns true if it has added a verdict.
 Task<bool> blameBadOperand(Inquest& inquest, RankId rank);
+/// Does the same if an assertion of the C++ library has aborted the rank. GCC enables those in code that is
+/// not optimised.
+Task<bool> blameCheckedIndex(Inquest& inquest, RankId rank);
 
 } // namespace stopline::replay

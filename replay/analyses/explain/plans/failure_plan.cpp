@@ -82,7 +82,10 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
     };
     explain::Verdict& verdict =
         inquest.addLead(u"The value that makes the rank crash was traced back to here."_s,
-                        {u"origin rank "_s + rankText(rank), u"operand auto"_s});
+                        {u"origin rank "_s + rankText(rank)});
+    if (trail.chain.likelyChoice()) {
+        verdict.commands << u"operand auto"_s;
+    }
     verdict.addEffects(trail.chain.links);
     for (int count = 0; count < kMostSearches && overrun().empty() && !wasChosen() && trail.suspect();
          ++count) {
@@ -170,6 +173,11 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
 
 Task<> followTestedValue(Inquest& inquest, const RankView& view) {
     inquest.setActivity(u"looking for the failed test"_s);
+    const bool hasBadIndex = co_await blameCheckedIndex(inquest, view.rank);
+    if (hasBadIndex) {
+        inquest.keepsFirstLead = true;
+        co_return Unit{};
+    }
     const seek::ExecutedPlace place = co_await placeOfFailure(inquest, view);
     if (inquest.ending.signal == SIGFPE) {
         constexpr int kSearchesPerOperand = 4;
