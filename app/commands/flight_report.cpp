@@ -196,7 +196,8 @@ void reportSavedJob(const QString& recording, const QString& html) {
     report.suppressed = suppressions.apply(report.findings);
     std::vector<replay::Finding> first = report.findings;
     first.resize(std::min(first.size(), kMostPrinted));
-    for (const QString& text : replay::findingLines(first, false) + computingRankLines(loaded.file)) {
+    const QStringList lines = replay::findingLines(first, false, u"the job"_s);
+    for (const QString& text : lines + computingRankLines(loaded.file)) {
         say(text);
     }
     say(u"To debug the saved ranks: stopline open %1"_s.arg(recording));

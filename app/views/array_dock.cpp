@@ -487,13 +487,21 @@ Task<> ArrayDock::showChange(WholeArrayPtr whole) {
     std::optional<SelectedCell> mark;
     m_pictureNote = tr("\nNo element has changed %1.").arg(change.text());
     if (!change.largest.empty()) {
-        const ChangedCell& cell = change.largest.front();
+        const auto textOf = [](const ChangedCell& cell) {
+            return tr("%1, at %2 of rank %3")
+                .arg(QString::number(cell.change()), cell.name, rankText(cell.rank));
+        };
+        const ChangedCell* isolated = change.isolatedBesideLargest();
+        const ChangedCell& cell = isolated != nullptr ? *isolated : change.largest.front();
         const auto own = std::ranges::find(whole->blocks, cell.rank,
                                            [](const ArrayBlock& one) { return one.data->rank(); });
         mark = SelectedCell{.rank = cell.rank, .subscripts = own->data->layout().label(cell.element)};
         m_pictureNote =
-            tr("\nThe largest change %1 is %2, at %3 of rank %4. Click a cell to see its origin.")
-                .arg(change.text(), QString::number(cell.change()), cell.name, rankText(cell.rank));
+            tr("\nThe largest change %1 is %2.").arg(change.text(), textOf(change.largest.front()));
+        if (isolated != nullptr) {
+            m_pictureNote += tr(" The marked one differs most from its neighbours: %1.").arg(textOf(cell));
+        }
+        m_pictureNote += tr(" Click a cell to see its origin.");
     }
     m_whole->picture()->setStaleGhosts({});
     m_whole->setArray(change.array, mark);

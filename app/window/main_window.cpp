@@ -250,7 +250,7 @@ void MainWindow::connectSession() {
                                     verb == u"goto-time-step" || verb == u"values" || verb == u"when")) {
                     m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
                 } else if (verb == u"when" && !reply.text.isEmpty()) {
-                    m_bar->show(Severity::Info, reply.text.first() + u'.', {});
+                    m_bar->offer(reply.text.first() + u'.', {}, nullptr);
                 } else if (verb == u"extract" && !m_session.origin().chain().links.isEmpty()) {
                     m_inspection->open(QStringLiteral("origin"), {}, {}); // the new part has shown its summary
                 }

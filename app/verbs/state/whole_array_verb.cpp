@@ -52,16 +52,27 @@ void reportLargestChanges(Context& c, const StepChange& change) {
     };
     c.print(change.largest.empty() ? u"no element has changed "_s + change.text()
                                    : u"the largest changes %1:"_s.arg(change.text()));
-    QJsonArray& list = c.reply.list(u"largest");
-    for (const ChangedCell& cell : change.largest) {
+    const auto printCell = [&](const ChangedCell& cell) {
         c.print(cell.rank, u"%1: %2, from %3 to %4"_s.arg(cell.name, textOf(cell.change()),
                                                           textOf(cell.before), textOf(cell.after)));
-        list << QJsonObject{{u"rank"_s, toJson(cell.rank)},
-                            {u"element"_s, cell.name},
-                            {u"change"_s, textOf(cell.change())},
-                            {u"before"_s, textOf(cell.before)},
-                            {u"after"_s, textOf(cell.after)}};
+    };
+    const auto cellJson = [&](const ChangedCell& cell) {
+        return QJsonObject{{u"rank"_s, toJson(cell.rank)},
+                           {u"element"_s, cell.name},
+                           {u"change"_s, textOf(cell.change())},
+                           {u"before"_s, textOf(cell.before)},
+                           {u"after"_s, textOf(cell.after)}};
+    };
+    QJsonArray& list = c.reply.list(u"largest");
+    for (const ChangedCell& cell : change.largest) {
+        printCell(cell);
+        list << cellJson(cell);
     }
+    if (const ChangedCell* cell = change.isolatedBesideLargest()) {
+        c.print(u"the change that differs most from those of its neighbours:"_s);
+        printCell(*cell);
+    }
+    c.reply.set(u"isolated", change.isolated ? QJsonValue(cellJson(*change.isolated)) : QJsonValue());
     c.reply.set(u"step", qint64(change.step));
 }
 

@@ -57,7 +57,7 @@ class Tests(InspectCase):
             > array large rank 1
             [1] double [0:0]: 0 values
             > array flat
-            ! [0] The length is unknown. Give a range, as in p[0:n].
+            ! [0] The length is unknown. Give a range, as in p[0:n]. A flat matrix is p[0:rows][0:columns].
             > array grid[2]
             ! [0] `2` is outside the bounds 0 to 1.
             > array flat[0:9000000000]

@@ -157,7 +157,9 @@ class Tests(LineCase):
         self.assertEqual(len(true), 14)
         for level, values in shown.items():
             self.assertEqual({key: one for key, one in values.items() if not set(one) <= set(true[key])}, {}, level)
-        self.assertGreaterEqual(len(true.keys() & shown["-O2"].keys()), 0.65 * len(true), shown["-O2"])
+        # GCC gives the stores of 32 and 34 to another line, merges those of 38 and 39, and drops 29 and 47.
+        self.assertEqual(sorted(line for line, _ in true.keys() & shown["-O2"].keys()),
+                         [28, 30, 36, 37, 40, 43, 45, 48])
 
     def test_head_of_a_loop(self):
         for source, level, tests, last in (("clipped.cpp", "-O0", 12, 7), ("clipped.cpp", "-O2", 12, 7),

@@ -146,6 +146,15 @@ class Tests(ClaimsCase):
         self.assertEqual(when["data"]["step"], 23)
         self.assertEqual(change["data"]["largest"][0]["element"], "u[20]")
 
+    def test_small_change_beside_a_front(self):
+        self.build("front.c")
+        verbs = ["when allmax(u[12][0:16]) > 0", "whole-array u grid 2x1 ghost 0 change"]
+        change = self.all_replies("; ".join([self.to_last(), *verbs]), *self.command())[verbs[1]]
+        self.assertEqual([one["change"] for one in change["data"]["largest"]], ["5"] * 5)
+        self.assertEqual(change["data"]["isolated"],
+                         {"rank": 1, "element": "u[12][9]", "change": "0.25", "before": "0", "after": "0.25"})
+        self.assertIn("differs most from those of its neighbours:\n[1] u[12][9]: 0.25", text(change))
+
     def expect_curves(self, replies, steps):
         mass, number = replies["values --reductions"]["data"]["curves"]
         title = f"MPI_Allreduce at {self.at('TOTAL')}, call {{}} of 2 in a row"

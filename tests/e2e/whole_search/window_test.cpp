@@ -1,4 +1,5 @@
 // The search over time with the mouse alone.
+#include "app/panels/status/message_bar.h"
 #include "app/views/array_picture.h"
 #include "app/views/visit_plot.h"
 #include "app/widgets/look.h"
@@ -88,6 +89,7 @@ class OverTimeWindowTest : public QObject {
         menu->actions().first()->trigger();
         menu->close();
         SOON(allStandAt(kHeadLine));
+        SOON(m_window->findChild<MessageBar*>()->text().contains(u"first holds at the end of time step 23"));
     }
 
     void followsTheLargestChange() {

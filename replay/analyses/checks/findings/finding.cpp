@@ -273,13 +273,13 @@ QString ranksPhrase(const QVector<RankId>& ranks) {
                                  countedRanksText(ranks);
 }
 
-QStringList findingLines(const std::vector<Finding>& findings, bool paths) {
+QStringList findingLines(const std::vector<Finding>& findings, bool paths, const QString& noPlace) {
     constexpr std::size_t kMostSides = 8;
-    const auto place = [paths](const FindingSource& source) {
+    const auto place = [paths, &noPlace](const FindingSource& source) {
         const QString text = paths && source.line > 0
                                  ? displayPath(source.file) + u':' + QString::number(source.line)
                                  : source.shortText();
-        return text.isEmpty() ? u"stopline"_s : text;
+        return text.isEmpty() ? noPlace : text;
     };
     QStringList lines;
     for (const Finding& finding : findings) {

@@ -157,7 +157,8 @@ class FindingList {
 [[nodiscard]] QString ranksPhrase(const QVector<RankId>& ranks);
 /// Returns lines like a compiler's, each followed by its stack. Files are named by their paths, or else by
 /// their names alone.
-[[nodiscard]] QStringList findingLines(const std::vector<Finding>& findings, bool paths);
+[[nodiscard]] QStringList findingLines(const std::vector<Finding>& findings, bool paths,
+                                       const QString& noPlace = QStringLiteral("stopline"));
 /// glibc also aborts in the functions that call malloc for the program, so the deliberate ends are listed.
 [[nodiscard]] bool abortsOnPurpose(const QString& function);
 /// Returns a text such as "2 errors, 1 note, 3 suppressed", "no findings".

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/debugger/queries/rank_sentence.h"
+#include "replay/debugger/session/over_time/isolated_change.h"
 #include "replay/debugger/session/over_time/loop_question.h"
 #include "replay/debugger/session/steps/patient_query.h"
 #include "replay/model/describe/words.h"
@@ -145,9 +146,26 @@ QString nameOfCell(const QString& expression, const ArrayLayout& layout, qint64 
     return withSubscripts(expression, varying, layout.fortran, read.isPython).remove(u"[]"_s);
 }
 
-/// Replaces the block's values by their changes, and adds its largest ones.
-Task<> subtractEnds(ArrayBlock& block, const StepEnds& ends, QString expression,
-                    std::vector<ChangedCell>& largest) {
+/// Notes a cell of the block if it is among the largest changes, or the most isolated one so far.
+void rankCell(const ArrayBlock& block, std::span<const double> changes, const ChangedCell& cell,
+              StepChange& change) {
+    if (isGhostCell(block, cell.element)) {
+        return;
+    }
+    std::vector<ChangedCell>& largest = change.largest;
+    if (weightOf(cell) > (largest.size() < kListedCells ? 0 : weightOf(largest.back()))) {
+        largest.insert(std::ranges::upper_bound(largest, weightOf(cell), std::greater(), weightOf), cell);
+        largest.resize(std::min(largest.size(), kListedCells));
+    }
+    if (const double isolation = isolationOf(block, changes, cell.element, change.isolation);
+        isolation > change.isolation) {
+        change.isolation = isolation;
+        change.isolated = cell;
+    }
+}
+
+/// Replaces the block's values by their changes, and adds its remarkable cells to `change`.
+Task<> subtractEnds(ArrayBlock& block, const StepEnds& ends, QString expression, StepChange& change) {
     constexpr qint64 kElementsPerTurn = 100'000;
     const RankId rank = block.data->rank();
     const ArrayLayout shown = block.data->layout();
@@ -162,29 +180,36 @@ Task<> subtractEnds(ArrayBlock& block, const StepEnds& ends, QString expression,
     layout.element = ArrayLayout::Element::Real;
     layout.size = sizeof(double);
     const auto difference = std::make_shared<ArrayData>(rank, layout);
-    while (difference->count() < shown.count()) {
-        std::vector<double> values;
-        for (qint64 i = difference->count(); i < shown.count() && std::ssize(values) < kElementsPerTurn;
-             ++i) {
-            const ChangedCell cell{.rank = rank,
-                                   .element = i,
-                                   .before = ends.before[std::size_t(i)],
-                                   .after = ends.after[std::size_t(i)]};
-            values.push_back(cell.change());
-            if (weightOf(cell) > (largest.size() < kListedCells ? 0 : weightOf(largest.back())) &&
-                !isGhostCell(block, i)) {
-                largest.insert(std::ranges::upper_bound(largest, weightOf(cell), std::greater(), weightOf),
-                               cell);
-                largest.resize(std::min(largest.size(), kListedCells));
-            }
+    const auto cellAt = [&](qint64 element) {
+        return ChangedCell{.rank = rank,
+                           .element = element,
+                           .before = ends.before[std::size_t(element)],
+                           .after = ends.after[std::size_t(element)]};
+    };
+    std::vector<double> changes;
+    changes.reserve(ends.before.size());
+    for (qint64 first = 0; first < shown.count(); first += kElementsPerTurn) {
+        const qint64 end = std::min(first + kElementsPerTurn, shown.count());
+        for (qint64 i = first; i < end; ++i) {
+            changes.push_back(cellAt(i).change());
         }
-        difference->append(reinterpret_cast<const char*>(values.data()), std::ssize(values));
+        difference->append(reinterpret_cast<const char*>(&changes[std::size_t(first)]), end - first);
         co_await nextTurn();
     }
-    for (ChangedCell& cell : largest) {
+    for (qint64 first = 0; first < shown.count(); first += kElementsPerTurn) {
+        for (qint64 i = first; i < std::min(first + kElementsPerTurn, shown.count()); ++i) {
+            rankCell(block, changes, cellAt(i), change);
+        }
+        co_await nextTurn();
+    }
+    const auto nameIfOwn = [&](ChangedCell& cell) {
         if (cell.rank == rank) {
             cell.name = nameOfCell(expression, shown, cell.element, ends.read);
         }
+    };
+    std::ranges::for_each(change.largest, nameIfOwn);
+    if (change.isolated) {
+        nameIfOwn(*change.isolated);
     }
     block.data = difference;
     co_return Unit{};
@@ -194,6 +219,12 @@ Task<> subtractEnds(ArrayBlock& block, const StepEnds& ends, QString expression,
 
 double ChangedCell::change() const {
     return before == after || (std::isnan(before) && std::isnan(after)) ? 0 : after - before;
+}
+
+const ChangedCell* StepChange::isolatedBesideLargest() const {
+    const bool isOther =
+        isolated && (isolated->rank != largest.front().rank || isolated->element != largest.front().element);
+    return isOther ? &*isolated : nullptr;
 }
 
 QString StepChange::text() const {
@@ -217,7 +248,7 @@ Task<StepChange> findStepChange(RankPast::Access session, RankId shown, WholeArr
         if (!ends[i]) {
             co_return ends[i].error();
         }
-        co_await subtractEnds(result->blocks[i], ends[i].value(), expression, change.largest);
+        co_await subtractEnds(result->blocks[i], ends[i].value(), expression, change);
     }
     change.array = result;
     co_return change;

@@ -23,7 +23,12 @@ struct StepChange {
     bool isUnfinished = false; ///< The step has no end yet, so the change reaches up to the ranks' places.
     /// The largest change comes first, and one to or from NaN before all others. Ghost cells are left out.
     std::vector<ChangedCell> largest = {};
+    /// This cell's change differs most from those of its neighbours; see isolationOf().
+    std::optional<ChangedCell> isolated = {};
+    double isolation = 0;
 
+    /// Returns the isolated cell, unless it has the largest change anyway.
+    [[nodiscard]] const ChangedCell* isolatedBesideLargest() const;
     /// Returns "within time step 137".
     [[nodiscard]] QString text() const;
 };

@@ -21,7 +21,8 @@ namespace {
 /// neither a build id nor a line table, the size and the modification time serve.
 std::string buildOfFile(const QString& path) {
     const debuginfo::ElfFile elf(toNative(path));
-    if (std::string id = debuginfo::buildOf(elf); !id.empty() || elf.kind() != debuginfo::ElfFile::Kind::Program) {
+    if (std::string id = debuginfo::buildOf(elf);
+        !id.empty() || elf.kind() != debuginfo::ElfFile::Kind::Program) {
         return id;
     }
     const QFileInfo file(path);

@@ -26,7 +26,7 @@ struct Value {
     std::int64_t offset = 0;
     bool isIndexed = false;
     std::uint32_t spread = 0; ///< the largest difference between a pointer's constants on two paths
-    std::uint32_t step = 0; ///< the largest change of a pointer's constant in one iteration of a loop
+    std::uint32_t step = 0;   ///< the largest change of a pointer's constant in one iteration of a loop
 
     friend bool operator==(const Value&, const Value&) = default;
     [[nodiscard]] static Value index() { return {kNumber, 0, true}; }

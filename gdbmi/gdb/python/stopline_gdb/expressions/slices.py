@@ -63,7 +63,8 @@ def select(reader: Reader, subscript: str, lower: int, upper: Optional[int], str
     elif not fortran:
         last -= 1
     if last is None:
-        raise UnknownLength(f"The length is unknown. Give a range, as in {'x(1:n)' if fortran else 'p[0:n]'}.")
+        example = "x(1:n)" if fortran else "p[0:n]. A flat matrix is p[0:rows][0:columns]"
+        raise UnknownLength(f"The length is unknown. Give a range, as in {example}.")
     if step < 1:
         raise ValueError("The step must be positive.")
     if upper is not None and (first < lower or last > upper):
