@@ -491,14 +491,13 @@ Task<> ArrayDock::showChange(WholeArrayPtr whole) {
             return tr("%1, at %2 of rank %3")
                 .arg(QString::number(cell.change()), cell.name, rankText(cell.rank));
         };
-        const ChangedCell* isolated = change.isolatedBesideLargest();
-        const ChangedCell& cell = isolated != nullptr ? *isolated : change.largest.front();
+        const ChangedCell& largest = change.largest.front();
+        const ChangedCell& cell = change.isolated.empty() ? largest : change.isolated.front();
         const auto own = std::ranges::find(whole->blocks, cell.rank,
                                            [](const ArrayBlock& one) { return one.data->rank(); });
         mark = SelectedCell{.rank = cell.rank, .subscripts = own->data->layout().label(cell.element)};
-        m_pictureNote =
-            tr("\nThe largest change %1 is %2.").arg(change.text(), textOf(change.largest.front()));
-        if (isolated != nullptr) {
+        m_pictureNote = tr("\nThe largest change %1 is %2.").arg(change.text(), textOf(largest));
+        if (cell.rank != largest.rank || cell.element != largest.element) {
             m_pictureNote += tr(" The marked one differs most from its neighbours: %1.").arg(textOf(cell));
         }
         m_pictureNote += tr(" Click a cell to see its origin.");

@@ -8,6 +8,7 @@
 #include "replay/debugger/session/api/scan_api.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/over_time/step_axis.h"
 #include "replay/debugger/session/steps/time_steps.h"
 
 #include <QBoxLayout>
@@ -16,10 +17,41 @@
 #include <QStackedWidget>
 #include <QTimer>
 
+#include <cmath>
+#include <functional>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
+
+namespace {
+
+constexpr int kLastStepOfAnyRun = 999'999'999;
+
+using ValueTest = std::function<bool(double)>;
+
+/// Returns the clause " steps A-B" for the first two neighbouring points between which a condition becomes
+/// true. It is empty if the plot shows no such steps. A value that drifts can pass a level for only a while,
+/// which a search of the whole run would miss.
+QString stepsOfFirstPassage(const PastValues& values, const ValueTest& holds) {
+    std::optional<std::pair<double, double>> first;
+    for (const RankVisits& rank : values.ranks) {
+        for (std::size_t i = 1; values.axis == kStepAxis && i < rank.visits.size(); ++i) {
+            const std::optional<double> before = numberOf(rank.visits[i - 1].value);
+            const std::optional<double> after = numberOf(rank.visits[i].value);
+            const std::optional<double> from = rank.moments.at(i - 1).position;
+            const std::optional<double> to = rank.moments.at(i).position;
+            if (before && after && from && to && !holds(*before) && holds(*after) &&
+                (!first || *from < first->first)) {
+                first.emplace(*from, *to);
+            }
+        }
+    }
+    return first ? u" steps %1-%2"_s.arg(qint64(first->first)).arg(qint64(first->second) - 1) : QString();
+}
+
+} // namespace
 
 PastValuesDock::PastValuesDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Past values"), parent), m_session(session), m_look(look),
@@ -171,16 +203,24 @@ void PastValuesDock::openLevelMenu(const QPoint& globalPoint, const QString& lev
     }
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
-    const auto add = [this, menu](const QString& text, const QString& condition) {
+    const auto add = [&](const QString& text, const QString& condition, const ValueTest& holds) {
+        const QString subject = condition + stepsOfFirstPassage(values, holds);
         menu->addAction(tr("Go to the first time step that takes it %1").arg(text), this,
-                        [this, condition] { startOverTime(u"when"_s, condition); });
+                        [this, subject] { startOverTime(u"when"_s, subject); });
     };
     const QString& expression = values.query.expression;
     if (!level.isEmpty()) {
-        add(tr("above %1").arg(level), u"(%1) > %2"_s.arg(expression, level));
-        add(tr("below %1").arg(level), u"(%1) < %2"_s.arg(expression, level));
+        const double limit = level.toDouble();
+        add(tr("above %1").arg(level), u"(%1) > %2"_s.arg(expression, level),
+            [limit](double value) { return value > limit; });
+        add(tr("below %1").arg(level), u"(%1) < %2"_s.arg(expression, level),
+            [limit](double value) { return value < limit; });
     }
-    add(tr("to NaN"), u"isnan(%1)"_s.arg(expression));
+    add(tr("to NaN"), u"isnan(%1)"_s.arg(expression), [](double value) { return std::isnan(value); });
+    menu->addSeparator();
+    menu->addAction(tr("Plot the time steps of the whole run"), this, [this, expression] {
+        startOverTime(u"values"_s, expression + u" steps 0-%1"_s.arg(kLastStepOfAnyRun));
+    });
     menu->popup(globalPoint);
 }
 

@@ -89,8 +89,8 @@ std::string buildOf(const ElfFile& file) {
         return {};
     }
     const XXH128_hash_t hash = XXH3_128bits_digest(&state);
-    std::array<char, sizeof "content-" + 2 * sizeof hash> text{};
-    std::snprintf(text.data(), text.size(), "content-%016" PRIx64 "%016" PRIx64, hash.high64, hash.low64);
+    std::array<char, sizeof "-content" + 2 * sizeof hash> text{};
+    std::snprintf(text.data(), text.size(), "%016" PRIx64 "%016" PRIx64 "-content", hash.high64, hash.low64);
     return text.data();
 }
 

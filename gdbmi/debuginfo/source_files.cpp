@@ -29,7 +29,7 @@ std::set<std::string> unchangedSourcesOf(const std::string& program) {
     std::error_code error;
     const auto builtAt = std::filesystem::last_write_time(program, error);
     std::erase_if(sources, [&](const std::string& path) {
-        return path.starts_with("/usr/") || path.find("/include/c++/") != std::string::npos ||
+        return path.starts_with("/usr/") || path.contains("/include/c++/") || path.contains("/lib/gcc/") ||
                !std::filesystem::is_regular_file(path, error) ||
                std::filesystem::last_write_time(path, error) > builtAt;
     });

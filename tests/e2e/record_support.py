@@ -75,7 +75,7 @@ class Case:
         text = re.sub(r"^(versions +Stopline) [0-9.]+,", r"\1 …,", text, flags=re.MULTILINE)
         text = re.sub(r"^(command +).*", r"\1…", text, flags=re.MULTILINE)
         text = re.sub(r"\nHosts\n  \S+  ", r"\nHosts\n  …  ", text)
-        text = re.sub(r"  build ([0-9a-f]{40}|content-[0-9a-f]{32})", "  build …", text)
+        text = re.sub(r"  build ([0-9a-f]{40}|[0-9a-f]{32}-content)", "  build …", text)
         text = re.sub(r"^  (\S*/)(\S+)  build", r"  \2  build", text, flags=re.MULTILINE)
         text = re.sub(r"libmpi\.so\.[0-9.]+", "libmpi.so…", text)
         return re.sub(r"(\nBytes of the recording.*\n)(  .*\n)+", r"\1  …\n", text)

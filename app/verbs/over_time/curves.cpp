@@ -10,6 +10,8 @@
 #include "replay/model/describe/words.h"
 
 #include <cmath>
+#include <map>
+#include <utility>
 
 namespace stopline::app {
 
@@ -61,13 +63,47 @@ Task<LoggedCurves> curvesOfRank(Context& c, RankId rank) {
     co_return logged;
 }
 
+/// Returns an empty text if the call or its line is unknown.
+QString lineOfPoint(const Context& c, RankId rank, const states::CurvePoint& point) {
+    const std::optional<CallRef> call =
+        c.session.recording().timeline().callAt(rank, EventIndex(point.event));
+    return call ? lineText(c.session.recording().sourceOf(*call)) : QString();
+}
+
+/// The data log has one site for all calls that pass through MPI's Fortran bindings. The timeline has their
+/// lines.
+void splitByLine(const Context& c, RankId rank, LoggedCurves& logged) {
+    for (const states::Curve& curve : std::exchange(logged.curves, {})) {
+        QStringList lines;
+        std::map<QString, std::vector<states::CurvePoint>> pointsByLine;
+        for (const states::CurvePoint& point : curve.points) {
+            const QString line = lineOfPoint(c, rank, point);
+            if (!line.isEmpty() && !lines.contains(line)) {
+                lines << line;
+            }
+            pointsByLine[line].push_back(point);
+            pointsByLine[line].back().number = pointsByLine[line].size();
+        }
+        if (lines.size() < 2) {
+            logged.curves.push_back(curve);
+            continue;
+        }
+        for (const QString& line : std::as_const(lines)) {
+            states::Curve& part = logged.curves.emplace_back(curve);
+            part.points = pointsByLine.at(line);
+            part.count = part.points.size();
+        }
+        if (curve.points.size() < curve.count || pointsByLine.contains(QString())) {
+            logged.notes << u"the curves of %1 lack some of their results, which were logged together"_s.arg(
+                lines.join(u" and "));
+        }
+    }
+}
+
 /// "MPI_Allreduce at cg.c:42, element 1, call 2 of 3"
 QString titleOfCurve(const Context& c, RankId rank, const states::Curve& curve) {
     QString title = QString::fromStdString(curve.function);
-    const std::optional<CallRef> call =
-        c.session.recording().timeline().callAt(rank, EventIndex(curve.points.back().event));
-    if (const QString line = call ? lineText(c.session.recording().sourceOf(*call)) : QString();
-        !line.isEmpty()) {
+    if (const QString line = lineOfPoint(c, rank, curve.points.back()); !line.isEmpty()) {
         title += u" at "_s + line;
     }
     if (curve.elements > 1) {
@@ -142,6 +178,7 @@ Task<> listCurves(Context& c, QuestionLine line, QString number) {
         rank = co_await readRank(c.session, line.ranks);
     }
     LoggedCurves logged = co_await curvesOfRank(c, rank);
+    splitByLine(c, rank, logged);
     if (logged.curves.empty()) {
         co_return failure(
             u"rank %1 has logged no repeated MPI_Allreduce or MPI_Reduce of at most 8 numbers"_s.arg(

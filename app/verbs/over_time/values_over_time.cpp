@@ -7,6 +7,7 @@
 #include "app/verbs/questions/question.h"
 #include "replay/debugger/session/inspect/stack_tree.h"
 #include "replay/debugger/session/inspect/visit_values.h"
+#include "replay/debugger/session/over_time/step_axis.h"
 
 namespace stopline::app {
 
@@ -40,7 +41,7 @@ Task<SampledValues> sampleReplays(Context& c, MomentReader& reader, QuestionLine
     constexpr std::int64_t kMostBorders = 1000;
     co_await c.complete(c.session.checkpoints().refresh());
     StepSpan reach = co_await reader.measure();
-    SampledValues values{.samples = {}, .axis = u"time step"_s};
+    SampledValues values{.samples = {}, .axis = kStepAxis};
     if (line.hasSteps) {
         reach = {.first = std::max<StepNumber>(reach.first, line.firstStep),
                  .last = std::min<StepNumber>(reach.last, StepNumber(line.lastStep) + 1)};

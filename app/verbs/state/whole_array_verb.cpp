@@ -13,7 +13,9 @@
 #include "replay/debugger/session/inspect/visit_values.h"
 #include "replay/debugger/session/over_time/step_change.h"
 
+#include <algorithm>
 #include <bit>
+#include <iterator>
 
 namespace stopline::app {
 
@@ -68,11 +70,13 @@ void reportLargestChanges(Context& c, const StepChange& change) {
         printCell(cell);
         list << cellJson(cell);
     }
-    if (const ChangedCell* cell = change.isolatedBesideLargest()) {
-        c.print(u"the change that differs most from those of its neighbours:"_s);
-        printCell(*cell);
+    if (change.hasOtherIsolated()) {
+        c.print(u"the changes that differ most from those of their neighbours:"_s);
+        std::ranges::for_each(change.isolated, printCell);
     }
-    c.reply.set(u"isolated", change.isolated ? QJsonValue(cellJson(*change.isolated)) : QJsonValue());
+    QJsonArray isolated;
+    std::ranges::transform(change.isolated, std::back_inserter(isolated), cellJson);
+    c.reply.set(u"isolated", isolated);
     c.reply.set(u"step", qint64(change.step));
 }
 

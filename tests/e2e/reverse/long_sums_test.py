@@ -23,13 +23,13 @@ class Tests(ReverseCase):
         output = self.debug(f"break {at('LAST', source)}; run; wait; delete all{verbs}", program)
         return [re.split(r"^> .*\n", part, flags=re.M)[-1] for part in output.split("> present")[:-1]]
 
-    def expect_sums(self, program, to_sum):
+    def expect_sums(self, program, to_sum, count=1001000):
         plain, chosen, single, bad = self.answers(
             program, [f"plain{to_sum}", f"plain{to_sum}; term 777777", f"single{to_sum}", f"bad{to_sum}"])
-        self.assertIn("a sum of 1001000 terms; the largest are listed", plain)
+        self.assertIn(f"a sum of {count} terms; the largest are listed", plain)
         self.assertEqual(terms(plain), {number(500, 7): "4096", number(3, 1000): "900", number(998, 0): "100", 1: "1"})
         self.assertRegex(chosen, r"\[776\]\[1000\] = 1  \(in term 777777")
-        self.assertIn("a sum of 1001000 terms", single)
+        self.assertIn(f"a sum of {count} terms", single)
         self.assertEqual(terms(single), {number(700, 2): "512", 1: "1", 2: "1", 3: "1"})
         self.assertRegex(bad, r"\* operand \d: \w+\[250\]\[9\] = -?nan")
 
@@ -37,7 +37,8 @@ class Tests(ReverseCase):
         self.expect_sums("long_sums_c", "; operand 1")
 
     def test_in_registers(self):
-        self.expect_sums("long_sums_O2", "")
+        # The last column lies outside the vectorised loop, so the link has the last term by itself.
+        self.expect_sums("long_sums_O2", "", 1000999)
 
     def test_calls_in_the_loop(self):
         # The optimised code keeps the sum on the stack, and the first link has its last term.
@@ -95,7 +96,7 @@ class Tests(ReverseCase):
         if not {"avx2", "fma"} <= set(Path("/proc/cpuinfo").read_text().split()):
             self.skipTest("the processor has no AVX2")
         plain, bad = self.answers("long_sums_avx", ["plain", "bad; operand auto"])
-        self.assertIn("[3][1000] = 900", plain)  # the other large terms lie in the lanes of their rows' sums
+        self.assertIn("an intermediate value = 4344", plain)  # the lane with 4096 and 248 ones
         self.assertIn("spoilt[250][9] = zero / zero", bad)
 
 

@@ -70,7 +70,7 @@ class Tests(ReverseCase):
     def test_optimised_statements(self):
         self.expect_operands("operands_O2", {
             **STATEMENTS, "returned": ["k in half = 2"],
-            "stencil[101]": ["in[100] = 500", "in[102] = 1", "table[1] = 20"]})
+            "stencil[101]": ["in[100] = 500", "in[102] = 1", "weight = 20"]})
 
     def test_vector_lanes(self):
         if not {"avx2", "fma"} <= set(Path("/proc/cpuinfo").read_text().split()):

@@ -102,7 +102,7 @@ class Tests(TrustCase):
         self.assertEqual((barrier["runs"], {one[0] for one in branches(barrier)}), (20, {self.line("for (")}))
 
     def test_spin(self):
-        for level, tested in ("-O2", "member[6]"), ("-O0", "member[i]"):
+        for level in "-O2", "-O0":
             self.build("spin.c", level)
             got = self.ask(f"tbreak sweep rank 1; run; wait stopped 1; continue; sleep 2; pause; "
                            f"why {self.at('i = next[i]')} rank 1; why", ranks=2)
@@ -111,7 +111,8 @@ class Tests(TrustCase):
             for reason in named, plain:
                 last = reason["branches"][-1]
                 self.assertEqual((last["location"]["line"], last["towards"]), (self.line("if (member[i])"), False))
-                self.assertIn((tested, "0"), [(one["expression"], one["value"]) for one in last["operands"]])
+                self.assertEqual([(one["expression"], one["value"]) for one in last["operands"]],
+                                 [("member[i]", "0"), ("i", "6")])
 
     def expect_stop_at_last_call(self):
         got = self.ask(f"break {self.at('MPI_Finalize')}; run; wait; expect where 0 {self.at('MPI_Finalize')}; "
@@ -182,7 +183,8 @@ class Tests(TrustCase):
         self.build("shared_tail.c", "-O2", "-Wl,--no-as-needed", "-lm")
         data = self.ask(f"{TO_END}; values cell at {self.at('DOWN')}")["values"][0]["data"]
         is_marked = any("may give wrong values for cell" in note for note in data["notes"])
-        self.assertEqual([one.get("value") for one in data["visits"][0]["values"]] != ["1", "3", "5"], is_marked, data)
+        shown = [one["value"] for one in data["visits"][0]["values"] if "value" in one]
+        self.assertEqual(shown not in ([], ["1", "3", "5"]), is_marked, data)
 
     def test_borrowed_store(self):
         self.build("borrowed_store.f90", "-O2")

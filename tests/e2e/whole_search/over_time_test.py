@@ -152,8 +152,8 @@ class Tests(ClaimsCase):
         change = self.all_replies("; ".join([self.to_last(), *verbs]), *self.command())[verbs[1]]
         self.assertEqual([one["change"] for one in change["data"]["largest"]], ["5"] * 5)
         self.assertEqual(change["data"]["isolated"],
-                         {"rank": 1, "element": "u[12][9]", "change": "0.25", "before": "0", "after": "0.25"})
-        self.assertIn("differs most from those of its neighbours:\n[1] u[12][9]: 0.25", text(change))
+                         [{"rank": 1, "element": "u[12][9]", "change": "0.25", "before": "0", "after": "0.25"}])
+        self.assertIn("differ most from those of their neighbours:\n[1] u[12][9]: 0.25", text(change))
 
     def expect_curves(self, replies, steps):
         mass, number = replies["values --reductions"]["data"]["curves"]
@@ -172,6 +172,15 @@ class Tests(ClaimsCase):
         replies = self.all_replies(f"{self.to_last()}; {self.CURVES}", *self.command(5000))
         self.expect_curves(replies, 5000)
         self.assertLess(len(replies["values --reductions 2"]["data"]["points"]), 5000)
+
+    def test_curves_of_fortran(self):
+        self.build("limits.f90")
+        replies = self.all_replies(f"{self.to_last()}; values --reductions", *self.command())
+        curves = replies["values --reductions"]["data"]["curves"]
+        self.assertEqual({one["title"]: (one["count"], one["first"], one["last"]) for one in curves},
+                         {f"MPI_Allreduce at {self.at('LEAST')}": (20, "1", "20"),
+                          f"MPI_Allreduce at {self.at('WORST')}": (20, "-1", "-20"),
+                          f"MPI_Allreduce at {self.at('MOST')}": (20, "1.5", "20.5")})
 
     def test_flight_recording(self):
         self.build("shift.c")

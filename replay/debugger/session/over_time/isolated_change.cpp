@@ -17,8 +17,8 @@ double isolationOf(const ArrayBlock& block, std::span<const double> changes, qin
     for (std::size_t axis = 0; axis < first.size(); ++axis) {
         const qint64 place = rest % block.lengthWithGhosts(axis);
         rest /= block.lengthWithGhosts(axis);
-        first[axis] = std::max(place - 1, block.ghosts[axis]);
-        last[axis] = std::min(place + 1, block.ghosts[axis] + block.extent[axis] - 1);
+        first[axis] = std::max<qint64>(place - 1, 0);
+        last[axis] = std::min(place + 1, block.lengthWithGhosts(axis) - 1);
     }
     double lowest = INFINITY;
     double highest = -INFINITY;

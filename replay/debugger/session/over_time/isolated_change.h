@@ -8,9 +8,9 @@
 namespace stopline::replay {
 
 /// Returns how far the change of `element` lies outside the range of its neighbours' changes. A front or a
-/// smooth wave has similar neighbours, and a single wrong write has none. Diagonal neighbours count too,
-/// and ghost cells do not. `changes` has the block's elements with the ghost cells. The result is 0 if it
-/// would not exceed `threshold`, and infinite for a NaN.
+/// smooth wave has similar neighbours, and a single wrong write has none. Diagonal neighbours and ghost cells
+/// count too. `changes` has all elements of the block. The result is 0 if it would not exceed `threshold`,
+/// and infinite for a NaN.
 [[nodiscard]] double isolationOf(const ArrayBlock& block, std::span<const double> changes, qint64 element,
                                  double threshold);
 

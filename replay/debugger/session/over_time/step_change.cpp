@@ -18,6 +18,7 @@ using namespace Qt::StringLiterals;
 namespace {
 
 constexpr std::size_t kListedCells = 5;
+constexpr std::size_t kIsolatedCells = 3;
 
 /// The elements of one rank at both ends of the step.
 struct StepEnds {
@@ -146,8 +147,8 @@ QString nameOfCell(const QString& expression, const ArrayLayout& layout, qint64 
     return withSubscripts(expression, varying, layout.fortran, read.isPython).remove(u"[]"_s);
 }
 
-/// Notes a cell of the block if it is among the largest changes, or the most isolated one so far.
-void rankCell(const ArrayBlock& block, std::span<const double> changes, const ChangedCell& cell,
+/// Notes a cell of the block if it is among the largest changes, or among the most isolated ones.
+void rankCell(const ArrayBlock& block, std::span<const double> changes, ChangedCell cell,
               StepChange& change) {
     if (isGhostCell(block, cell.element)) {
         return;
@@ -157,10 +158,14 @@ void rankCell(const ArrayBlock& block, std::span<const double> changes, const Ch
         largest.insert(std::ranges::upper_bound(largest, weightOf(cell), std::greater(), weightOf), cell);
         largest.resize(std::min(largest.size(), kListedCells));
     }
-    if (const double isolation = isolationOf(block, changes, cell.element, change.isolation);
-        isolation > change.isolation) {
-        change.isolation = isolation;
-        change.isolated = cell;
+    std::vector<ChangedCell>& isolated = change.isolated;
+    const double least = isolated.size() < kIsolatedCells ? 0 : isolated.back().isolation;
+    cell.isolation = isolationOf(block, changes, cell.element, least);
+    if (cell.isolation > least) {
+        isolated.insert(
+            std::ranges::upper_bound(isolated, cell.isolation, std::greater(), &ChangedCell::isolation),
+            cell);
+        isolated.resize(std::min(isolated.size(), kIsolatedCells));
     }
 }
 
@@ -208,9 +213,7 @@ Task<> subtractEnds(ArrayBlock& block, const StepEnds& ends, QString expression,
         }
     };
     std::ranges::for_each(change.largest, nameIfOwn);
-    if (change.isolated) {
-        nameIfOwn(*change.isolated);
-    }
+    std::ranges::for_each(change.isolated, nameIfOwn);
     block.data = difference;
     co_return Unit{};
 }
@@ -221,10 +224,12 @@ double ChangedCell::change() const {
     return before == after || (std::isnan(before) && std::isnan(after)) ? 0 : after - before;
 }
 
-const ChangedCell* StepChange::isolatedBesideLargest() const {
-    const bool isOther =
-        isolated && (isolated->rank != largest.front().rank || isolated->element != largest.front().element);
-    return isOther ? &*isolated : nullptr;
+bool StepChange::hasOtherIsolated() const {
+    return !std::ranges::all_of(isolated, [this](const ChangedCell& cell) {
+        return std::ranges::any_of(largest, [&cell](const ChangedCell& one) {
+            return one.rank == cell.rank && one.element == cell.element;
+        });
+    });
 }
 
 QString StepChange::text() const {

@@ -12,6 +12,7 @@ struct ChangedCell {
     QString name = {};  ///< It is valid on that rank, as in "u[20]".
     double before = 0;
     double after = 0;
+    double isolation = 0; ///< See isolationOf().
 
     /// It is zero between two NaNs.
     [[nodiscard]] double change() const;
@@ -23,12 +24,11 @@ struct StepChange {
     bool isUnfinished = false; ///< The step has no end yet, so the change reaches up to the ranks' places.
     /// The largest change comes first, and one to or from NaN before all others. Ghost cells are left out.
     std::vector<ChangedCell> largest = {};
-    /// This cell's change differs most from those of its neighbours; see isolationOf().
-    std::optional<ChangedCell> isolated = {};
-    double isolation = 0;
+    /// The changes of these cells differ most from those of their neighbours, the first one most.
+    std::vector<ChangedCell> isolated = {};
 
-    /// Returns the isolated cell, unless it has the largest change anyway.
-    [[nodiscard]] const ChangedCell* isolatedBesideLargest() const;
+    /// Returns true if the isolated cells include one that is not among the largest.
+    [[nodiscard]] bool hasOtherIsolated() const;
     /// Returns "within time step 137".
     [[nodiscard]] QString text() const;
 };

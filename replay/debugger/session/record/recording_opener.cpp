@@ -110,6 +110,8 @@ QString RecordingOpener::whyNot(Verb verb) const {
                          "%1 does not say by which command it was made: it cannot be executed again")
                          .arg(name)
                    : QString();
+    case Verb::Undo:
+        return QStringLiteral("there is nothing to undo");
     case Verb::Run:
     case Verb::Restart:
         return QStringLiteral("%1 is a recording, shown without its job; Replay run executes it again, a new "

@@ -168,6 +168,15 @@ Task<> LoopScanner::findEnds(bool isPatient) {
             co_return left;
         }
     }
+    if (m_rule.value().isLoopHead && !m_loop.exit && m_loop.isMeasured) {
+        const Result<bool> hasLeft = co_await attempt(hasLeftAfterLastTest());
+        if (!hasLeft && hasLeft.error().code == ErrorCode::Cancelled) {
+            co_return hasLeft.error();
+        }
+        if (hasLeft && hasLeft.value()) {
+            m_loop.exit = LoopBorder{.gap = m_reach.lastGap};
+        }
+    }
     const bool endsWithTest = m_rule.value().isLoopHead && m_loop.exit && m_loop.passes.size() > 1 &&
                               m_loop.passes.back().head.gap == m_loop.exit->gap;
     if (endsWithTest) {
@@ -235,6 +244,29 @@ Task<> LoopScanner::findExit(std::uint32_t lastInLoop) {
             LoopBorder{.gap = gap, .line = question.line, .spot = spotOfVisit(visits.front(), found.line)};
     }
     co_return Unit{};
+}
+
+/// An optimiser can give the loop an exit that passes no statement after it. The rank has taken that if it
+/// stands elsewhere, and none of the body's first statements has followed the latest test.
+Task<bool> LoopScanner::hasLeftAfterLastTest() const {
+    const LoopBorder test = m_loop.passes.back().head;
+    const SourceLocation here = m_past.session().ranks().rank(m_loop.rank).location;
+    if (!m_reach.endsOpen || !m_present || test.gap != m_reach.lastGap || !test.spot ||
+        m_sampled.lines().holds(here.file.toStdString(), here.line)) {
+        co_return false;
+    }
+    std::vector<seek::ScanRange> ranges(1, m_past.rangeOf({.first = test.gap, .end = test.gap + 1}));
+    ranges.front().from.moment = test.spot->moment;
+    ranges.front().to = {};
+    for (const int line : m_sampled.text.bodyLines) {
+        const LineQuestion question{
+            .file = m_loop.place.file, .line = line, .mostVisits = 1, .end = m_present.value()};
+        const seek::LineVisits found = co_await m_past.visit(question, ranges);
+        if (!found.ranges.at(0).visits.empty() && m_sampled.source.holds(found.line)) {
+            co_return false;
+        }
+    }
+    co_return true;
 }
 
 /// A flight recording can begin in the middle of a pass.

@@ -49,6 +49,7 @@ class LoopScanner {
     Task<bool> findFirstHead();
     Task<> scanOpenGap();
     Task<> findExit(std::uint32_t lastInLoop);
+    Task<bool> hasLeftAfterLastTest() const;
     void addUnsavedStart();
     /// Scans the gaps back from this one to the head of its pass.
     Task<> scanBackFrom(Gap gap);

@@ -10,13 +10,15 @@ std::optional<Spin> findSpin(const LineInquiry& asked, const Mark& end) {
         return std::nullopt;
     }
     const HistorySearch& search = asked.search;
-    const auto registersAt = [&search](const Mark& moment) {
-        return search.replays().look(moment, [](Probe& probe) { return probe.registers().inDwarfOrder(); });
-    };
     const Mark previous = end.back(1);
-    if (registersAt(previous) != registersAt(end)) {
+    // Scratch registers differ between probes, so one probe makes the whole iteration.
+    auto runner = search.replays().reach(previous);
+    const auto before = runner->registers().inDwarfOrder();
+    Walk(*runner, Position::on(previous), end).next();
+    if (runner->registers().inDwarfOrder() != before) {
         return std::nullopt;
     }
+    runner.reset();
     Spin spin{.stack = search.at(end).stack, .steps = {}};
     Address last = 0;
     int steps = 0;

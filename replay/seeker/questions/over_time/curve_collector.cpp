@@ -146,12 +146,12 @@ void CurveCollector::add(const trace::CallRecord& record, const Contents& conten
         return;
     }
     const std::string_view function = reductionNamed(record.function);
-    const std::pair key(record.function, record.arguments);
-    const bool hasRoom = !function.empty() && (m_sites.size() < kMostSites || m_sites.contains(key));
     const std::vector<expression::Number> numbers =
-        hasRoom ? resultOfReduction(record, contents) : std::vector<expression::Number>();
+        !function.empty() ? resultOfReduction(record, contents) : std::vector<expression::Number>();
+    const std::tuple key(record.function, record.arguments,
+                         numbers.empty() ? seek::VisitValue().kind : seek::visitValueOf(numbers[0]).kind);
     Site* site = nullptr;
-    if (!numbers.empty()) {
+    if (!numbers.empty() && (m_sites.size() < kMostSites || m_sites.contains(key))) {
         site = &m_sites.try_emplace(key, Site{.function = std::string(function), .order = m_sites.size()})
                     .first->second;
     }

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <tuple>
 
 namespace stopline::states {
 
@@ -55,7 +56,7 @@ class CurveCollector {
   private:
     using Elements = std::vector<ThinnedCurve>;
 
-    /// The calls with the same function, place and arguments.
+    /// The calls with the same function, place, arguments and kind of number.
     struct Site {
         std::string function;
         std::size_t order = 0;
@@ -66,7 +67,7 @@ class CurveCollector {
         std::uint64_t rows = 0;
     };
 
-    std::map<std::pair<std::uint32_t, std::uint32_t>, Site> m_sites;
+    std::map<std::tuple<std::uint32_t, std::uint32_t, seek::VisitValue::Kind>, Site> m_sites;
     Site* m_previous = nullptr; ///< It is null unless the last call with an event was a reduction.
     std::uint64_t m_lastEvent = 0;
 };

@@ -9,7 +9,7 @@ struct State {
 };
 int frames = 99, touched;
 
-__attribute__((noinline)) void advance(struct State *state) {
+__attribute__((noipa)) void advance(struct State *state) {
     state->cycle++;
     state->time += 0.5;
     frames++;

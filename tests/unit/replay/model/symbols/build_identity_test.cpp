@@ -19,7 +19,7 @@ TEST(BuildIdentity, IsTheBuildIdIfThereIsOne) {
 
 TEST(BuildIdentity, FollowsTheCodeAndTheLinesWithoutAnId) {
     const std::string build = buildOf(lookupProgram("no_id"));
-    EXPECT_TRUE(build.starts_with("content-")) << build;
+    EXPECT_TRUE(build.ends_with("-content")) << build;
     EXPECT_TRUE(fitsBuild(lookupProgram("no_id_no_aranges"), build));
     EXPECT_FALSE(fitsBuild(lookupProgram("no_id_optimised"), build));
     EXPECT_FALSE(fitsBuild(lookupProgram("no_id_dwarf4"), build)); // Only its line table differs.
