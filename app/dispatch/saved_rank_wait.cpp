@@ -81,7 +81,9 @@ Task<> restoreRankOfExpression(Context& c) {
 Task<> restoreSelectedRank(Context& c) {
     const RankId shown = c.session.ranks().shownRank();
     const replay::HistoryApi* history = historyOf(c);
-    if (history != nullptr && c.line.name != u"show" && !history->isReady(shown)) {
+    // Opening a recording of another user restores no rank, so that a script can read it without consent.
+    const bool isAtHand = history == nullptr || (c.session.ranks().jobExists() && history->isReady(shown));
+    if (!isAtHand && c.line.name != u"show") {
         co_return Unit{};
     }
     co_return co_await restoreIfSaved(c, shown);

@@ -117,10 +117,12 @@ class Tests(ExplainCase):
         self.expect_lines("lead", "  tilt = 0.05")
         self.expect_text("symptom", "of shell.bin is -nan")
 
-    def test_changes_ranked_by_a_binary_file(self):
+    def test_changes_seen_in_a_raw_file(self):
+        """Its type is unknown, so the changes cannot be ranked."""
         self.changed_shell("0.01")
-        self.assertEqual(self.lines("traced").split()[::3], ["density", "tilt", "inner"], self.reply)
-        self.expect_text("symptom", "mean magnitude of shell.bin")
+        self.assertEqual(sorted(self.lines("traced").split()[::3]), ["density", "inner", "tilt"], self.reply)
+        self.assertEqual(self.reply["verdicts"][0]["claim"], "Each of these changes of the input alters the result.")
+        self.expect_text("symptom", "other values in shell.bin")
 
     def test_harmless_misspelling_is_no_cause(self):
         program = self.case("rod.c", folder=DEMO)

@@ -66,7 +66,7 @@ class Tests(ExplainCase):
         self.record(program, ranks=1)
         self.explain(*REFERENCE, *job(program))
         self.expect_text("symptom", "land.h5:slope[11,0] is")
-        self.expect_text("verdicts", "The ghost cell height[339] is stale")
+        self.expect_text("verdicts", "The ghost cell land.height[339] is stale")
         self.assertIn("= 0.5 * (height", self.lines("cause"))
 
     def test_fixed_seam(self):

@@ -171,18 +171,39 @@ class GrowthRule {
         co_return Unit{};
     }
 
+    /// The calls of a step can begin earlier than those of the next one. A cell that is assigned in each step
+    /// can then get its value twice between two samples.
+    Task<StepMoment> firstStoreOfValue(const BlowUp& found, const numbers::Held& held,
+                                       const OriginLink& last) {
+        const std::uint64_t firstCall = found.loop.steps->bounds(found.clear).first.value();
+        const seek::WriteRequest request{.range = {.from = {.after = firstCall - 1, .before = firstCall}},
+                                         .cell = held.cell,
+                                         .isInReplay = true};
+        const auto question = questions::writes(request, held.moment);
+        const seek::WriteList list = co_await m_inquest.ask(found.rank, question);
+        const auto first = std::ranges::find(list.writes, held.cell.bytes, &seek::Write::bytes);
+        if (first == list.writes.end()) {
+            co_return StepMoment{.event = last.event, .mark = last.moment};
+        }
+        co_return StepMoment{.event = EventIndex(first->spot.event), .mark = first->spot.moment};
+    }
+
     /// As for plotOf().
-    Task<int> shiftOf(const BlowUp& found, const OriginLink& store) {
+    Task<int> shiftOf(const BlowUp& found, const numbers::Held& held, const OriginLink& store) {
         if (!found.loop.isTimeLoop || found.isFromFirst || store.kind != seek::Link::Kind::Assigned) {
             co_return 0;
         }
         TimeSteps& steps = m_inquest.session.timeSteps();
-        const StepMoment moment{.event = store.event, .mark = store.moment};
+        StepMoment moment{.event = store.event, .mark = store.moment};
+        if (found.isWild()) {
+            moment = co_await firstStoreOfValue(found, held, store);
+        }
         steps.update(store.rank, {.moments = {moment}});
         const Inquest::Condition isKnown = [&] { return !steps.busy(store.rank); };
         co_await Inquest::until(isKnown);
         const std::optional<StepNumber> step = steps.stepAt(store.rank, moment);
-        co_return step&&* step > found.loop.steps->label(found.clear) ? 1 : 0;
+        const bool isInNextStep = step && *step > found.loop.steps->label(found.clear);
+        co_return isInNextStep ? 1 : 0;
     }
 
     /// States the blow-up, and returns the store to its cell.
@@ -193,7 +214,7 @@ class GrowthRule {
         if (store.kind == seek::Link::Kind::Unknown) {
             co_return failure(store.what);
         }
-        const int shift = co_await shiftOf(found, store);
+        const int shift = co_await shiftOf(found, element.held, store);
         explain::GrowthPlot plot = plotOf(found, element, shift);
         const SurveyedLoop outer = co_await timeLoopOf(m_inquest, found.rank);
         plot.shownStep = std::min<qint64>(plot.shownStep, outer.steps->label(outer.steps->count()));

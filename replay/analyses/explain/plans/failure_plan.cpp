@@ -213,7 +213,11 @@ Task<> explainFailure(Inquest& inquest) {
     }
     co_await inquest.beginQueries();
     const NanList nans = co_await addFirstNanFact(inquest);
-    const bool isInScript = ending.signal == 0 && inquest.skipsScript(view.location);
+    // An exception from a Cython module has its innermost frame in that module's source.
+    const QVector<SourceLocation> stack = inquest.failedStack();
+    const auto script = std::ranges::find_if(stack, Inquest::isScript);
+    const bool isRaised = view.location.file.endsWith(u".pyx") && script != stack.end();
+    const bool isInScript = ending.signal == 0 && inquest.skipsScript(isRaised ? *script : view.location);
     const bool hasBadAddress = ending.signal == SIGSEGV || ending.signal == SIGBUS;
     // If the allocator aborts, no test of the program has led to that.
     if (!isInScript && (hasBadAddress || inquest.failedAllocator.isEmpty())) {

@@ -229,10 +229,13 @@ class ChangeSearch {
 
     void addRanking(bool isComplete) {
         constexpr qsizetype kMostSteps = 6;
-        explain::Verdict verdict{
-            .claim = m_effects.size() == 1
-                         ? u"This change of the input alters the result."_s
-                         : u"These changes of the input alter the result, the strongest first."_s};
+        explain::Verdict verdict{.claim =
+                                     u"These changes of the input alter the result, the strongest first."_s};
+        if (m_effects.size() == 1) {
+            verdict.claim = u"This change of the input alters the result."_s;
+        } else if (!m_effects.empty() && m_effects.count(m_effects.begin()->first) == m_effects.size()) {
+            verdict.claim = u"Each of these changes of the input alters the result."_s; // as of a raw file
+        }
         for (const auto& [size, effect] : m_effects) {
             verdict.steps << m_changes.step(effect.first);
             verdict.steps.last().text += u"; it gives "_s + effect.second;

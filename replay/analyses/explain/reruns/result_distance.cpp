@@ -142,9 +142,10 @@ ResultDistance::Distance ResultDistance::of(const Results& results) const {
         const bool tellsLittle =
             !m_wanted && ((std::abs(good.value) < kTiny && std::abs(bad.value) < kTiny) ||
                           (good.value == std::floor(good.value) && bad.value == std::floor(bad.value)));
-        const double gap = isEcho ? 0
-                                  : relativeGap(good.value, bad.value) *
-                                        (tellsLittle || std::get<int>(key) < 0 ? kUnmeasured : 1);
+        double gap = isEcho ? 0 : relativeGap(good.value, bad.value) * (tellsLittle ? kUnmeasured : 1);
+        if (const bool isHash = std::get<int>(key) < 0; isHash && gap != 0) {
+            gap = kUnmeasured; // It tells only that the bytes differ.
+        }
         distance.size += gap;
         if (gap > largest) {
             largest = gap;

@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/probe/walk.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/mechanisms/flow/instruction.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,6 +9,17 @@
 namespace stopline::seek {
 
 using trace::ProbeTrap;
+
+namespace {
+
+/// Compilers make that of a loop whose test never changes.
+bool jumpsToItself(const Probe& probe, Address address) {
+    const auto instruction =
+        flow::Decoder().decode(probe.memory().read(address, processor::kLongestInstruction), address);
+    return instruction && instruction->target() == address;
+}
+
+} // namespace
 
 Mark Position::onTo(const Mark& destination) const {
     if (at.calls != destination.calls) {
@@ -264,7 +276,8 @@ void Walk::advance() {
         }
     } else if (trap.kind == Trap::Kind::Arrival && !lacksThread()) {
         std::vector<Trigger> triggers = trap.written;
-        if (!how.oneInstruction || trap.pc != before) { // a rep prefix repeats within one visit
+        // A rep prefix repeats within one visit.
+        if (!how.oneInstruction || trap.pc != before || jumpsToItself(m_probe, trap.pc)) {
             triggers.push_back(Trigger::code(trap.pc));
         }
         occurred(triggers, 1);

@@ -256,6 +256,16 @@ void DecidingBranches::addWaysOfSpin(const Spin& spin, Address instruction) {
     if (std::ranges::none_of(spin.stack, leadsThere)) {
         return;
     }
+    // The compiler can move the test out of the loop, and leave a jump to itself.
+    const StackFrame& top = spin.stack.front();
+    if (spin.steps.size() == 1 && top.function != nullptr && top.function->isAuthors()) {
+        for (const auto& [jump, distances] : edgesOf(*top.function).graph().branchesDeciding({top.pc})) {
+            const bool isTaken = distances[0] < distances[1];
+            if (std::ranges::min(distances) == 0) {
+                addIfUsed(Way::ofCondition(jump, isTaken, false));
+            }
+        }
+    }
     for (const auto& [from, to] : spin.steps) {
         const Function* owner = m_image.functionAt(from);
         const flow::Instruction* jump =
