@@ -77,8 +77,7 @@ class TrueLinesWindowTest : public LaptopWindow {
         click(u"Run"_s);
         SOON(allStandIn(u"copyEdge"_s, 2));
         auto* array = named<QDockWidget>(u"array"_s);
-        array->show();
-        array->raise();
+        emit m_window->look()->viewWanted(u"array"_s, {});
         array->findChild<QComboBox*>()->setCurrentText(u"Whole array"_s);
         auto* entry = qobject_cast<QLineEdit*>(array->focusProxy());
         entry->setText(u"a.cells[0:42][0:42]"_s);
