@@ -78,6 +78,7 @@ Task<bool> moveToSameLines(Context& c, std::int64_t step, std::vector<std::optio
     }
     QVector<RankId> ranks = ranksNearShown(c.session);
     ranks.removeIf([&](RankId rank) { return !destinations.contains(rank); });
+    c.dispatcher.frontEnd().refreshSources();
     const TimeSteps& steps = c.session.timeSteps();
     const StepNeeds needs{.steps = {step}};
     co_await awaitTimeSteps(c, ranks, needs);
@@ -87,10 +88,10 @@ Task<bool> moveToSameLines(Context& c, std::int64_t step, std::vector<std::optio
         if (!calls || steps.chosen(rank)->find(step) == nullptr) {
             continue;
         }
-        const QuestionLine question{.subject = {}, .ranks = rankText(rank)};
-        const RankRanges ranges = co_await rangesOf(c, question);
+        // The rank's span of a history has the step, so no wider one is needed.
+        const seek::ScanRange past = c.session.pastValues().scans().wholePast(rank, {rank});
         const StepSpan span{.first = step, .last = step};
-        const seek::ScanRange whole = co_await steps.limit(rank, ranges.at(rank), span);
+        const seek::ScanRange whole = co_await steps.limit(rank, past, span);
         LineDestination& destination = destinations[rank];
         destination.file = view.location.file;
         destination.line = view.location.line;

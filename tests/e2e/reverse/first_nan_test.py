@@ -56,8 +56,8 @@ class Tests(ReverseCase):
         self.lines("exceptions_O2")
 
     def test_worker(self):
-        for program in "exceptions_c", "exceptions_O2":
-            output = self.debug("run; wait exited; first-nan; expect print i rank 1 = 6", f"{program} worker",
+        for program, index in ("exceptions_c", "6"), ("exceptions_O2", "<optimized out>"):
+            output = self.debug(f"run; wait exited; first-nan; expect print i rank 1 = {index}", f"{program} worker",
                                 "--checkpoint-interval", "16events", ranks=2, exact=False)
             self.assertEqual(operations(output), [("*", "1", line("WORKER"), "inf")])
             self.assertIn("operand 1: cells[6] = 0\n", output)

@@ -16,6 +16,13 @@ class Tests(LedgerCase):
         self.assertLessEqual(output.count(REPLAYING), 2)
         self.assertNotIn(REPLAYING, output.split("> undo")[1])
 
+    def test_slider_keeps_the_line_without_a_wider_replay(self):
+        self.record_ledger(200)
+        output = self.debug(f"{go_to(150)}; focus 0; next; expect where 0 {line('SUM')}; echo ARRIVED; "
+                            f"goto-time-step 149 same-line; expect where 0 {line('SUM')}; "
+                            "expect print step rank 0 = 149")
+        self.assertNotIn(REPLAYING + " 1,", output.split("ARRIVED")[-1])
+
     def test_further_rank_and_nearby_moment_need_no_replay(self):
         self.record_ledger(100, ranks=10)
         output = self.debug(f"{go_to(50)}; echo ARRIVED; {stands(50, 9, 10)}; show 5; {stands(50, 5, 10)}; "

@@ -23,7 +23,7 @@ static void dawdle(void) {
     }
 }
 
-__attribute__((noinline)) static void compute(int me) {
+__attribute__((noinline)) static void compute(int worker) { volatile int me = worker; /* kept for conditions */
     for (int i = 0; i < ITEMS; i++) {
         dawdle(); /* DAWDLE */
         cell[me][i] += 1 + (crashes && me == 1 && i == 17 && cell[me][i] == 3 ? *(volatile int*)0 : 0); /* STORE */
