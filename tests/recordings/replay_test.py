@@ -3,6 +3,7 @@
 The sample's source lies beside it. The log fits only that code, compiled by Debian's GCC 12 in /tmp/sample, so
 it must not change. The replay uses the present OpenMP runtime, which can be newer than the recorded one.
 """
+import os
 import re
 import shutil
 import subprocess

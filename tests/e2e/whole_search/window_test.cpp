@@ -92,6 +92,16 @@ class OverTimeWindowTest : public QObject {
         SOON(m_window->findChild<MessageBar*>()->text().contains(u"first holds at the end of time step 23"));
     }
 
+    void plotsEachStep() {
+        emit m_window->findChild<VisitPlot*>()->menuWanted({}, {});
+        auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
+        QVERIFY(menu != nullptr);
+        QCOMPARE(menu->actions().last()->text(), u"Plot the time steps of the whole run"_s);
+        menu->actions().last()->trigger();
+        menu->close();
+        SOON(isIdle() && values().ranks.at(0).visits.size() == 41);
+    }
+
     void followsTheLargestChange() {
         emit m_window->look()->viewWanted(u"array"_s, {});
         auto* compared = named<QComboBox>(u"arrayCompared"_s);

@@ -251,7 +251,8 @@ Task<seek::ScanRange> TimeSteps::limit(RankId rank, seek::ScanRange range, StepS
         co_return failure(
             u"rank %1 has reached no time loop; `time-steps` lists its loops"_s.arg(rankText(rank)));
     }
-    const StepPass* first = loop->find(steps.first);
+    // A range may reach beyond both ends of the loop, but not into steps that the past lacks.
+    const StepPass* first = loop->find(loop->startsLate ? steps.first : std::max(steps.first, loop->first()));
     const StepPass* last = loop->find(std::min(steps.last, loop->last()));
     if (first == nullptr || last == nullptr || steps.last < steps.first) {
         co_return noSuchStep(*loop);
