@@ -25,7 +25,7 @@ def measure(stopline: Path, ranks: int, steps: int, options: list[str]) -> list[
     """The history has only its first set, and all steps take equally long."""
     recorded = run(stopline, "record", "--history", "1T", "--checkpoint-interval", "100h", "-o", "run.stopline",
                    "mpirun", "-n", ranks, "./steps", f"steps={steps}", *options)
-    begin, end = map(float, recorded.find(r"reaches from ([\d.]+)s to ([\d.]+)s").groups())
+    begin, end = map(float, re.findall(r"reaches from ([\d.]+)s to ([\d.]+)s", recorded.text())[-1])
     step = steps * 3 // 4
     further = f"print step rank {ranks - 1}"
     verbs = [*move_to(step), *move_to(step + 1), *move_to(step - 1), further, "echo"]
