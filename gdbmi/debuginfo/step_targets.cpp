@@ -149,8 +149,7 @@ std::pair<CodeRun, std::size_t> callOfStatement(const std::vector<CodeRun>& runs
 
 } // namespace
 
-std::vector<StepTarget> findStepTargets(DwarfLines& lines, std::uint64_t address, std::size_t depth,
-                                        int line) {
+StepTargets findStepTargets(DwarfLines& lines, std::uint64_t address, std::size_t depth, int line) {
     CodeRun here = codeRunAt(lines, address);
     auto root = lines.unitOf(address);
     if (!root || depth >= here.calls.size()) {
@@ -163,16 +162,14 @@ std::vector<StepTarget> findStepTargets(DwarfLines& lines, std::uint64_t address
             runs.push_back(codeRunAt(lines, row.address));
         }
     }
-    if (std::ranges::none_of(runs, [](const CodeRun& run) { return run.calls.size() > 1; })) {
-        return {};
-    }
     std::tie(here, depth) = callOfStatement(runs, here, depth, line, *root);
-    std::vector<StepTarget> targets;
+    StepTargets targets{.hasInlinedCalls = std::ranges::any_of(
+                            runs, [](const CodeRun& run) { return run.calls.size() > 1; })};
     for (std::size_t level = 0; level <= depth; ++level) {
         for (StepTarget target : statementsOfCall(runs, here.calls[level], level, *root)) {
             target.inCaller = level < depth;
             if (!target.inCaller || target.line != here.lineAt(level).second) {
-                targets.push_back(target);
+                targets.statements.push_back(target);
             }
         }
     }

@@ -44,7 +44,7 @@ int calledLevel(const QVector<mi::Frame>& frames, const mi::Frame& user) {
 
 RankStepper::RankStepper(RankProcess& process, Driver driver)
     : m_process(process), m_driver(std::move(driver)), m_statements(process),
-      m_inlined(process, m_statements) {}
+      m_byBreakpoints(process, m_statements) {}
 
 void RankStepper::openGate() const {
     if (m_process.link()->status().atGate) {
@@ -56,7 +56,7 @@ void RankStepper::step(Verb how) {
     STOPLINE_ASSERT(m_process.stopped(), "a step begins at a stop");
     const std::optional<mi::Resume> command = repeatedCommandOf(how);
     m_begin.byInstruction = false;
-    m_inlined.reset();
+    m_byBreakpoints.reset();
     m_statements.beginStep(command, m_process.view().location.line);
     m_process.showRunning();
     if (how == Verb::StepInto && m_statements.enterInlinedCall()) {
@@ -102,7 +102,7 @@ void RankStepper::stepInUserFrame(mi::Resume how) {
             }
         };
         if (how == mi::Resume::Next) {
-            m_inlined.begin(*user, false, resumeAndGoOn, stepByGdb);
+            m_byBreakpoints.begin(*user, false, resumeAndGoOn, stepByGdb);
         } else {
             stepByGdb();
         }
@@ -121,8 +121,8 @@ void RankStepper::stepOut() {
         }
         const int level = user != nullptr ? user->level : 0;
         m_begin.depth = depthOfLevel(frames, level);
-        m_inlined.begin(user != nullptr ? *user : mi::Frame(), true, m_driver.resume,
-                        [this, level] { resume(mi::Resume::Finish, level); });
+        m_byBreakpoints.begin(user != nullptr ? *user : mi::Frame(), true, m_driver.resume,
+                              [this, level] { resume(mi::Resume::Finish, level); });
     });
 }
 
@@ -176,7 +176,7 @@ void RankStepper::finishStepOf(const RankStepper& other, Verb how) {
             if (!leaves) {
                 m_afterCall = mi::Resume::Next;
             }
-            m_inlined.begin(
+            m_byBreakpoints.begin(
                 frames.value().value(level), leaves, m_driver.resume,
                 [this, finished = leaves ? level : level - 1] { resume(mi::Resume::Finish, finished); });
         }
@@ -217,7 +217,7 @@ bool RankStepper::continueToStatement(const mi::Frame& frame) {
 }
 
 void RankStepper::stopAtBreakpoints(const mi::StopEvent& event) {
-    m_inlined.end(event, [this](const mi::StopEvent& stop, bool abandoned) {
+    m_byBreakpoints.end(event, [this](const mi::StopEvent& stop, bool abandoned) {
         if (!abandoned) {
             m_driver.handleStop(stop);
             return;
@@ -229,8 +229,8 @@ void RankStepper::stopAtBreakpoints(const mi::StopEvent& event) {
 }
 
 void RankStepper::removeBreakpoints(const mi::StopEvent& event) {
-    if (m_inlined.hasBreakpoints()) {
-        m_inlined.end(event, [](const mi::StopEvent&, bool) {});
+    if (m_byBreakpoints.hasBreakpoints()) {
+        m_byBreakpoints.end(event, [](const mi::StopEvent&, bool) {});
     }
 }
 

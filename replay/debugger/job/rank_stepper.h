@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/debugger/job/frames/breakpoint_step.h"
 #include "replay/debugger/job/frames/frame_id.h"
-#include "replay/debugger/job/frames/inlined_step.h"
 #include "replay/debugger/job/frames/statement_frames.h"
 #include "replay/debugger/job/rank_view.h"
 
@@ -51,7 +51,7 @@ class RankStepper {
     bool continueToStatement(const mi::Frame& frame);
 
     /// True while the step runs to breakpoints of its own.
-    [[nodiscard]] bool hasBreakpoints() const { return m_inlined.hasBreakpoints(); }
+    [[nodiscard]] bool hasBreakpoints() const { return m_byBreakpoints.hasBreakpoints(); }
     /// Removes them, and then either hands the stop back to the process or lets gdb finish the step.
     void stopAtBreakpoints(const mi::StopEvent& event);
     /// Removes them, because another stop has ended the step.
@@ -74,7 +74,7 @@ class RankStepper {
     RankProcess& m_process;
     Driver m_driver;
     StatementFrames m_statements;
-    InlinedStep m_inlined;
+    BreakpointStep m_byBreakpoints;
     Begin m_begin;
     std::optional<mi::Resume> m_afterCall;
 };

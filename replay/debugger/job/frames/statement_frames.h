@@ -48,7 +48,7 @@ class StatementFrames : public QObject {
     [[nodiscard]] const mi::Frame* takeStepFrame(const QVector<mi::Frame>& frames);
     [[nodiscard]] std::optional<mi::Resume> step() const { return m_step; }
     [[nodiscard]] Onward afterStep(const mi::Frame& top);
-    /// After an InlinedStep to the first instruction of an inlined call, shows that call. False elsewhere.
+    /// After a BreakpointStep to the first instruction of an inlined call, shows that call. False elsewhere.
     bool enterInlinedCall();
     /// The step should first finish the calls that are inlined into the user's frame.
     [[nodiscard]] bool finishesInlined(const mi::Frame& user) const;

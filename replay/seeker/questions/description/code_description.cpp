@@ -159,12 +159,13 @@ std::string describeStepTargets(const OpenedCode& opened, std::size_t depth, int
         return kJsonNull;
     }
     DwarfLines lines(opened.dwarf());
+    const StepTargets found = findStepTargets(lines, opened.address, depth, line);
     std::vector<Json> targets;
-    for (const StepTarget& one : findStepTargets(lines, opened.address, depth, line)) {
+    for (const StepTarget& one : found.statements) {
         targets.push_back(jsonList(
             {jsonNumber(one.address + opened.bias), std::to_string(one.line), jsonFlag(one.inCaller)}));
     }
-    return jsonList(targets);
+    return jsonObject({{"statements", jsonList(targets)}, {"inlines", jsonFlag(found.hasInlinedCalls)}});
 }
 
 } // namespace stopline::description

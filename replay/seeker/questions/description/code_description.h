@@ -16,7 +16,7 @@ namespace stopline::description {
 /// is searched, unless it lacks the members of the class `owner`.
 [[nodiscard]] std::string describeFunctions(const OpenedCode& opened, const std::string& name,
                                             const std::string& owner);
-/// The address, the line and `inCaller` of each result of findStepTargets().
+/// The result of findStepTargets(), with the address, the line and `inCaller` of each statement.
 [[nodiscard]] std::string describeStepTargets(const OpenedCode& opened, std::size_t depth, int line);
 
 } // namespace stopline::description

@@ -14,7 +14,8 @@ std::string listInstructions(std::string_view code, std::uint64_t address) {
         const flow::Argument* slot = jumps ? one->access() : nullptr;
         text << address << ' ' << one->next << ' ' << (jumps ? one->target() : 0) << ' '
              << (slot != nullptr && slot->base == 0 && slot->index == 0 ? slot->constant : 0) << ' '
-             << one->fallsThrough << ' ' << (one->branch != Branch::None || one->name == "ud2") << '\n';
+             << one->fallsThrough << ' ' << (one->branch != Branch::None || one->name == "ud2") << ' '
+             << one->repeated << '\n';
         code.remove_prefix(one->next - address);
         address = one->next;
     }

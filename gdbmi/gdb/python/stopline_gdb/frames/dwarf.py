@@ -70,7 +70,7 @@ def about_line(question: str, line: Tuple[int, str, int, int], *words: str) -> A
     return _ask(line[0], question, *map(str, line[1:]), *words)
 
 
-def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
+def step_targets(address: int, depth: int, line: int = 0) -> Optional[Description]:
     return _ask(address, "steps", str(depth), str(line))  # type: ignore
 
 

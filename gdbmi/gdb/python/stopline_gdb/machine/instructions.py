@@ -14,6 +14,7 @@ class Instruction(NamedTuple):
     slot: int = 0  # the fixed address from which a jump takes its target
     falls_through: int = 0
     may_leave: int = 1
+    repeats: int = 0  # It is a loop by itself.
 
 
 _decoded: Dict[int, Tuple[bytes, Instruction]] = {}

@@ -1,10 +1,15 @@
-"""Ends Step Over and Step Out by breakpoints where calls are inlined. See resources/docs/internals/languages.md."""
+"""Ends Step Over and Step Out by breakpoints where calls are inlined, or where a line loops.
+
+See resources/docs/internals/languages.md.
+"""
 import re
 from typing import Any, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
 from stopline_gdb.frames import dwarf
+from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.stops import line_exits
 
 _MOST_TARGETS = 600
 _MOST_FOREIGN_HITS = 100  # by other threads and recursive calls
@@ -53,17 +58,66 @@ class _Target(gdb.Breakpoint):  # type: ignore
 _step: Optional[_Step] = None
 
 
-def _targets(frame: Any, depth: int, line: int) -> Optional[List[Any]]:
+def _is_unoptimised(frame: Any) -> bool:
     producer = frame.find_sal().symtab.producer or ""
-    if producer.startswith("GNU") and " -" in producer and not re.search(" -O(?!0)", producer):
-        return None
+    return producer.startswith("GNU") and " -" in producer and not re.search(" -O(?!0)", producer)
+
+
+def _statements(frame: Any, line: int) -> dwarf.Description:
+    depth = _real_frame(frame).level() - frame.level()
     block = frame.block()
     while block.function is None:
         block = block.superblock
-    targets = dwarf.step_targets(_asked.setdefault((block.start, block.end, depth), dwarf.code_of(frame)), depth)
-    if targets and [line, False] not in (target[1:] for target in targets):  # it may be a line of another call
-        return dwarf.step_targets(dwarf.code_of(frame), depth, line)
-    return targets
+    found = dwarf.step_targets(_asked.setdefault((block.start, block.end, depth), dwarf.code_of(frame)), depth)
+    is_listed = found and [line, False] in (one[1:] for one in found["statements"])
+    if found and found["inlines"] and not is_listed:  # it may be a line of another call
+        found = dwarf.step_targets(dwarf.code_of(frame), depth, line)
+    return found or {"statements": [], "inlines": False}
+
+
+def _other_statements(found: dwarf.Description, line: int, leaves: bool) -> Dict[int, int]:
+    return {address: number for address, number, in_caller in found["statements"]
+            if in_caller or not (leaves or number == line)}
+
+
+def _is_closed(way: line_exits.Way) -> bool:
+    """True if the step cannot avoid the exits. Fortran has no exceptions."""
+    return way.is_known and (not way.calls or in_fortran())
+
+
+def _ends_in_plain_code(frame: Any, line: int) -> Optional[Dict[int, int]]:
+    """Each row of the line table begins a statement, so a line that does not loop needs no further question."""
+    file = frame.find_sal().symtab.filename
+
+    def is_exit(address: int) -> bool:
+        row = gdb.find_pc_line(address)
+        return bool(row.line != line or row.symtab is None or row.symtab.filename != file)
+
+    way = line_exits.way_from(frame.pc(), is_exit)
+    if not way.loops:
+        return None
+    rows = {address: gdb.find_pc_line(address) for address in way.exits}
+    if _is_closed(way) and all(row.line and row.pc == address for address, row in rows.items()):
+        return {address: row.line for address, row in rows.items()}
+    return _other_statements(_statements(frame, line), line, False) or None
+
+
+def _ends_of_step(frame: Any, line: int, leaves: bool) -> Optional[Dict[int, int]]:
+    """The lines at which the step ends, by their addresses. None if gdb's own step is right and fast."""
+    if _is_unoptimised(frame):
+        return None if leaves else _ends_in_plain_code(frame, line)
+    found = _statements(frame, line)
+    ends = _other_statements(found, line, leaves)
+    if not found["statements"]:
+        return None
+    if leaves:
+        return ends if found["inlines"] and (ends or _real_frame(frame) != frame) else None
+    if found["inlines"] and len(ends) <= _MOST_TARGETS:
+        return ends
+    way = line_exits.way_from(frame.pc(), ends.__contains__)
+    if not way.loops:
+        return None
+    return {address: ends[address] for address in way.exits} if _is_closed(way) else ends
 
 
 def begin(line: int, leaves: bool) -> Optional[int]:
@@ -71,16 +125,12 @@ def begin(line: int, leaves: bool) -> Optional[int]:
     global _step
     end()
     frame = gdb.selected_frame()
+    ends = _ends_of_step(frame, line, leaves)
+    if ends is None or len(ends) > _MOST_TARGETS:
+        return None
     real = _real_frame(frame)
-    targets = _targets(frame, real.level() - frame.level(), line)
-    if not targets or len(targets) > _MOST_TARGETS:
-        return None
-    if leaves and real == frame and not any(in_caller for _, _, in_caller in targets):
-        return None
-    level = -1 if real.older() is None else int(real.level())
-    _step = _Step(frame, {address: number for address, number, in_caller in targets
-                          if in_caller or not (leaves or number == line)})
-    return level
+    _step = _Step(frame, ends)
+    return -1 if real.older() is None else int(real.level())
 
 
 def end() -> Dict[str, Any]:

@@ -1,4 +1,4 @@
-#include "replay/debugger/job/frames/inlined_step.h"
+#include "replay/debugger/job/frames/breakpoint_step.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/debugger/job/frames/statement_frames.h"
@@ -6,8 +6,8 @@
 
 namespace stopline::replay {
 
-void InlinedStep::begin(const mi::Frame& frame, bool leaves, const Resume& resume,
-                        const std::function<void()>& otherwise) {
+void BreakpointStep::begin(const mi::Frame& frame, bool leaves, const Resume& resume,
+                           const std::function<void()>& otherwise) {
     if (m_abandoned || frame.line == 0) {
         otherwise();
         return;
@@ -26,7 +26,7 @@ void InlinedStep::begin(const mi::Frame& frame, bool leaves, const Resume& resum
         });
 }
 
-void InlinedStep::end(const mi::StopEvent& event, const Ended& then) {
+void BreakpointStep::end(const mi::StopEvent& event, const Ended& then) {
     const int thread = std::exchange(m_thread, 0);
     mi::callHelper(*m_process.gdb(), {}, "steps.end", {}, [=, this](const Result<QJsonValue>& reply) {
         if (m_process.ended()) {

@@ -7,17 +7,17 @@ namespace stopline::replay {
 class RankProcess;
 class StatementFrames;
 
-/// Ends Step Over and Step Out by breakpoints at statements, in a function with inlined calls. gdb would pass
-/// such a call by single instructions, and stop wherever its code mixes with the caller's. RankStepper owns
-/// it.
-class InlinedStep {
+/// Ends Step Over and Step Out by breakpoints at statements, in a function with inlined calls or on a line
+/// that loops. gdb would pass both by single instructions, and stop wherever a call's code mixes with the
+/// caller's. RankStepper owns it.
+class BreakpointStep {
   public:
     using Resume = std::function<void(mi::Resume how, int frame)>;
     /// With `abandoned`, other threads or recursive calls have hit the breakpoints too often. The event then
     /// names the stepping thread, and gdb's own step has to do the rest.
     using Ended = std::function<void(const mi::StopEvent& event, bool abandoned)>;
 
-    InlinedStep(RankProcess& process, StatementFrames& statements)
+    BreakpointStep(RankProcess& process, StatementFrames& statements)
         : m_process(process), m_statements(statements) {}
 
     /// The user has asked for a new step.

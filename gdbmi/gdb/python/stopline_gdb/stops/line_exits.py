@@ -1,0 +1,58 @@
+"""Follows the code of a line from a stop, to tell whether it loops and where it ends."""
+from typing import Callable, Dict, List, NamedTuple, Set
+
+from stopline_gdb.stops.detours import instructions
+
+_MOST_INSTRUCTIONS = 5000
+
+
+class Way(NamedTuple):
+    loops: bool
+    calls: bool  # An exception or a longjmp can then lead elsewhere.
+    is_known: bool  # It has no return and no indirect jump, and all of it was followed.
+    exits: Set[int]
+
+
+def _has_cycle(successors: Dict[int, List[int]], start: int) -> bool:
+    on_path = {start}
+    finished: Set[int] = set()
+    stack = [(start, iter(successors[start]))]
+    while stack:
+        address, waiting = stack[-1]
+        following = next(waiting, None)
+        if following is None:
+            stack.pop()
+            on_path.remove(address)
+            finished.add(address)
+        elif following in on_path:
+            return True
+        elif following in successors and following not in finished:
+            on_path.add(following)
+            stack.append((following, iter(successors[following])))
+    return False
+
+
+def way_from(start: int, is_exit: Callable[[int], bool]) -> Way:
+    """Follows all branches up to the first addresses at which `is_exit` holds."""
+    successors: Dict[int, List[int]] = {}
+    exits: Set[int] = set()
+    calls, is_known = False, True
+    waiting = [start]
+    while waiting and len(successors) < _MOST_INSTRUCTIONS:
+        address = waiting.pop()
+        if address in successors or address in exits:
+            continue
+        if address != start and is_exit(address):
+            exits.add(address)
+            continue
+        one = next(instructions(address, address + 1))
+        following = [one.end] if one.falls_through else []
+        if one.target:
+            following.append(one.target)
+        if one.repeats:
+            following.append(address)
+        calls = calls or bool(one.may_leave and one.falls_through and not one.target)
+        is_known = is_known and bool(following)
+        successors[address] = following
+        waiting += following
+    return Way(_has_cycle(successors, start), calls, is_known and not waiting, exits)

@@ -1,0 +1,88 @@
+"""Step Over on lines that loop. By single instructions, each of the large loops would take hours."""
+import json
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "claims"))
+from claims_case import ClaimsCase, job  # noqa: E402
+
+PROGRAMS = Path(__file__).resolve().parent / "programs"
+
+
+class Tests(ClaimsCase):
+    def build(self, source, *options):
+        self.source = PROGRAMS / source
+        compiler = {".f90": "mpif90", ".cpp": "mpicxx", ".c": "mpicc"}[self.source.suffix]
+        subprocess.run([compiler, "-g", self.source, *options, "-o", "app"], cwd=self.folder, check=True, timeout=120)
+
+    def replies_of(self, verb, verbs, size):
+        self.output = self.script("; ".join(verbs), "--json", *job("./app", size, ranks=1))
+        found = [json.loads(one) for one in self.output.splitlines() if one.startswith("{")]
+        return [reply["data"] for reply in found if reply["verb"] == verb]
+
+    def lines_after(self, moves, size, stop="tbreak {}"):
+        verbs = [stop.format(self.at("FIRST")), "run", "wait"]
+        verbs += [verb for move in moves for verb in (move, "wait", "ranks")]
+        return [data["ranks"][0]["location"]["line"] for data in self.replies_of("ranks", verbs, size)]
+
+    def lines_of_plain_gdb(self):
+        """The lines at which `next` stops with tiny loops, up to the last one."""
+        commands = [f"break {self.at('FIRST')}", "run", "delete", *["next", "info line"] * 16]
+        output = subprocess.run(["gdb", "-nx", "-batch", *(f"-ex={one}" for one in commands), "--args", "./app", "3"],
+                                cwd=self.folder, env=self.environment, capture_output=True, text=True,
+                                timeout=120).stdout
+        lines = [int(one) for one in re.findall(r"^Line (\d+) of", output, re.M)]
+        return lines[:lines.index(self.line("LAST")) + 1]
+
+    def expect_stops_of_gdb(self, size):
+        expected = self.lines_of_plain_gdb()
+        self.assertEqual(self.lines_after(["next"] * len(expected), size), expected)
+        return expected
+
+    def test_array_statements(self):
+        self.build("array.f90")
+        self.assertEqual(len(self.expect_stops_of_gdb(2000)), 4)
+
+    def test_optimised_array_statements(self):
+        self.build("array.f90", "-O2")
+        lines = self.lines_after(["next"] * 4, 2000)
+        self.assertEqual(lines, list(range(self.line("FIRST") + 1, self.line("LAST") + 1)))
+
+    def test_calls_exceptions_and_returns(self):
+        self.build("loops.cpp")
+        self.assertIn(self.line("CAUGHT"), self.expect_stops_of_gdb(5_000_000))
+
+    def test_optimised_loops(self):
+        """gdb also stops at the line of `catch`, which has no statement of its own."""
+        self.build("loops.cpp", "-O2")
+        expected = [line for line in self.lines_of_plain_gdb() if line != self.line("} catch")]
+        self.assertIn(self.line("CAUGHT"), expected)
+        self.assertEqual(self.lines_after(["next"] * len(expected), 5_000_000), expected)
+
+    def test_undo_and_reverse_step(self):
+        self.build("array.f90")
+        moves = ["next", "next", "undo", "redo", "reverse-next"]
+        self.assertEqual([line - self.line("FIRST") for line in self.lines_after(moves, 300)], [1, 2, 1, 2, 1])
+
+    def test_from_a_conditional_breakpoint(self):
+        self.build("array.f90")
+        self.assertEqual(self.lines_after(["next"], 2000, stop="break {} if n > 1"), [self.line("FIRST") + 1])
+
+    def test_breakpoint_in_a_call_ends_the_step(self):
+        self.build("loops.cpp")
+        verbs = [f"break {self.at('CALLS')}", "run", "wait", "break add if value == 900", "next", "wait", "print value"]
+        self.assertEqual(self.replies_of("print", verbs, 1000)[0]["values"][0]["value"], "900")
+
+    def test_threads(self):
+        self.build("team.c", "-fopenmp")
+        verbs = [f"tbreak {self.at('FIRST')}", "run", "wait", "print &own", "next", "wait", "next", "wait",
+                 "print &own", "print own"]
+        before, after, own = (one["values"][0]["value"] for one in self.replies_of("print", verbs, 5_000_000))
+        self.assertEqual((after, own), (before, "5000000"))
+
+
+if __name__ == "__main__":
+    unittest.main()
