@@ -30,9 +30,11 @@ static long unrecorded_random(void) {
 
 static void* work(void* unused) {
     const volatile long worker_token = unrecorded_random();
+    /* The job goes on after the save before its time limit, and a sleep would end that save as a timer does. */
+    const int has_limit = getenv("SLURM_JOB_END_TIME") != NULL;
     pthread_barrier_wait(&started);
     while (worker_token != 0) {
-        usleep(50000); /* WORKER */
+        if (has_limit) pause(); else usleep(50000); /* WORKER */
     }
     return NULL;
 }
