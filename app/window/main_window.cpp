@@ -250,7 +250,7 @@ void MainWindow::connectSession() {
                                     verb == u"goto-time-step" || verb == u"values" || verb == u"when")) {
                     m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
                 } else if (verb == u"when" && !reply.text.isEmpty()) {
-                    m_bar->offer(reply.text.first() + u'.', {}, nullptr);
+                    showAnswerOfPlace(reply.text.first() + u'.');
                 } else if (verb == u"extract" && !m_session.origin().chain().links.isEmpty()) {
                     m_inspection->open(QStringLiteral("origin"), {}, {}); // the new part has shown its summary
                 }
@@ -476,10 +476,25 @@ void MainWindow::offerRank(RankId rank) {
     const RankView view = m_session.ranks().rank(rank);
     const QString text = tr("Rank %1: %2 %3").arg(rankText(rank)).arg(fullStateText(view), locationText(view.location));
     m_bar->offer(text, tr("Show rank %1").arg(rankText(rank)), [this, rank] { m_look->showRank(rank); });
-    auto* watch = new QObject(m_bar);
-    const auto check = [this, watch, rank, text] {
+    withdrawOnce(text, [this, rank] {
         const RankApi& ranks = m_session.ranks();
-        if (rank.value() >= ranks.rankCount() || ranks.shownRank() == rank || ranks.rank(rank).phase != RankPhase::Stopped) {
+        return rank.value() >= ranks.rankCount() || ranks.shownRank() == rank || ranks.rank(rank).phase != RankPhase::Stopped;
+    });
+}
+
+/// The answer says where the ranks stand, so it goes when the shown one has moved.
+void MainWindow::showAnswerOfPlace(const QString& text) {
+    const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
+    m_bar->offer(text, {}, nullptr);
+    withdrawOnce(text, [this, rank = view.rank, place = view.place] {
+        return rank.value() >= m_session.ranks().rankCount() || m_session.ranks().rank(rank).place != place;
+    });
+}
+
+void MainWindow::withdrawOnce(const QString& text, const std::function<bool()>& isOutdated) {
+    auto* watch = new QObject(m_bar);
+    const auto check = [this, watch, text, isOutdated] {
+        if (isOutdated()) {
             m_bar->withdraw(text);
             m_session.events()->disconnect(watch);
             watch->deleteLater();

@@ -112,6 +112,9 @@ class MainWindow : public QMainWindow {
     void quickOpen();
     void goToDefinition(const QString& name);
     void offerRank(RankId rank);
+    void showAnswerOfPlace(const QString& text);
+    /// Takes the text from the message bar at the first change of the ranks after which it is outdated.
+    void withdrawOnce(const QString& text, const std::function<bool()>& isOutdated);
     void chooseExternal(bool cores);
     void chooseRecording();
     void onRecordingOpened();

@@ -131,6 +131,7 @@ class OverTimeWindowTest : public QObject {
                           plot->pointOf(values().ranks[0].visits[4]).value().toPoint());
         SOON(isIdle() && m_session->api().ranks.rank(rank).place.event == EventIndex(visit.event));
         QCOMPARE(visit.event, 2U + 4 * 6 + 4);
+        QVERIFY(!m_window->findChild<MessageBar*>()->text().contains(u"first holds"));
     }
 };
 
