@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/base/native/temporary_folder.h"
 #include "replay/debugger/session/api/uses.h"
 #include "replay/model/timeline/background_tasks.h"
 
@@ -7,7 +8,6 @@
 #include <QHash>
 #include <QObject>
 #include <QSet>
-#include <QTemporaryDir>
 
 #include <optional>
 
@@ -43,7 +43,7 @@ class BuildSources : public QObject {
 
     QSet<QString> m_binaries;     ///< The binaries whose sources have been asked for in this run.
     QHash<QString, Text> m_texts; ///< The texts of the files that are unchanged so far.
-    std::optional<QTemporaryDir> m_folder;
+    std::optional<TemporaryFolder> m_folder;
     int m_run = 0;
     replay::BackgroundTasks m_readers; ///< This member comes last, so that the readers end first.
 };

@@ -1,12 +1,12 @@
 // Recordings have no output and no written files. Replays of a good run's ranks supply them.
 #pragma once
 
+#include "gdbmi/base/native/temporary_folder.h"
 #include "gdbmi/base/tasks/task_group.h"
 #include "replay/analyses/explain/results/file_comparison.h"
 #include "replay/debugger/job/stored/stored_rank.h"
 
 #include <QDeadlineTimer>
-#include <QTemporaryDir>
 
 #include <map>
 #include <set>
@@ -68,7 +68,7 @@ class GoodResults {
     QString m_departure;
     std::shared_ptr<const RecordingFile> m_file;
     std::shared_ptr<const StoredRank> m_unpacked; ///< The rank that was unpacked last.
-    QTemporaryDir m_root;
+    TemporaryFolder m_root;
     std::map<RankId, Rank> m_ranks;
     qint64 m_longestMs = 0; ///< The time of the longest unchanged replay.
 };

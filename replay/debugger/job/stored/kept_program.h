@@ -1,11 +1,11 @@
 // A recording's copies of the programs, libraries and sources that have changed since it was made.
 #pragma once
 
+#include "gdbmi/base/native/temporary_folder.h"
 #include "replay/model/recording/recording_reader.h"
 
 #include <QDir>
 #include <QStringList>
-#include <QTemporaryDir>
 
 #include <atomic>
 #include <memory>
@@ -43,7 +43,7 @@ class KeptProgram {
                                      const std::atomic<bool>* cancelled);
     [[nodiscard]] bool unpackSource(const std::string& path, const std::string& text) const;
 
-    QTemporaryDir m_folder;
+    TemporaryFolder m_folder;
     bool m_hasCode = false;
 };
 

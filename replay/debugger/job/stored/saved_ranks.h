@@ -1,6 +1,7 @@
 // The ranks of which a flight recorder has stored images.
 #pragma once
 
+#include "gdbmi/base/native/temporary_folder.h"
 #include "gdbmi/base/tasks/result.h"
 #include "replay/debugger/job/stored/guarded_ranks.h"
 #include "replay/debugger/job/stored/restore_budget.h"
@@ -9,7 +10,6 @@
 #include "replay/protocol/checkpoint_image.h"
 
 #include <QFile>
-#include <QTemporaryDir>
 #include <QTemporaryFile>
 
 namespace stopline::replay {
@@ -94,7 +94,7 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
         RankNeed need;
         QString program;
         QTemporaryFile plan;
-        QTemporaryDir folder;
+        TemporaryFolder folder;
     };
     /// Leaves out the images that do not fit into the memory. Completes "... because", or is empty.
     [[nodiscard]] QString fitIntoMemory(SavedRank& rank, QVector<int>& shortened) const;

@@ -1,6 +1,7 @@
 #include "replay/debugger/session/control/span_supply.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/native/temporary_folder.h"
 #include "replay/debugger/job/launch/run_consent.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/debugger/launcher/launcher.h"
@@ -203,8 +204,8 @@ Task<SpanPointer> SpanSupply::perform(Draft draft) {
     SpanOrder& order = draft.order;
     const bool isLocal = order.launcher.isEmpty();
     // All hosts see the folder of the recording, because they have written the history there.
-    order.folder = std::make_shared<QTemporaryDir>(isLocal ? localFolder() + u"/stopline-span-XXXXXX"_s
-                                                           : order.recording + u".span-XXXXXX"_s);
+    order.folder = std::make_shared<TemporaryFolder>(isLocal ? localFolder() + u"/stopline-span-XXXXXX"_s
+                                                             : order.recording + u".span-XXXXXX"_s);
     if (!order.folder->isValid()) {
         co_return failure(
             tr("no folder for the replay can be created (%1)").arg(order.folder->errorString()));
