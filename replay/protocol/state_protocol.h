@@ -42,8 +42,11 @@ struct Reading {
     std::vector<Operand> operands = {};
     std::vector<seek::NamedValue> integers = {};
     seek::SourceStack stack = {};
-    bool isRefused = false; ///< The problem lies in the expression or its names, and not in the state.
-    auto fields() { return std::tie(event, problem, formula, operands, integers, stack, isRefused); }
+    bool isRefused = false;   ///< The problem lies in the expression or its names, and not in the state.
+    bool hasSnapshot = false; ///< A later replay can start at this moment.
+    auto fields() {
+        return std::tie(event, problem, formula, operands, integers, stack, isRefused, hasSnapshot);
+    }
 };
 
 /// Gives one reading for each moment, or for each checkpoint if there are no moments.
@@ -53,7 +56,8 @@ struct ReadingsRequest {
     Question question = {};
     /// They ascend. One without an address is the entry of the call that follows its event.
     std::vector<seek::Spot> moments = {};
-    auto fields() { return std::tie(question, moments); }
+    bool goesOn = false; ///< Later moments will be asked for, so a snapshot at the last one is useful.
+    auto fields() { return std::tie(question, moments, goesOn); }
 };
 
 /// A partial answer to a ChangeRequest.

@@ -29,8 +29,7 @@ struct BorderFinding {
 };
 
 BorderFinding findingIn(const MomentSamples& samples) {
-    const auto holds =
-        std::ranges::find_if(samples, [](const MomentSample& one) { return !one.holding().isEmpty(); });
+    const auto holds = std::ranges::find_if(samples, &MomentSample::holdsSomewhere);
     if (holds == samples.end()) {
         return {};
     }
@@ -80,7 +79,7 @@ class FirstStepSearch {
         const std::int64_t most =
             std::clamp<std::int64_t>(kMostReadings / m_reader.ranks().size(), kFewestBorders, kMostBorders);
         while (borders.first <= borders.last) {
-            const MomentSamples samples = co_await m_reader.atBorders(spreadOver(borders, most));
+            const MomentSamples samples = co_await m_reader.untilTrue(spreadOver(borders, most));
             if (!samples.empty() && std::ranges::none_of(samples, &MomentSample::hasValue)) {
                 co_return failure(u"the condition has no value at the start of a time step: %1"_s.arg(
                     QString::fromStdString(samples.front().values.front().text)));

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::uint64_t kEventAfterInit = 2;
 constexpr double kNsOfSecond = 1e9;
+constexpr qsizetype kMostRestored = 16;
 
 /// Completes the label of a set or checkpoint by the counter's values, as in ", step = 410–411".
 void describeMoment(MomentSample& sample, const MomentReadings& readings, std::int64_t timeNs) {
@@ -190,7 +191,6 @@ Task<MomentSamples> MomentReader::atCheckpoints() {
 }
 
 Task<QVector<RankId>> MomentReader::takeRanks(QVector<RankId>& waiting) {
-    constexpr qsizetype kMostRestored = 16;
     if (!m_span) {
         co_return std::exchange(waiting, {});
     }
@@ -296,7 +296,7 @@ Task<> MomentReader::scanBorders(QVector<RankId> ranks, std::vector<StepNumber> 
 }
 
 Task<> MomentReader::readBorders(QVector<RankId> ranks, MomentSamples& samples,
-                                 std::vector<MomentReadings>& readings) {
+                                 std::vector<MomentReadings>& readings, bool goesOn) {
     const auto columnOf = [this](RankId rank) { return std::size_t(m_ranks.indexOf(rank)); };
     std::map<RankId, states::ReadingsRequest> requests;
     for (const RankId rank : std::as_const(ranks)) {
@@ -316,6 +316,7 @@ Task<> MomentReader::readBorders(QVector<RankId> ranks, MomentSamples& samples,
             if (!requests.contains(rank)) {
                 requests[rank].question = questionInLoop(m_expression, loop);
                 requests[rank].question.integers.clear();
+                requests[rank].goesOn = goesOn;
             }
             requests[rank].moments.push_back(*spot);
         }
@@ -332,11 +333,12 @@ Task<> MomentReader::readBorders(QVector<RankId> ranks, MomentSamples& samples,
     co_return Unit{};
 }
 
-Task<MomentSamples> MomentReader::atBorders(std::vector<StepNumber> borders) {
+Task<MomentReader::BorderSamples> MomentReader::sampleBorders(std::vector<StepNumber> borders, bool goesOn) {
     MomentSamples samples;
     std::vector<MomentReadings> readings;
     for (QVector<RankId> waiting = m_ranks; !waiting.isEmpty();) {
         const QVector<RankId> ranks = co_await takeRanks(waiting);
+        goesOn = goesOn && ranks.size() == m_ranks.size(); // The next group would end these snapshots.
         const StepNeeds needs{.isPatient = true};
         co_await awaitTimeSteps(m_context, ranks, needs);
         co_await scanBorders(ranks, borders);
@@ -353,9 +355,37 @@ Task<MomentSamples> MomentReader::atBorders(std::vector<StepNumber> borders) {
             }
             readings.resize(samples.size(), MomentReadings(std::size_t(m_ranks.size())));
         }
-        co_await readBorders(ranks, samples, readings);
+        co_await readBorders(ranks, samples, readings, goesOn);
     }
+    const bool canGoOn =
+        !readings.empty() && std::ranges::all_of(readings.back(), &states::Reading::hasSnapshot);
     co_await addValues(samples, m_ranks, std::move(readings));
+    co_return BorderSamples{.samples = std::move(samples), .canGoOn = canGoOn};
+}
+
+Task<MomentSamples> MomentReader::atBorders(std::vector<StepNumber> borders) {
+    BorderSamples all = co_await sampleBorders(std::move(borders), false);
+    co_return std::move(all.samples);
+}
+
+/// A rank cannot judge a condition on all ranks, so they read the borders in stages. Without a snapshot, each
+/// stage would replay the earlier ones again, so the next one then takes all remaining borders.
+Task<MomentSamples> MomentReader::untilTrue(std::vector<StepNumber> borders) {
+    constexpr std::size_t kStages = 8;
+    const bool needsGroups = m_span && m_ranks.size() > kMostRestored;
+    std::size_t length = needsGroups ? borders.size() : (borders.size() + kStages - 1) / kStages;
+    MomentSamples samples;
+    for (std::span<const StepNumber> rest = borders; !rest.empty();) {
+        const std::span<const StepNumber> own = rest.first(std::min(length, rest.size()));
+        rest = rest.subspan(own.size());
+        const BorderSamples stage =
+            co_await sampleBorders(std::vector(own.begin(), own.end()), !rest.empty());
+        samples.append_range(stage.samples);
+        if (std::ranges::any_of(stage.samples, &MomentSample::holdsSomewhere)) {
+            break;
+        }
+        length = stage.canGoOn ? length : rest.size();
+    }
     co_return std::move(samples);
 }
 

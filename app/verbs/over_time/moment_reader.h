@@ -19,6 +19,7 @@ struct MomentSample {
 
     /// Returns the ranks on which the value is not 0.
     [[nodiscard]] QVector<RankId> holding() const;
+    [[nodiscard]] bool holdsSomewhere() const { return !holding().isEmpty(); }
     /// Returns true if every rank has the value 0.
     [[nodiscard]] bool isFalseEverywhere() const;
     [[nodiscard]] bool hasValue() const;
@@ -56,12 +57,21 @@ class MomentReader {
                                                         replay::StepSpan reach);
     /// The numbers must ascend. One that the loop skips gets no sample.
     Task<MomentSamples> atBorders(std::vector<replay::StepNumber> borders);
+    /// Works like atBorders() for a condition, but can leave out the borders after the first true one.
+    Task<MomentSamples> untilTrue(std::vector<replay::StepNumber> borders);
     /// Takes the ranks to a sample's places. `shown` is among those that move in any case.
     Task<QVector<RankId>> goTo(MomentSample sample, RankId shown);
 
   private:
     using RankReadings = std::map<RankId, std::vector<states::Reading>>;
 
+    struct BorderSamples {
+        MomentSamples samples = {};
+        bool canGoOn = false; ///< All ranks have a snapshot at the last border, and are still restored.
+    };
+
+    /// `goesOn` is as in states::ReadingsRequest.
+    Task<BorderSamples> sampleBorders(std::vector<replay::StepNumber> borders, bool goesOn);
     /// Removes the ranks that can be asked together from `waiting`, and gives them.
     Task<QVector<RankId>> takeRanks(QVector<RankId>& waiting);
     /// Returns why the rank's borders cannot be used, or an empty text.
@@ -69,7 +79,7 @@ class MomentReader {
     Task<> scanBorders(QVector<RankId> ranks, std::vector<replay::StepNumber> borders);
     /// Fills in the readings and places of these ranks.
     Task<> readBorders(QVector<RankId> ranks, MomentSamples& samples,
-                       std::vector<replay::MomentReadings>& readings);
+                       std::vector<replay::MomentReadings>& readings, bool goesOn);
     /// A rank that fails gets one reading with the problem, and a note.
     Task<RankReadings> ask(std::map<RankId, states::ReadingsRequest> requests);
     Task<> addValues(MomentSamples& samples, QVector<RankId> ranks,

@@ -224,6 +224,23 @@ class Tests(ClaimsCase):
         self.expect_true_sets("ages", before="time-steps; ")
         self.expect_search("u[1:,:]", "u[10,1]", *OPEN)
 
+    def expect_pulses(self, *arguments, before=""):
+        """Each condition holds at one border only. Some of those end or begin a stage of the search."""
+        steps = [1, 6, 7, 13, 14, 30, 48]
+        verbs = [f"when allsum(done) == {8 * step}" for step in steps]
+        replies = self.all_replies(before + "; ".join([*verbs, "print done[3] rank 1"]), *arguments)
+        self.assertEqual([replies[one]["data"]["step"] for one in verbs], steps)
+        self.assertEqual(replies["print done[3] rank 1"]["data"]["values"][0]["value"], "48")
+
+    def test_stages_miss_no_border(self):
+        self.build("pulse.c", "-Wno-unknown-pragmas")
+        self.record_history(*self.command(), interval="1h")
+        self.expect_pulses(*OPEN)
+
+    def test_stages_with_threads(self):
+        self.build("pulse.c", "-fopenmp")
+        self.expect_pulses(*self.command(), before=self.to_last() + "; ")
+
     def test_damage_spreads_through_stencil(self):
         """These are the commands of the batch guide."""
         self.build("diffusion.c", "-O2")

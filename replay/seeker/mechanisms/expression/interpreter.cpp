@@ -29,6 +29,14 @@ const char* operatorOfReduction(std::string_view intrinsic) {
     return "|";
 }
 
+/// Inlined into its caller, GCC keeps the sum in memory, which takes three times as long.
+[[gnu::noinline]] double sumOfDoubles(double sum, std::span<const std::uint64_t> elements) {
+    for (const std::uint64_t bits : elements) {
+        sum += std::bit_cast<double>(bits);
+    }
+    return sum;
+}
+
 /// The result of a reduction so far, as Fortran defines it.
 class Accumulator {
   public:
@@ -83,9 +91,7 @@ class Accumulator {
                 }
             }
         } else {
-            for (const std::uint64_t bits : elements) {
-                result += std::bit_cast<double>(bits);
-            }
+            result = sumOfDoubles(result, elements);
         }
         m_result = Number::ofReal(result);
     }

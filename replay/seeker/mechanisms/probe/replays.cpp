@@ -482,6 +482,13 @@ std::unique_ptr<Probe> Replays::passWaypoint(std::unique_ptr<Probe> probe, const
     return probe;
 }
 
+bool Replays::retire(std::unique_ptr<Probe> probe, const Mark& moment) {
+    constexpr int kForksApart = 4;
+    const Clock::duration way = Clock::now() - m_reached;
+    return m_assignments.empty() && isWorthKeeping(*probe, {}, kForksApart) &&
+           keep(*probe, moment, m_reached, companyOf(*probe, moment, patienceAfter(way)));
+}
+
 bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 20;
     return isWorthKeeping(probe, hit, kForksApart) && keepAtHit(probe, hit, {}, true);

@@ -91,6 +91,9 @@ class Replays {
     [[nodiscard]] std::vector<Mark> waypoints(const Mark& from, const Mark& to) const;
     /// Keeps a snapshot if the way there took long. Returns the probe with which the scan goes on.
     [[nodiscard]] std::unique_ptr<Probe> passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment);
+    /// Ends a probe from whose moment a later query will go on. Returns true if it has kept a snapshot there,
+    /// which it does after a long way.
+    bool retire(std::unique_ptr<Probe> probe, const Mark& moment);
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
     bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);

@@ -14,17 +14,22 @@ namespace {
 class ProbeState final : public verify::ReadableMemory {
   public:
     explicit ProbeState(seek::Probe& probe)
-        : m_inquiry(probe.inquiry()), m_view(seek::viewOfHit({}, probe)) {}
+        : m_inquiry(probe.inquiry()), m_memory(probe.memory()), m_view(seek::viewOfHit({}, probe)) {}
 
     [[nodiscard]] StoppedRank rank() {
         return {.memory = *this, .registers = m_view.registers, .vectorRegister = m_view.vectorRegister};
     }
 
     [[nodiscard]] std::string read(std::uint64_t address, std::uint64_t size) override {
-        if (size > kPageBytes) {
-            m_inquiry.tick();
+        if (size <= kPageBytes) {
+            return m_pages.read(address, size);
         }
-        return m_pages.read(address, size);
+        m_inquiry.tick();
+        std::string bytes;
+        bytes.resize_and_overwrite(size, [&](char* data, std::size_t room) {
+            return m_memory.readQuickly(address, {data, room});
+        });
+        return bytes;
     }
 
     [[nodiscard]] std::optional<std::uint64_t> mappedEnd(std::uint64_t address) override {
@@ -36,6 +41,7 @@ class ProbeState final : public verify::ReadableMemory {
     static constexpr std::uint64_t kPageBytes = 4096;
 
     seek::Inquiry& m_inquiry;
+    const process::ProcessMemory& m_memory;
     expression::ThreadView m_view;
     expression::PageCache m_pages{m_view};
 };
@@ -62,6 +68,9 @@ class MomentWalker {
         m_moment = goal;
         return *m_probe;
     }
+
+    /// Ends the walk. Returns true if a later one can start at its last moment.
+    bool retire() { return m_replays.retire(std::move(m_probe), m_moment); }
 
   private:
     seek::Replays& m_replays;
@@ -94,6 +103,9 @@ std::vector<Reading> readStates(seek::Inquiry& inquiry, const seek::HistorySearc
     };
     for (const seek::Spot& spot : request.moments) {
         readAt(walker.momentOf(spot));
+    }
+    if (request.goesOn && !readings.empty()) {
+        readings.back().hasSnapshot = walker.retire();
     }
     if (request.moments.empty()) {
         for (const seek::Root& root : std::vector(search.replays().roots())) {
