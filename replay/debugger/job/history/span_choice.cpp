@@ -15,7 +15,7 @@ namespace {
 /// A saved rank keeps its messages for this time. A longer way from the set is only passed.
 constexpr std::int64_t kSavedWindowNs = 60'000'000'000;
 /// The span has this fraction of the way from its set on both sides of the place, for the next move.
-constexpr std::int64_t kWayPerMargin = 16;
+constexpr std::int64_t kWayPerMargin = 32;
 
 /// A job of several hosts has more ranks than this host has cores.
 double slowdownOf(const StoredHistory& history) {
