@@ -95,9 +95,14 @@ Task<KnownSteps> stepsOfSets(Context& c, RankId rank) {
         }
     }
     if (known.isEmpty() || known.reach().first == known.reach().last) {
+        if (!read.restarting.isEmpty()) {
+            c.session.timeSteps().setLoopOfHistory(rank,
+                                                   {.place = read.loopPlace, .noCounters = read.restarting});
+        }
         co_return KnownSteps();
     }
-    c.session.timeSteps().setLoopOfHistory(rank, read.loopPlace);
+    c.session.timeSteps().setLoopOfHistory(
+        rank, {.place = read.loopPlace, .isOnly = true, .noCounters = read.restarting});
     co_return known;
 }
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "history"))
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
-from checkpoint_case import BUILD, job  # noqa: E402
+from checkpoint_case import BUILD, MEANWHILE, job  # noqa: E402, F401
 from history_case import HistoryCase  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"

@@ -1,9 +1,11 @@
 """Moves, questions and `explain` in an opened long history."""
+import os
 import re
+import signal
 import subprocess
 import unittest
 
-from ledger_case import PROGRAMS, REPLAYING, LedgerCase, event_of, go_to, job, line, stands, sum_before
+from ledger_case import MEANWHILE, PROGRAMS, REPLAYING, LedgerCase, event_of, go_to, job, line, stands, sum_before
 
 QUESTION = "`extract` starts that replay, and goes on"
 
@@ -49,6 +51,25 @@ class Tests(LedgerCase):
         output = self.debug(f"goto-time-step 30; {stands(30, 0)}")
         self.assertEqual(output.count(REPLAYING), 1, output)
         self.debug(f"print step; goto-time-step 149; {stands(149, 1)}")
+
+    def test_counter_that_starts_again_numbers_no_steps(self):
+        """The last interval lies within one block, where `stp` looks like a counter."""
+        self.record("--checkpoint-interval", "200ms", *job(PROGRAMS / "blocks"))
+        output = self.debug("goto-time-step 47; expect print done rank 0 = 470; goto-time-step 159; "
+                            "expect print done rank 1 = 1590; time-steps")
+        self.assertIn("160 steps of the loop at blocks.c:11 in main: its passes 1 to 160", output)
+        self.assertIn("8 steps of the loop at blocks.c:10 in main: `blk` from 1 to 8", output)
+
+    def test_signal_leaves_no_span(self):
+        self.record_ledger(70)
+
+        def terminate() -> None:
+            self.assertNotEqual(list(self.cache.iterdir()), [])
+            os.kill(next(pid for pid, name in self.processes().items() if name == "stopline"), signal.SIGTERM)
+
+        self.script(f"{go_to(10)}; {MEANWHILE}; shell sleep 60", "open", "--log-directory", self.cache,
+                    "run.stopline", code=128 + signal.SIGTERM, meanwhile=terminate)
+        self.assertEqual(list(self.cache.iterdir()), [])
 
     def test_bookmark_outlasts_its_span_in_the_cache(self):
         self.record_ledger(150)

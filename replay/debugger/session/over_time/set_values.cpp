@@ -68,7 +68,7 @@ std::optional<SampledLoop> loopAroundSets(const std::vector<MomentReadings>& set
     return loops.empty() ? std::nullopt : std::optional(loops.front());
 }
 
-QString counterInSets(SampledLoop loop, const std::vector<MomentReadings>& sets) {
+void addIntegersOfSets(SampledLoop& loop, const std::vector<MomentReadings>& sets) {
     for (std::size_t set = 0; set < sets.size(); ++set) {
         for (const seek::NamedValue& integer : sets[set].front().integers) {
             if (const std::optional<StepNumber> value = integerOf(integer.value)) {
@@ -76,7 +76,6 @@ QString counterInSets(SampledLoop loop, const std::vector<MomentReadings>& sets)
             }
         }
     }
-    return loop.candidates().value(0);
 }
 
 } // namespace
@@ -97,7 +96,9 @@ Task<SetReadings> readSets(HistoryFiles history, QVector<RankId> ranks, states::
     SetReadings read;
     read.sets = co_await readImages(history, ranks, question);
     if (loop) {
-        read.counter = counterInSets(*loop, read.sets);
+        addIntegersOfSets(*loop, read.sets);
+        read.counter = loop->candidates().value(0);
+        read.restarting = loop->restartingIntegers();
         read.loopPlace =
             lineText(SourceLocation{QString::fromStdString(loop->head.file), loop->head.line, {}, {}});
     } else if (!question.integers.empty()) {

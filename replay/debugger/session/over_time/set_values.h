@@ -21,7 +21,8 @@ struct SetReadings {
     /// There is one entry for each complete set. The readings have only the integer that counts the steps.
     std::vector<MomentReadings> sets = {};
     QString counter = {};
-    QString loopPlace = {}; ///< This is the lineText() of the loop, if the sets have chosen it.
+    QStringList restarting = {}; ///< These integers of that loop are lower in a later set.
+    QString loopPlace = {};      ///< This is the lineText() of the loop, if the sets have chosen it.
 };
 
 /// If `question` has no loop, this takes the likely time loop around the stacks of the first rank in the

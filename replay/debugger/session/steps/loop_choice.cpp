@@ -90,7 +90,7 @@ QStringList SampledLoop::candidates() const {
         const bool startsAgain =
             isInBlocks && text.variables.contains(expression) && !namesSteps(expression.toLower());
         const bool isElement = expression.startsWith(u'*') && !namesSteps(expression.toLower());
-        if (!startsAgain && !isElement && neverDecreases(series) &&
+        if (!startsAgain && !isElement && !noCounters.contains(expression) && neverDecreases(series) &&
             (spanOf(series) > 0 || text.counts(expression))) {
             found << expression;
         }
@@ -100,6 +100,28 @@ QStringList SampledLoop::candidates() const {
                           !text.names.contains(one));
     });
     return found;
+}
+
+QStringList SampledLoop::restartingIntegers() const {
+    QStringList found;
+    for (const auto& [expression, series] : integers) {
+        if (!neverDecreases(series)) {
+            found << expression;
+        }
+    }
+    return found;
+}
+
+void excludeInnerVariables(std::vector<SampledLoop>& loops) {
+    for (SampledLoop& outer : loops) {
+        for (const SampledLoop& inner : loops) {
+            if (!inner.liesIn(outer) || !outer.lines().holds(inner.head.file, inner.head.line)) {
+                continue;
+            }
+            std::ranges::copy_if(inner.text.variables, std::back_inserter(outer.noCounters),
+                                 [&outer](const QString& name) { return !outer.text.counts(name); });
+        }
+    }
 }
 
 std::vector<SampledLoop> loopsAround(std::span<const CallSample> samples, const LoopsOfFile& loopsOf) {

@@ -35,6 +35,7 @@ struct SampledLoop {
     std::set<std::pair<std::string, int>> outerHeads = {}; ///< Some of its samples lie in these loops too.
     bool isInBlocks = false; ///< A loop around it advances by several of its passes.
     std::map<QString, IntegerSeries> integers = {};
+    QStringList noCounters = {}; ///< These are known not to count its passes, whatever the samples show.
 
     [[nodiscard]] seek::LineRange lines() const {
         return {.file = head.file, .first = source.first, .last = source.last};
@@ -45,6 +46,8 @@ struct SampledLoop {
     /// Returns the integers that never decrease, and that grow or are incremented in the source. The likely
     /// counter comes first.
     [[nodiscard]] QStringList candidates() const;
+    /// Returns the integers that are lower at a later sample.
+    [[nodiscard]] QStringList restartingIntegers() const;
 };
 
 using LoopsOfFile = std::function<std::vector<SourceLoop>(const std::string& file)>;
@@ -52,6 +55,9 @@ using LoopsOfFile = std::function<std::vector<SourceLoop>(const std::string& fil
 /// The samples must ascend. The result has no texts and no integers.
 [[nodiscard]] std::vector<SampledLoop> loopsAround(std::span<const CallSample> samples,
                                                    const LoopsOfFile& loopsOf);
+/// Adds the variable of each inner loop to the `noCounters` of the loops around it. The loops need their
+/// texts.
+void excludeInnerVariables(std::vector<SampledLoop>& loops);
 /// Unless the run `isOver`, its time loop may have only begun.
 void sortByLikelihood(std::vector<SampledLoop>& loops, bool isOver);
 

@@ -17,9 +17,9 @@ using CallWeights = std::map<std::uint32_t, double>;
 /// Chooses the calls to sample. Half of the weight goes where the calls lie, and half where the time lies.
 class SamplePlan {
   public:
-    SamplePlan(const RankPast& past, const PastReach& reach)
+    SamplePlan(const RankPast& past, const PastReach& reach, bool isSparse)
         : m_past(past), m_reach(reach), m_checkpoints(past.callsAfterCheckpoints()),
-          m_isShort(past.isShort(reach.firstCall, reach.endCall)) {}
+          m_isShort(!isSparse && past.isShort(reach.firstCall, reach.endCall)) {}
 
     [[nodiscard]] CallWeights calls() const {
         constexpr std::uint32_t kSamplesOfShortRun = 200;
@@ -105,9 +105,8 @@ seek::WatchedLoop watchOf(const SampledLoop& loop, const QString& counter) {
 
 } // namespace
 
-Task<std::vector<SampledLoop>> surveyLoops(RankPast past, PastReach reach, std::int64_t buildTime,
-                                           QString counter) {
-    const CallWeights weights = SamplePlan(past, reach).calls();
+Task<std::vector<SampledLoop>> surveyLoops(RankPast past, PastReach reach, LoopSurvey survey) {
+    const CallWeights weights = SamplePlan(past, reach, survey.isSparse).calls();
     std::vector<std::uint32_t> calls;
     std::ranges::transform(weights, std::back_inserter(calls), [](const auto& one) { return one.first; });
     std::vector<seek::WatchedLoop> watched;
@@ -118,13 +117,15 @@ Task<std::vector<SampledLoop>> surveyLoops(RankPast past, PastReach reach, std::
         samples.push_back({.call = calls[i], .weight = weights.at(calls[i]), .stack = stacks.stacks.at(i)});
     }
     std::vector<SampledLoop> loops = loopsAround(
-        samples, [buildTime](const std::string& file) { return loopsOfBuiltFile(file, buildTime); });
+        samples, [&survey](const std::string& file) { return loopsOfBuiltFile(file, survey.buildTime); });
     for (SampledLoop& loop : loops) {
         loop.text = readLoopText(loop.head.file, source::readText(loop.head.file), loop.source);
         loop.isSetup =
             !reach.isOver && loop.source.counts == SourceLoop::Counts::Unknown && isOneWay(past, loop);
-        watched.push_back(watchOf(loop, counter));
+        loop.noCounters = survey.noCounters;
+        watched.push_back(watchOf(loop, survey.counter));
     }
+    excludeInnerVariables(loops);
     if (!loops.empty() && !past.runsPython()) {
         const seek::CallSamples values = co_await past.sample(calls, watched);
         for (const seek::SampledInteger& integer : values.integers) {

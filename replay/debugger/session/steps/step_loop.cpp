@@ -1,5 +1,7 @@
 #include "replay/debugger/session/steps/step_loop.h"
 
+#include "replay/model/symbols/function_label.h"
+
 #include <algorithm>
 #include <iterator>
 
@@ -52,7 +54,7 @@ bool StepLoop::holds(const QString& file, int line) const {
 }
 
 QString StepLoop::text() const {
-    const QString owner = place.function.section(u'(', 0, 0);
+    const QString owner = functionLabel(place.function).section(u'(', 0, 0);
     QString name = u"the loop at "_s + lineText(place) + (owner.isEmpty() ? QString() : u" in "_s + owner);
     if (!isMeasured) {
         return name;

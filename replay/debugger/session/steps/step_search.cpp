@@ -44,17 +44,41 @@ bool StepSearch::needsSurvey(const PastReach& reach, const LoopChoice& choice) c
            reach.firstCall != m_surveyed->firstCall || reach.endCall > m_surveyed->endCall + known / 4;
 }
 
-Task<StepSearch::Scanners> StepSearch::survey(PastReach reach, LoopChoice choice) {
+/// If the loop is known, as from the sets of a history, and the rank's past begins within it, the calls near
+/// the checkpoints tell all that the scanner needs.
+Task<std::vector<SampledLoop>> StepSearch::sampleLoops(PastReach reach, LoopChoice choice, bool wantsAll) {
     if (m_buildTime == 0) {
         m_buildTime = co_await m_past.buildTime();
     }
-    const std::vector<SampledLoop> sampled = co_await surveyLoops(m_past, reach, m_buildTime, choice.counter);
+    LoopSurvey plan{.buildTime = m_buildTime, .counter = choice.counter, .noCounters = choice.noCounters};
+    const bool knowsLoop = !choice.place.isEmpty() && !wantsAll;
+    if (knowsLoop && reach.startsLate && m_past.isShort(reach.firstCall, reach.endCall)) {
+        plan.isSparse = true;
+        const std::vector<SampledLoop> loops = co_await surveyLoops(m_past, reach, plan);
+        const auto fillsSpan = [&](const SampledLoop& loop) {
+            const SourceLocation head{QString::fromStdString(loop.head.file), loop.head.line, {}, {}};
+            return lineText(head) == choice.place && loop.firstCall == reach.firstCall;
+        };
+        if (std::ranges::any_of(loops, fillsSpan)) {
+            m_isSparse = true;
+            co_return loops;
+        }
+        plan.isSparse = false;
+    }
+    const std::vector<SampledLoop> loops = co_await surveyLoops(m_past, reach, plan);
+    m_isSparse = false;
+    co_return loops;
+}
+
+Task<StepSearch::Scanners> StepSearch::survey(PastReach reach, LoopChoice choice, bool wantsAll) {
+    const std::vector<SampledLoop> sampled = co_await sampleLoops(reach, choice, wantsAll);
     Scanners scanners;
     for (const SampledLoop& loop : sampled) {
         const auto staysValid = [&](const std::shared_ptr<LoopScanner>& one) {
             const QString& counter = one->loop().counter;
             const bool keepsCounter =
-                counter.isEmpty() || !loop.integers.contains(counter) || loop.candidates().contains(counter);
+                counter.isEmpty() || loop.candidates().contains(counter) ||
+                (!loop.integers.contains(counter) && !loop.noCounters.contains(counter));
             return one->sampled().head == loop.head && one->isSettled() && keepsCounter &&
                    choice.counter == m_choice.counter;
         };
@@ -126,9 +150,9 @@ Task<> StepSearch::runOnce(LoopChoice choice, StepNeeds needs) {
         co_return failure(rankSentence(m_past.rank(), "has no MPI call that a replay can reach"));
     }
     Scanners scanners = m_scanners;
-    const bool surveys = needsSurvey(*reach, choice);
+    const bool surveys = needsSurvey(*reach, choice) || (m_isSparse && needs.otherLoops);
     if (surveys) {
-        scanners = co_await survey(*reach, choice);
+        scanners = co_await survey(*reach, choice, needs.otherLoops);
     }
     const Scanners offered = surveys || !m_chosen ? scanners : Scanners(1, m_chosen);
     const bool isPatient = needs.isPatient || needs.allSteps;

@@ -13,6 +13,7 @@ struct LoopChoice {
     QString counter = {}; ///< Without a place, the loop is the likeliest one that this expression counts.
     bool isOnly =
         false; ///< A past without this place has no time loop, because it is only a part of the run.
+    QStringList noCounters = {}; ///< These integers start again in other parts of the run.
 
     friend bool operator==(const LoopChoice&, const LoopChoice&) = default;
 };
@@ -59,7 +60,9 @@ class StepSearch {
     };
 
     [[nodiscard]] bool needsSurvey(const PastReach& reach, const LoopChoice& choice) const;
-    Task<Scanners> survey(PastReach reach, LoopChoice choice);
+    /// With `wantsAll`, the other loops matter too.
+    Task<std::vector<SampledLoop>> sampleLoops(PastReach reach, LoopChoice choice, bool wantsAll);
+    Task<Scanners> survey(PastReach reach, LoopChoice choice, bool wantsAll);
     Task<std::shared_ptr<LoopScanner>> choose(Scanners scanners, PastReach reach, LoopChoice choice,
                                               bool isPatient);
     Task<> locateRank();
@@ -68,7 +71,8 @@ class StepSearch {
     RankPast m_past;
     std::int64_t m_buildTime = 0;
     std::optional<PastReach> m_surveyed;
-    LoopChoice m_choice; ///< The scanners were made for it.
+    bool m_isSparse = false; ///< That survey can have missed other loops than the chosen one.
+    LoopChoice m_choice;     ///< The scanners were made for it.
     Scanners m_scanners;
     std::shared_ptr<LoopScanner> m_chosen;
     std::optional<ShownPlace> m_shown;

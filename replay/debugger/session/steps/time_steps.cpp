@@ -87,23 +87,28 @@ const HistoryApi* TimeSteps::history() const {
     return m_session.savedRanks() != nullptr ? m_session.savedRanks()->history() : nullptr;
 }
 
-void TimeSteps::setLoopOfHistory(RankId rank, const QString& place) {
+void TimeSteps::setLoopOfHistory(RankId rank, const LoopChoice& ofSets) {
     const std::string& folder = history()->stored().folder.path;
     if (std::exchange(m_historyFolder, folder) != folder) {
         m_loopsOfHistory.clear();
     }
-    m_loopsOfHistory[rank] = place;
+    m_loopsOfHistory[rank] = ofSets;
 }
 
 /// A rank whose sets have not been read prefers the loop of another one.
 LoopChoice TimeSteps::choiceFor(RankId rank) const {
-    if (m_choice != LoopChoice() || m_loopsOfHistory.empty() || history() == nullptr ||
+    if (m_loopsOfHistory.empty() || history() == nullptr ||
         history()->stored().folder.path != m_historyFolder) {
         return m_choice;
     }
     const auto own = m_loopsOfHistory.find(rank);
-    return own != m_loopsOfHistory.end() ? LoopChoice{.place = own->second, .isOnly = true}
-                                         : LoopChoice{.place = m_loopsOfHistory.begin()->second};
+    const LoopChoice& ofSets = own != m_loopsOfHistory.end() ? own->second : m_loopsOfHistory.begin()->second;
+    LoopChoice choice = m_choice;
+    if (choice == LoopChoice()) {
+        choice = {.place = ofSets.place, .isOnly = ofSets.isOnly && own != m_loopsOfHistory.end()};
+    }
+    choice.noCounters = ofSets.noCounters;
+    return choice;
 }
 
 void TimeSteps::start(OfRank& state, RankId rank, StepNeeds needs) {

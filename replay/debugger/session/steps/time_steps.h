@@ -50,9 +50,9 @@ class TimeSteps : public QObject {
     void choose(LoopChoice choice);
     [[nodiscard]] const LoopChoice& choice() const { return m_choice; }
 
-    /// A span of the open history shows only the loops of its own time. This is the lineText() of the loop in
-    /// which the rank spends the whole run. The user's choice takes precedence.
-    void setLoopOfHistory(RankId rank, const QString& place);
+    /// A span of the open history shows only the loops and counters of its own time. This choice is what the
+    /// rank's sets tell about the whole run. The user's choice takes precedence.
+    void setLoopOfHistory(RankId rank, const LoopChoice& ofSets);
 
     /// Returns nothing outside the loop, and for a moment that no update has located.
     [[nodiscard]] std::optional<StepNumber> stepAt(RankId rank, const StepMoment& moment) const;
@@ -96,7 +96,7 @@ class TimeSteps : public QObject {
     std::map<RankId, OfRank> m_ranks;
     LoopChoice m_choice;
     std::string m_historyFolder; ///< `m_loopsOfHistory` belongs to this history.
-    std::map<RankId, QString> m_loopsOfHistory;
+    std::map<RankId, LoopChoice> m_loopsOfHistory;
 };
 
 /// Returns "5" or "5–6", and an empty text for an empty span.
