@@ -456,9 +456,9 @@ void HistoryKeeper::onRecordingFinished() {
     } else if (const QString why = m_store.save(); !why.isEmpty()) {
         emit said(tr("The history's index is not up to date, because %1.").arg(why));
     } else {
-        emit said(
-            tr("The history reaches from %1. `stopline replay %2 --at TIME -o FILE` extracts a part of it.")
-                .arg(range, agent::joinWords({m_recording})));
+        emit said(tr("The history reaches from %1. `stopline open %2` debugs it, and "
+                     "`stopline replay %2 --at TIME -o FILE` extracts a part of it.")
+                      .arg(range, agent::joinWords({m_recording})));
         if (m_hasThinned) {
             emit said(waitAdvice(m_store.stored(), std::chrono::nanoseconds(m_period).count()));
         }
