@@ -211,7 +211,7 @@ void MainWindow::connectSession() {
     });
     auto* live = new LiveRanks(m_session, this);
     connect(m_session.events(), &SessionEvents::findingsChanged, this, &MainWindow::updateStrip);
-    connect(live, &LiveRanks::changed, this, &MainWindow::updateStrip);
+    connect(live, &LiveRanks::changed, this, [this] { m_stripUpdate.runSoon(); });
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
     connect(m_session.events(), &SessionEvents::message, this,
             [this](Severity severity, const QString& text, const QString& remedy) { m_bar->show(severity, text, remedy); });
@@ -356,14 +356,10 @@ bool MainWindow::eventFilter(QObject* watched, QEvent* event) {
 }
 
 void MainWindow::scheduleStrip() {
-    if (!m_stripDue) {
-        m_stripDue = true;
-        QTimer::singleShot(0, this, &MainWindow::updateStrip);
-    }
+    m_stripUpdate.request();
 }
 
 void MainWindow::updateStrip() {
-    m_stripDue = false;
     RankStrip::Content content;
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
         content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), m_session.findings().deadlock());
@@ -373,6 +369,7 @@ void MainWindow::updateStrip() {
     }
     content.shown = m_session.ranks().shownRank();
     content.focus = m_session.ranks().focus();
+    content.folds = m_diagram->diagram()->foldedRows();
     if (!content.ranks.isEmpty()) {
         const RankView view = m_session.ranks().live(content.shown);
         const Timeline& timeline = m_session.recording().timeline();

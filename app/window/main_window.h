@@ -3,6 +3,7 @@
 
 #include "replay/debugger/session/api/uses.h"
 #include "app/cli/command_line.h"
+#include "app/widgets/paced_update.h"
 #include "replay/debugger/session/inspect/source_index.h"
 
 #include <QEvent>
@@ -158,7 +159,7 @@ class MainWindow : public QMainWindow {
     std::optional<std::uint32_t> m_sourceDueAfter;
     bool m_closing = false;
     bool m_withoutSource = false; ///< no file is open, and the last stack had no line
-    bool m_stripDue = false;
+    PacedUpdate m_stripUpdate{[this] { updateStrip(); }};
 };
 
 } // namespace stopline::app

@@ -91,6 +91,8 @@ void MainWindow::buildToolBars() {
         m_session.ranks().setFocus({rank});
         m_session.ranks().setShownRank(rank);
     });
+    connect(m_strip, &RankStrip::foldToggled, m_diagram->diagram(), &viewer::DiagramWidget::toggleFold);
+    connect(m_diagram->diagram(), &viewer::DiagramWidget::foldsChanged, this, &MainWindow::scheduleStrip);
     connect(m_strip, &RankStrip::focusWanted, this, [this](const Focus& focus) { m_session.ranks().setFocus(focus); });
 }
 

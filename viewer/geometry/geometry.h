@@ -197,6 +197,8 @@ struct LineStep {
     bool hollow = false; ///< the rank cannot stop there in user code
     replay::Place place;
     int obstacle = -1; ///< index into the line's obstacles
+    /// On a folded row, the places of all its ranks lie between these two pixels.
+    std::optional<std::pair<double, double>> band{};
 };
 struct LineGeometry {
     LineKind kind = LineKind::Past;
@@ -232,7 +234,7 @@ struct Geometry {
     std::vector<HeldBand> held;
     std::vector<Box> boxes;
     std::vector<Strip> strips;
-    std::vector<ShareRow> shares; ///< by row
+    std::vector<ShareRow> shares; ///< from the top
     std::vector<PostTick> ticks;
     std::vector<Spine> spines;
     std::vector<WaitMark> waits;
@@ -254,7 +256,8 @@ struct Geometry {
 
     /// Null if the row shows single calls.
     [[nodiscard]] const ShareRow* sharesOf(int row) const {
-        const auto at = std::ranges::lower_bound(shares, row, {}, &ShareRow::row);
+        const auto at = std::ranges::lower_bound(shares, layout.slotOf(row), {},
+                                                 [this](const ShareRow& one) { return layout.slotOf(one.row); });
         return at != shares.end() && at->row == row ? &*at : nullptr;
     }
 };

@@ -21,14 +21,14 @@ Geometry GeometryBuilder::build(Geometry&& old) {
     if (m_model.timeline() == nullptr) {
         return std::move(m_out);
     }
-    const int end = std::min(m_scene.layout.endVisible(), m_model.ranks());
-    for (int row = m_scene.layout.firstVisible(); row < end; ++row) {
-        if (m_scene.layout.shows(row)) {
+    for (int slot = m_scene.layout.firstVisible(); slot < m_scene.layout.endVisible(); ++slot) {
+        if (const int row = m_scene.layout.rowIn(slot); row < m_model.ranks()) {
             buildRow(row);
         }
     }
     m_out.revision = m_model.revision();
-    const bool sameView = old.revision == m_out.revision && old.axis == m_out.axis && old.view == m_out.view;
+    const bool sameView = old.revision == m_out.revision && old.axis == m_out.axis && old.view == m_out.view &&
+                          old.layout.order == m_out.layout.order;
     buildCalls(sameView ? std::move(old.shares) : std::vector<ShareRow>());
     buildSpines();
     buildMessages();
@@ -203,13 +203,14 @@ void GeometryBuilder::buildStops() {
                 add(stop, int(row), post.places[row], post.marks[row], false);
             }
         }
+        std::ranges::sort(stop.posts, {}, &StopMarkGeometry::y0);
         m_out.stops.push_back(std::move(stop));
     }
     StopGeometry now;
-    for (int row = 0; row < m_model.ranks() && std::size_t(row) < m_scene.rows.size(); ++row) {
-        const RowState& state = m_scene.rows[std::size_t(row)];
-        if (state.mark != StopMark::None && !state.running) {
-            add(now, row, state.place, state.mark, true);
+    for (const RowMarks& marks : m_out.rows) {
+        const RowState* state = rowState(marks.row);
+        if (state != nullptr && state->mark != StopMark::None && !state->running) {
+            add(now, marks.row, state->place, state->mark, true);
         }
     }
     now.rulerX.reset();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "viewer/model/diagram_model.h"
+#include "viewer/geometry/folded_places.h"
 #include "viewer/geometry/geometry.h"
 
 #include <span>
@@ -39,6 +40,7 @@ struct Scene {
     std::span<const replay::CallRef> alternatives; ///< sends that the selection's races could have had
     /// Details are earlier stops, new events, checkpoints, and the marks and event numbers of the lines.
     bool showsDetails = true;
+    std::span<const FoldedPlaces> foldedStopline{};
 };
 
 class GeometryBuilder {

@@ -168,7 +168,8 @@ void GeometryBuilder::buildCalls(std::vector<ShareRow> reusable) {
         const RowMarks& marks = m_out.rows[i];
         RowCalls(*this, marks).build(m_spans[i]);
         if (m_spans[i].summarised) {
-            const auto old = std::ranges::lower_bound(reusable, marks.row, {}, &ShareRow::row);
+            const auto slotOf = [this](const ShareRow& one) { return m_scene.layout.slotOf(one.row); };
+            const auto old = std::ranges::lower_bound(reusable, m_scene.layout.slotOf(marks.row), {}, slotOf);
             m_out.shares.push_back(old != reusable.end() && old->row == marks.row ? std::move(*old)
                                                                                   : ShareRow{marks.row});
         }

@@ -50,7 +50,8 @@ std::optional<Spine> GeometryBuilder::spineOf(std::uint32_t index) const {
         if (m_model.knows(source.arrived[m])) {
             const TrackCall call = m_model.calls(dot.row)[source.arrived[m]->call.value()];
             dot.enterX = px(call.begin(axis));
-            dot.kind = source.root == source.members[m] ? DotKind::Root : DotKind::Member;
+            const bool isRoot = source.root == source.members[m] && !m_scene.layout.standsForMany(dot.row);
+            dot.kind = isRoot ? DotKind::Root : DotKind::Member;
             dot.dimmed = beyondPlace(dot.row, call.eventBegin);
             spine.dimmed = spine.dimmed || dot.dimmed;
             first = std::min(first, dot.enterX);
@@ -78,7 +79,7 @@ std::optional<Spine> GeometryBuilder::spineOf(std::uint32_t index) const {
                   double(m_scene.layout.centre(dot.row))};
         dot.enterX = std::clamp(dot.enterX, -50.0, m_scene.view.width + 50.0);
     }
-    std::ranges::sort(spine.dots, {}, &SpineDot::row);
+    std::ranges::sort(spine.dots, {}, [](const SpineDot& dot) { return dot.at.y(); });
     return spine;
 }
 
@@ -90,7 +91,7 @@ void GeometryBuilder::buildSpines() {
             all.push_back(std::move(*spine));
         }
     }
-    const auto place = [](const Spine& spine) { return std::pair(spine.dots.front().row, spine.dots.front().at.x()); };
+    const auto place = [](const Spine& spine) { return std::pair(spine.dots.front().at.y(), spine.dots.front().at.x()); };
     std::ranges::stable_sort(all, {}, place);
     const auto touchesNext = [&](std::size_t i) {
         return i + 1 < all.size() && place(all[i + 1]) < std::pair(place(all[i]).first, place(all[i]).second + kApart);
@@ -108,9 +109,9 @@ void GeometryBuilder::buildLine(LineKind kind, const replay::Cut& cut,
     LineGeometry line;
     line.kind = kind;
     line.plain = !m_scene.showsDetails;
-    const int count = std::min(int(cut.size()), m_model.ranks());
-    for (int row = 0; row < count; ++row) {
-        if (!visible(row)) {
+    for (const RowMarks& marks : m_out.rows) {
+        const int row = marks.row;
+        if (row >= std::ssize(cut)) {
             continue;
         }
         const replay::Place& place = cut[std::size_t(row)];
@@ -130,6 +131,11 @@ void GeometryBuilder::buildLine(LineKind kind, const replay::Cut& cut,
             x += m_model.timeline()->isBegin(RankId{row}, place.event) ? -2.0 : 2.0;
         }
         step.x = std::clamp(x, -30.0, m_scene.view.width + 30.0);
+        if (const auto folded = std::ranges::find(m_scene.foldedStopline, row, &FoldedPlaces::row);
+            kind == LineKind::Stopline && folded != m_scene.foldedStopline.end()) {
+            step.band = {column(folded->first), column(folded->last)};
+            step.hollow = folded->hasObstacle;
+        }
         step.y0 = m_scene.layout.top(row);
         step.y1 = m_scene.layout.bottom(row);
         line.steps.push_back(step);

@@ -66,7 +66,8 @@ void dropOverlappingHeads(std::vector<MessageLine>& lines, bool all) {
 } // namespace
 
 bool GeometryBuilder::endsShown(const TrackMessage& m) const {
-    return (m.sender < 0 || m_scene.layout.shows(m.sender)) && m_scene.layout.shows(m.receiver);
+    const auto hasOwnRow = [this](int rank) { return m_scene.layout.shows(rank) && !m_scene.layout.standsForMany(rank); };
+    return (m.sender < 0 || hasOwnRow(m.sender)) && hasOwnRow(m.receiver);
 }
 
 std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index, const TrackMessage& m) const {
@@ -77,7 +78,7 @@ std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index, const Tr
     MessageLine line;
     line.message = index;
     line.self = m.sender == m.receiver;
-    const bool down = m.receiver > m.sender;
+    const bool down = m_scene.layout.isAbove(m.sender, m.receiver);
     line.from = {px(m.from(axis)), barEdge(m.sender, down || line.self)};
     line.to = {px(m.to(axis)), barEdge(m.receiver, !down)};
     line.shape = axis == Axis::Time && m.backwards ? MessageShape::Backwards : MessageShape::Matched;
@@ -219,7 +220,7 @@ std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index, c
         if (m.receiver < 0) {
             return std::nullopt;
         }
-        const bool down = m.receiver >= m.sender;
+        const bool down = !m_scene.layout.isAbove(m.receiver, m.sender);
         line.from = {x, barEdge(m.sender, down)};
         line.to = {std::max(edge(m.receiver), x + 10),
                    line.self ? double(m_scene.layout.centre(m.receiver)) : barEdge(m.receiver, !down)};
@@ -239,7 +240,7 @@ std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index, c
         return line;
     }
     line.shape = ended(m.sender) ? MessageShape::UnmatchedReceive : MessageShape::Awaited;
-    const bool below = m.sender > m.receiver;
+    const bool below = m_scene.layout.isAbove(m.receiver, m.sender);
     if (axis == Axis::Logical) { // the missing message points forward too
         const double from = edge(m.sender) - 16;
         line.from = {from, barEdge(m.sender, !below)};

@@ -48,17 +48,17 @@ class GeometryBuilder::Rings {
           m_cells(std::size_t(std::max<std::int64_t>(0, m_last - m_first + 1))) {}
 
     void build() {
-        const int together = m_layout.only.empty() ? rowsTogether(m_layout.rowHeight) : 1;
-        const int end = std::min(m_layout.endVisible(), m_model.ranks());
-        for (int row = m_layout.firstVisible() / together * together; row < end; row += together) {
+        const int together = m_layout.order ? 1 : rowsTogether(m_layout.rowHeight);
+        const int end = m_layout.endVisible();
+        for (int slot = m_layout.firstVisible() / together * together; slot < end; slot += together) {
             m_used = false;
-            for (int of = row; of < std::min(row + together, end); ++of) {
-                if (m_layout.shows(of)) {
-                    addRow(of);
+            for (int of = slot; of < std::min(slot + together, end); ++of) {
+                if (const int row = m_layout.rowIn(of); row < m_model.ranks() && !m_layout.standsForMany(row)) {
+                    addRow(row);
                 }
             }
             if (m_used) {
-                take(row, together);
+                take(m_layout.rowIn(slot), together);
             }
         }
     }
@@ -186,12 +186,12 @@ class GeometryBuilder::Rings {
         const Geometry& out = m_builder.m_out;
         std::vector<Taken> taken;
         const auto boxes = std::equal_range(out.boxes.begin(), out.boxes.end(), Box{.row = row},
-                                            [](const Box& a, const Box& b) { return a.row < b.row; });
+                                            [this](const Box& a, const Box& b) { return m_layout.isAbove(a.row, b.row); });
         for (auto box = boxes.first; box != boxes.second; ++box) {
             taken.push_back({box->x0, box->x1});
         }
         const auto strip = std::lower_bound(out.strips.begin(), out.strips.end(), row,
-                                            [](const Strip& s, int r) { return s.row < r; });
+                                            [this](const Strip& s, int r) { return m_layout.isAbove(s.row, r); });
         if (strip != out.strips.end() && strip->row == row) {
             for (const viewer::Cell& cell : strip->cells) {
                 taken.push_back({cell.x, cell.x + 1});
@@ -257,12 +257,13 @@ void GeometryBuilder::buildAlternatives(SelectionGeometry& selection) const {
     }
     for (const CallRef& send : m_scene.alternatives) {
         const int from = send.rank.value();
-        if (!m_model.knows(send) || !m_scene.layout.shows(from) || !m_scene.layout.shows(row)) {
+        if (!m_model.knows(send) || !m_scene.layout.shows(from) || !m_scene.layout.shows(row) ||
+            m_scene.layout.standsForMany(from)) {
             continue;
         }
         const TrackCall& call = m_model.calls(from)[send.call.value()];
         GhostLine line;
-        line.from = {px(DiagramModel::begin(call, m_scene.axis)), barEdge(from, row >= from)};
+        line.from = {px(DiagramModel::begin(call, m_scene.axis)), barEdge(from, !m_scene.layout.isAbove(row, from))};
         const QPointF way = ring.at - line.from;
         const double length = std::hypot(way.x(), way.y());
         line.to = length > ring.radius ? ring.at - way * (ring.radius / length) : ring.at;

@@ -1,9 +1,11 @@
 // Where the rows of ranks lie. Pure.
 #pragma once
 
+#include "viewer/model/row_order.h"
+
 #include <algorithm>
 #include <cstdint>
-#include <vector>
+#include <memory>
 
 namespace stopline::viewer {
 
@@ -36,18 +38,28 @@ struct RowLayout {
     int rowHeight = 24;
     int scroll = 0;         ///< pixels by which the rows are moved up
     int viewportHeight = 1; ///< pixels
-    std::vector<int> only{}; ///< ascending: the rows that are shown; empty means all
+    /// A row is named by its rank, and its slot is its position from the top. Without an order, they are equal.
+    std::shared_ptr<const RowOrder> order{};
 
     friend bool operator==(const RowLayout&, const RowLayout&) = default;
 
-    [[nodiscard]] bool shows(int row) const { return only.empty() || std::ranges::binary_search(only, row); }
+    [[nodiscard]] bool shows(int row) const { return !order || order->rowOf(row) != nullptr; }
+    [[nodiscard]] bool isFolded() const { return order && order->foldedJobSize() > 0; }
+    /// Returns true if the row stands for further ranks. Marks that hold for its own rank alone are left out.
+    [[nodiscard]] bool standsForMany(int row) const {
+        const RankRow* found = order ? order->rowOf(row) : nullptr;
+        return found != nullptr && found->role == RowRole::Folded;
+    }
     /// The number of shown rows above a row, and its inverse.
-    [[nodiscard]] int slotOf(int row) const {
-        return only.empty() ? row : int(std::ranges::lower_bound(only, row) - only.begin());
-    }
+    [[nodiscard]] int slotOf(int row) const { return order ? order->slotOf(row) : row; }
     [[nodiscard]] int rowIn(int slot) const {
-        return slot >= shownRows() ? rows : only.empty() ? slot : only[std::size_t(slot)];
+        return slot >= shownRows() ? rows : order ? order->rows()[std::size_t(slot)].rank : slot;
     }
+    /// Returns the first slot of an interval of ranks, and the one after its last. In a folded job, these are all.
+    [[nodiscard]] std::pair<int, int> slotsOf(int first, int last) const {
+        return isFolded() ? std::pair(0, shownRows()) : std::pair(slotOf(first), slotOf(last + 1));
+    }
+    [[nodiscard]] bool isAbove(int row, int other) const { return slotOf(row) < slotOf(other); }
     [[nodiscard]] int shownRows() const { return slotOf(rows); }
     [[nodiscard]] int contentHeight() const { return shownRows() * rowHeight; }
     [[nodiscard]] int maxScroll() const { return std::max(0, contentHeight() - viewportHeight); }
@@ -59,12 +71,11 @@ struct RowLayout {
         const int content = y + scroll;
         return content < 0 || content >= contentHeight() ? -1 : rowIn(content / rowHeight);
     }
-    [[nodiscard]] int firstVisible() const {
-        return rowIn(std::clamp(scroll / rowHeight, 0, std::max(0, shownRows() - 1)));
-    }
-    /// One past the last row of which a pixel shows.
+    /// The first slot of which a pixel shows.
+    [[nodiscard]] int firstVisible() const { return std::clamp(scroll / rowHeight, 0, std::max(0, shownRows() - 1)); }
+    /// One past the last slot of which a pixel shows.
     [[nodiscard]] int endVisible() const {
-        return rowIn(std::max(0, (scroll + viewportHeight + rowHeight - 1) / rowHeight));
+        return std::clamp((scroll + viewportHeight + rowHeight - 1) / rowHeight, 0, shownRows());
     }
     [[nodiscard]] RowLevel level() const { return rowLevel(rowHeight); }
 
@@ -103,6 +114,11 @@ struct RowLayout {
             return 24;
         }
         return std::clamp(viewportHeight / rows, rows > 128 ? 3 : 8, 96);
+    }
+    /// The same for these rows. In a folded job, each label stays readable.
+    [[nodiscard]] int fittingRowHeight() const {
+        constexpr int kLeastLabelledHeight = 18;
+        return std::max(fittingRowHeight(shownRows(), viewportHeight), isFolded() ? kLeastLabelledHeight : 0);
     }
 };
 

@@ -28,6 +28,10 @@ void DiagramPainter::drawLine(QPainter& painter, const LineGeometry& line) {
     QPolygonF path;
     for (const LineStep& step : line.steps) {
         path << QPointF(step.x, step.y0) << QPointF(step.x, step.y1);
+        if (step.band) {
+            const QColor tint(colour.red(), colour.green(), colour.blue(), 60);
+            painter.fillRect(QRectF(QPointF(step.band->first, step.y0), QPointF(step.band->second, step.y1)), tint);
+        }
     }
     QPen pen(colour, line.kind == LineKind::Stopline ? 3
                      : line.kind == LineKind::Ghost  ? 1
@@ -80,8 +84,8 @@ void DiagramPainter::paintHandles(QPainter& painter, const Geometry& geometry) {
             continue;
         }
         for (const LineStep& step : line.steps) {
-            if (step.x < 0 || step.x > room) {
-                continue; // its row's place is out of view
+            if (step.x < 0 || step.x > room || step.band) {
+                continue; // its row's place is out of view, or its ranks have several
             }
             const QString text = u"@"_s + QString::number(step.place.event.value());
             const double wide = metrics.horizontalAdvance(text) + 8;

@@ -1,6 +1,8 @@
 #include "viewer/paint/frame_painter.h"
 
 #include "viewer/model/call_text.h"
+#include "viewer/model/rank_folding.h"
+#include "viewer/paint/fold_mark.h"
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/paint/state_icon.h"
 #include "replay/model/describe/words.h"
@@ -144,8 +146,17 @@ void FramePainter::paintLabels(QPainter& painter, const FrameLayout& frame, cons
                          every == 1 ? height : metrics.height());
         painter.setFont(row.focused ? bold : m_font);
         painter.setPen(m_palette.text);
-        painter.drawText(QRect(8, line.top(), number, line.height()), Qt::AlignRight | Qt::AlignVCenter,
-                         rankText(RankId{row.row}));
+        const RankRow* folded = geometry.layout.isFolded() ? geometry.layout.order->rowOf(row.row) : nullptr;
+        const RowRole role = folded != nullptr ? folded->role : RowRole::Plain;
+        const QRect numberArea(8, line.top(), number, line.height());
+        if (role == RowRole::Folded) {
+            drawFoldMark(painter, numberArea.adjusted(number - letter, 0, 0, 0), role, m_palette.text);
+        } else {
+            painter.drawText(numberArea, Qt::AlignRight | Qt::AlignVCenter, rankText(RankId{row.row}));
+        }
+        if (role == RowRole::Odd) {
+            painter.fillRect(frame.labels.width() - 4, top, 3, height, m_palette.difference);
+        }
         if (std::size_t(row.row) >= content.rows.size()) {
             continue;
         }
@@ -177,10 +188,19 @@ void FramePainter::paintLabels(QPainter& painter, const FrameLayout& frame, cons
         painter.setFont(row.focused ? bold : m_font);
         painter.setPen(row.focused ? m_palette.text : m_palette.weakText);
         const QFontMetrics used(painter.font());
+        if (role == RowRole::Unfolded) {
+            drawFoldMark(painter, QRect(x - 6, line.top(), letter, line.height()), role, m_palette.text);
+            x += letter - 4;
+        }
+        const bool namesKind = role == RowRole::Folded || role == RowRole::Unfolded;
+        if (namesKind) {
+            painter.setPen(m_palette.text);
+        }
+        const QString label = namesKind ? rankCountText(folded->alike.ranks.size()) : state.label;
         const int room = frame.labels.width() - x - 6;
         if (room > used.averageCharWidth() * 4) {
             painter.drawText(QRect(x, line.top(), room, line.height()), Qt::AlignLeft | Qt::AlignVCenter,
-                             used.elidedText(state.label, Qt::ElideRight, room));
+                             used.elidedText(label, Qt::ElideRight, room));
         }
     }
     painter.restore();

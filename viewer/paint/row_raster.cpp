@@ -20,9 +20,9 @@ CallStyle shownStyle(const Box& box) {
 
 /// The part of a list, ordered by row, that belongs to `row`; the list is walked along.
 template <class T>
-std::span<const T> takeRow(std::span<const T>& rest, int row) {
+std::span<const T> takeRow(std::span<const T>& rest, const RowLayout& layout, int row) {
     std::size_t from = 0;
-    while (from < rest.size() && rest[from].row < row) {
+    while (from < rest.size() && layout.isAbove(rest[from].row, row)) {
         ++from;
     }
     std::size_t to = from;
@@ -123,10 +123,10 @@ void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry&
     for (const RowMarks& marks : geometry.rows) {
         Row row;
         row.barHeight = marks.barBottom - marks.barTop;
-        const std::span<const Strip> strip = takeRow(strips, marks.row);
+        const std::span<const Strip> strip = takeRow(strips, geometry.layout, marks.row);
         row.cells = strip.empty() ? std::span<const Cell>() : std::span<const Cell>(strip.front().cells);
-        row.boxes = takeRow(boxes, marks.row);
-        row.ticks = takeRow(ticks, marks.row);
+        row.boxes = takeRow(boxes, geometry.layout, marks.row);
+        row.ticks = takeRow(ticks, geometry.layout, marks.row);
         if (row.barHeight <= 0 || (row.cells.empty() && row.boxes.empty() && row.ticks.empty())) {
             continue;
         }

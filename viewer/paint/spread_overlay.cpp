@@ -10,7 +10,8 @@ void SpreadOverlay::paint(QPainter& painter, const Palette& palette, const Diagr
     const RowLayout& layout = geometry.layout;
     const double right = geometry.view.width;
     const auto pointOf = [&](RankId rank, EventIndex event) -> std::optional<QPointF> {
-        if (rank.value() < 0 || rank.value() >= model.ranks() || !layout.shows(rank.value())) {
+        if (rank.value() < 0 || rank.value() >= model.ranks() || !layout.shows(rank.value()) ||
+            layout.standsForMany(rank.value())) {
             return std::nullopt;
         }
         return QPointF(geometry.view.toPixel(model.position(rank.value(), event, geometry.axis)),

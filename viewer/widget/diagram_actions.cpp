@@ -191,8 +191,11 @@ void DiagramWidget::Impl::moveRow(int by) {
         step(true, false);
         return;
     }
-    for (int rank = selected->rank.value() + by; rank >= 0 && rank < model.ranks(); rank += by) {
-        if (const auto to = layout.shows(rank) ? onRank(model, *selected, rank, axis) : std::nullopt) {
+    // A rank that the filter hides has the slot of the next row.
+    const int from = selected->rank.value();
+    const int first = layout.slotOf(from) + (by > 0 && !layout.shows(from) ? 0 : by);
+    for (int slot = first; slot >= 0 && slot < layout.shownRows(); slot += by) {
+        if (const auto to = onRank(model, *selected, layout.rowIn(slot), axis)) {
             go(to);
             return;
         }
@@ -240,12 +243,13 @@ void DiagramWidget::Impl::enter() {
         rememberView();
         view = next;
         fit = false;
-        const int count = std::max(1, layout.slotOf(wanted.lastRow + 1) - layout.slotOf(wanted.firstRow));
+        const auto [first, end] = layout.slotsOf(wanted.firstRow, wanted.lastRow);
+        const int count = std::max(1, end - first);
         if (count < layout.shownRows()) {
             autoRows = false;
             layout.rowHeight =
                 std::clamp(layout.viewportHeight / count, layout.rowHeight, std::max(layout.rowHeight, 72));
-            layout = layout.scrolledTo(layout.slotOf(wanted.firstRow) * layout.rowHeight);
+            layout = layout.scrolledTo(first * layout.rowHeight);
         }
         invalidate();
         return;

@@ -20,6 +20,10 @@ using replay::CallRef;
 
 DiagramWidget::Impl::Impl(DiagramWidget& widget) : q(widget) {
     painter.setBoxLabel([this](CallRef ref, int width) {
+        if (known(ref) && layout.standsForMany(ref.rank.value())) { // the other ranks have other arguments
+            const QString name = functionText(*model.timeline(), ref).remove(u"MPI_"_s);
+            return QFontMetrics(q.font()).horizontalAdvance(name) <= width ? name : QString();
+        }
         return known(ref) ? boxLabelText(*model.timeline(), ref, QFontMetrics(q.font()), width) : QString();
     });
     painter.setMessageLabel([this](std::uint32_t message) {
@@ -64,16 +68,20 @@ void DiagramWidget::Impl::relayout() {
     }
     layout.rows = model.ranks();
     layout.viewportHeight = frame.plot.height();
-    if (autoRows) {
-        layout.rowHeight = RowLayout::fittingRowHeight(layout.shownRows(), layout.viewportHeight);
-    }
-    layout = layout.scrolledTo(layout.scroll);
+    fitRows();
     view = view.resized(frame.plot.width());
     if (fit) {
         applyFit();
     }
     overviewStale = true;
     invalidate();
+}
+
+void DiagramWidget::Impl::fitRows() {
+    if (autoRows) {
+        layout.rowHeight = layout.fittingRowHeight();
+    }
+    layout = layout.scrolledTo(layout.scroll);
 }
 
 void DiagramWidget::Impl::applyFit() {
@@ -148,8 +156,7 @@ void DiagramWidget::Impl::restoreView(std::vector<ViewState>& from, std::vector<
     fit = state.fit;
     autoRows = state.autoRows;
     view = state.view.resized(frame.plot.width());
-    layout.rowHeight =
-        autoRows ? RowLayout::fittingRowHeight(layout.shownRows(), layout.viewportHeight) : state.layout.rowHeight;
+    layout.rowHeight = autoRows ? layout.fittingRowHeight() : state.layout.rowHeight;
     layout = layout.scrolledTo(state.layout.scroll);
     if (fit) {
         applyFit();
@@ -296,6 +303,7 @@ void DiagramWidget::Impl::ensureGeometry() {
     scene.future = future ? &*future : nullptr;
     scene.showsDetails = showsDetails;
     scene.stopline = stopline ? &*stopline : nullptr;
+    scene.foldedStopline = foldedStoplinePlaces();
     scene.ghost = ghost ? &*ghost : nullptr;
     scene.selection = selected;
     if (selected && alternatives && !selectedAlternatives && model.races().of(*selected)) {
@@ -338,6 +346,9 @@ QString DiagramWidget::Impl::cornerText() const {
     }
     if (model.filter().active()) {
         parts << u"filtered"_s;
+    }
+    if (std::ranges::any_of(geometry.rows, [this](const RowMarks& row) { return layout.standsForMany(row.row); })) {
+        parts << u"a folded row shows its first rank, without messages"_s;
     }
     if (!geometry.shares.empty()) {
         parts << (axis == Axis::Time ? u"bars show shares of time"_s : u"bars show shares of states"_s);

@@ -3,6 +3,8 @@
 #pragma once
 
 #include "viewer/model/diagram_model.h"
+#include "viewer/geometry/folded_places.h"
+#include "viewer/model/rank_folding.h"
 #include "viewer/model/search.h"
 #include "viewer/paint/chain_overlay.h"
 #include "viewer/paint/spread_overlay.h"
@@ -68,6 +70,19 @@ struct DiagramWidget::Impl {
     bool showsTimeSteps = false;
     bool showsDetails = false;
 
+    // --- folded rows
+    bool foldsRanks = false;
+    RankFolding folding;
+    std::shared_ptr<const RowOrder> announcedFolds;
+    std::vector<int> chainRanks;
+    std::vector<int> spreadOrigins;
+    struct StoplinePlaces {
+        Axis axis;
+        std::int64_t extent; ///< The axis had this extent when the places were computed.
+        std::vector<FoldedPlaces> rows;
+    };
+    std::optional<StoplinePlaces> stoplinePlaces;
+
     // --- view
     Axis wantedAxis = Axis::Time; ///< differs from `axis` while its coordinates are computed
     Axis axis = Axis::Time;
@@ -127,6 +142,7 @@ struct DiagramWidget::Impl {
     IdleTask preparing{[this](replay::Deadline deadline) { return prepare(deadline); }};
     IdleTask refining{[this](replay::Deadline deadline) { return refine(deadline); }};
     IdleTask searching{[this](replay::Deadline deadline) { return continueSearch(deadline); }};
+    IdleTask sorting{[this](replay::Deadline deadline) { return sortRanks(deadline); }};
     QElapsedTimer lastProgress;
     std::optional<SearchRun> searchRun;
 
@@ -139,6 +155,7 @@ struct DiagramWidget::Impl {
 
     // diagram_impl.cpp
     void relayout();
+    void fitRows();
     void ensureGeometry();
     void invalidate();
     void applyFit();
@@ -159,6 +176,17 @@ struct DiagramWidget::Impl {
     void selectionText();
     /// What the races of a call come to, or nothing.
     [[nodiscard]] QString raceLine(replay::CallRef call) const;
+
+    // diagram_folds.cpp
+    bool sortRanks(replay::Deadline deadline);
+    void applyFolds();
+    void setRowOrder(std::shared_ptr<const RowOrder> order);
+    void markRanks();
+    [[nodiscard]] std::span<const FoldedPlaces> foldedStoplinePlaces();
+    /// Returns the row whose label is at a point of the widget. It is null unless the job is folded.
+    [[nodiscard]] const RankRow* labelAt(QPointF at) const;
+    [[nodiscard]] QString labelTip(QPointF at) const;
+    void addFoldActions(QMenu& menu);
 
     // diagram_layers.cpp
     void ensureOverview();

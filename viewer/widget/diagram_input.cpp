@@ -117,7 +117,9 @@ void DiagramWidget::mousePressEvent(QMouseEvent* event) {
     }
     if (d.frame.labels.contains(pixel)) {
         const int row = d.layout.at(int(d.inPlot(at).y()));
-        if (row >= 0) {
+        if (const RankRow* label = d.labelAt(at); label != nullptr && !label->alike.ranks.empty()) {
+            toggleFold(RankId{row});
+        } else if (row >= 0) {
             emit focusRequested(RankId{row});
         }
         return;
@@ -164,6 +166,10 @@ void DiagramWidget::mouseMoveEvent(QMouseEvent* event) {
         d.range =
             Impl::Range{std::min(a, b), std::max({a, b, std::min(a, b) + 1}),
                         std::min(rowAt(from.y()), rowAt(to.y())), std::max(rowAt(from.y()), rowAt(to.y()))};
+        if (d.layout.isFolded()) {
+            d.range->firstRow = 0;
+            d.range->lastRow = d.model.ranks() - 1;
+        }
         break;
     }
     case DragMode::Pan: {
@@ -218,6 +224,13 @@ bool DiagramWidget::event(QEvent* event) {
         auto* gesture = static_cast<QNativeGestureEvent*>(event);
         if (gesture->gestureType() == Qt::ZoomNativeGesture) {
             m_impl->zoomAt(1.0 + gesture->value(), gesture->position());
+            return true;
+        }
+    }
+    if (event->type() == QEvent::ToolTip) {
+        const auto* help = static_cast<QHelpEvent*>(event);
+        if (const QString text = m_impl->labelTip(help->pos()); !text.isEmpty()) {
+            QToolTip::showText(help->globalPos(), text, this);
             return true;
         }
     }

@@ -20,6 +20,9 @@ namespace {
 void paintHistoryOfRow(QPainter& p, const RowState& row, const QRect& strip, const Palette& colours,
                        const std::function<double(EventIndex)>& pixelOf) {
     constexpr double kMark = 4;
+    if (row.ready.empty() && row.sets.empty()) {
+        return;
+    }
     for (const auto& [first, last] : row.ready) {
         const double width = std::max(pixelOf(last) - pixelOf(first), kMark);
         const double left = std::min(pixelOf(first), strip.right() + 1 - width);
@@ -94,8 +97,8 @@ void DiagramWidget::Impl::paintRange(QPainter& p) const {
     if (range) {
         const double x0 = std::clamp(view.toPixel(range->begin), -2.0, view.width + 2.0);
         const double x1 = std::clamp(view.toPixel(range->end), -2.0, view.width + 2.0);
-        const QRectF area(x0, layout.top(range->firstRow), x1 - x0,
-                          layout.top(range->lastRow + 1) - layout.top(range->firstRow));
+        const auto [first, end] = layout.slotsOf(range->firstRow, range->lastRow);
+        const QRectF area(x0, first * layout.rowHeight - layout.scroll, x1 - x0, (end - first) * layout.rowHeight);
         QColor wash = colours.selection;
         wash.setAlphaF(x1 - x0 > 0.8 * view.width ? 0.04F : 0.10F);
         p.fillRect(area, wash);

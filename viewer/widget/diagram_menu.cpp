@@ -20,6 +20,7 @@ void DiagramWidget::Impl::fillMenu(QMenu& menu, QPointF at) {
             menu.addAction(u"Focus rank %1"_s.arg(rankText(RankId{row})), &q,
                            [this, row] { emit q.focusRequested(RankId{row}); });
         }
+        addFoldActions(menu);
         return;
     }
     const auto call = callAt(at);
@@ -30,6 +31,7 @@ void DiagramWidget::Impl::fillMenu(QMenu& menu, QPointF at) {
         if (axis != Axis::Logical) {
             menu.addAction(u"Show logical time"_s, &q, [this] { switchAxis(Axis::Logical); });
         }
+        addFoldActions(menu);
         return;
     }
     q.select(call);

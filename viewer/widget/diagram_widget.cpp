@@ -57,6 +57,10 @@ void DiagramWidget::setTimeline(const replay::Timeline* timeline) {
         }
     }
     d.overviewStale = true;
+    d.stoplinePlaces.reset();
+    d.folding.forgetCalls();
+    d.applyFolds();
+    d.sorting.runNow();
     d.relayout();
     // A part of the run before that the new one does not have is nothing to look at.
     d.fit = d.fit || d.view.begin >= d.model.extent(d.axis);
@@ -78,6 +82,8 @@ void DiagramWidget::timelineChanged() {
     d.model.update();
     d.preparing.runNow();
     d.selectedAlternatives.reset();
+    d.applyFolds();
+    d.sorting.runNow();
     d.relayout();
     const std::int64_t after = d.model.extent(d.axis);
     if (d.fit) {
@@ -94,6 +100,7 @@ void DiagramWidget::timelineChanged() {
 
 void DiagramWidget::setRowStates(const std::vector<RowState>& rows) {
     m_impl->rows = rows;
+    m_impl->sorting.runNow();
     if (m_impl->fit && m_impl->fitTo == FitTo::Recent) {
         m_impl->applyFit();
     }
@@ -113,6 +120,8 @@ void DiagramWidget::setFocusRank(std::optional<RankId> rank) {
     if (!other || !rank) {
         return; // the user may have scrolled away from it
     }
+    d.folding.setShown(rank);
+    d.sorting.runNow();
     d.relayout();
     if (d.fit) {
         d.applyFit();
@@ -137,10 +146,8 @@ void DiagramWidget::setFilter(const replay::CallFilter& filter) {
         return;
     }
     d.model.setFilter(filter);
-    d.layout.only.clear();
-    for (const RankId rank : filter.ranks) {
-        d.layout.only.push_back(rank.value());
-    }
+    d.setRowOrder(filter.ranks.empty() ? nullptr : std::make_shared<const RowOrder>(filter.ranks));
+    d.applyFolds();
     d.frame = {}; // fits the rows again
     d.relayout();
     d.preparing.runNow();
@@ -242,6 +249,7 @@ void DiagramWidget::setShowsDetails(bool shows) {
 
 void DiagramWidget::setStopline(std::optional<replay::Line> line) {
     m_impl->stopline = std::move(line);
+    m_impl->stoplinePlaces.reset();
     m_impl->fitsStopline = m_impl->fitsStopline && m_impl->stopline;
     m_impl->invalidate();
 }
@@ -266,11 +274,24 @@ void DiagramWidget::setAlternatives(std::function<std::vector<CallRef>(const Cal
 }
 
 void DiagramWidget::setSpread(std::vector<SpreadMark> marks) {
+    constexpr std::size_t kMostOrigins = 4;
+    m_impl->spreadOrigins.clear();
+    for (const SpreadMark& mark : marks) {
+        if (mark.sender.value() < 0 && m_impl->spreadOrigins.size() < kMostOrigins) {
+            m_impl->spreadOrigins.push_back(mark.rank.value());
+        }
+    }
+    m_impl->markRanks();
     m_impl->spread.setMarks(std::move(marks));
     update();
 }
 
 void DiagramWidget::setChain(std::vector<ChainLink> links) {
+    m_impl->chainRanks.clear();
+    for (const ChainLink& link : links) {
+        m_impl->chainRanks.push_back(link.rank.value());
+    }
+    m_impl->markRanks();
     m_impl->chain.setLinks(std::move(links));
     m_impl->invalidate();
 }
@@ -298,6 +319,7 @@ void DiagramWidget::select(std::optional<CallRef> call) {
         return;
     }
     m_impl->selected = call;
+    m_impl->applyFolds();
     m_impl->selectedAlternatives.reset();
     m_impl->selectionText();
     m_impl->invalidate();
@@ -315,6 +337,8 @@ void DiagramWidget::reveal(CallRef ref) {
         return;
     }
     const int row = ref.rank.value();
+    d.folding.reveal(row);
+    d.applyFolds();
     const TrackCall& call = d.model.calls(row)[ref.call.value()];
     const std::int64_t begin = DiagramModel::begin(call, d.axis);
     const std::int64_t margin = d.view.span() / 12;
@@ -397,7 +421,8 @@ bool DiagramWidget::viewChosen() const {
 
 bool DiagramWidget::busy() const {
     m_impl->ensureGeometry();
-    return m_impl->preparing.running() || m_impl->refining.running() || m_impl->searching.running();
+    return m_impl->preparing.running() || m_impl->refining.running() || m_impl->searching.running() ||
+           m_impl->sorting.running();
 }
 
 void DiagramWidget::fitAll() {
@@ -407,7 +432,7 @@ void DiagramWidget::fitAll() {
     d.fit = true;
     d.fitTo = FitTo::Whole;
     d.autoRows = true;
-    d.layout.rowHeight = RowLayout::fittingRowHeight(d.layout.shownRows(), d.layout.viewportHeight);
+    d.layout.rowHeight = d.layout.fittingRowHeight();
     d.layout = d.layout.scrolledTo(0);
     d.applyFit();
     d.invalidate();

@@ -25,6 +25,7 @@ class Iterations;
 namespace stopline::viewer {
 
 struct Geometry;
+class RowOrder;
 
 /// Viewport-sized widget painted with QPainter. Reads the timeline, never owns it: whoever owns it calls
 /// timelineChanged() after it has grown, setTimeline(nullptr) before it goes.
@@ -48,6 +49,12 @@ class DiagramWidget : public QWidget {
     /// Hides the rows of other ranks and the messages that do not pass, and fades the calls that do not.
     void setFilter(const replay::CallFilter& filter);
     [[nodiscard]] const replay::CallFilter& filter() const;
+    /// In a large job, ranks that behave alike then share a row. A filter for ranks takes precedence.
+    void setFoldsRanks(bool folds);
+    /// It is null unless a large job is folded.
+    [[nodiscard]] std::shared_ptr<const RowOrder> foldedRows() const;
+    /// Unfolds or folds the row of this rank.
+    void toggleFold(RankId rank);
     /// Details are earlier stops, new events, checkpoints, and the marks and event numbers of the lines.
     void setShowsDetails(bool shows);
     /// Numbers them on the ruler. setTimeline() drops them.
@@ -125,6 +132,7 @@ class DiagramWidget : public QWidget {
   signals:
     void axisChanged();
     void filterChanged();
+    void foldsChanged(); ///< foldedRows() has changed
     void rangeChanged();
     void iterationClicked(int number); ///< on the ruler
     void chainLinkActivated(int index); ///< a click on a link, counted from 0

@@ -16,7 +16,6 @@
 #include <QLabel>
 #include <QMenu>
 #include <QSizePolicy>
-#include <QTimer>
 #include <QToolBar>
 #include <QToolButton>
 #include <QVBoxLayout>
@@ -37,6 +36,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     layout->setSpacing(0);
     layout->addWidget(m_bar);
     layout->addWidget(m_diagram, 1);
+    m_diagram->setFoldsRanks(true);
     buildToolBar();
     followTimeline();
     showOriginOn(m_diagram, m_session, look);
@@ -334,21 +334,17 @@ void DiagramPane::updateRaces() {
 
 /// Many ranks change at once; one repaint serves them all.
 void DiagramPane::scheduleRows() {
-    if (!m_rowsDue) {
-        m_rowsDue = true;
-        QTimer::singleShot(0, this, &DiagramPane::updateRows);
-    }
+    m_rowUpdate.request();
 }
 
 void DiagramPane::updateRows() {
-    m_rowsDue = false;
     m_diagram->setRowStates(diagramRows(m_session));
     m_diagram->setFocusRank(m_session.ranks().shownRank());
 }
 
 void DiagramPane::updateStops() {
     m_diagram->setStops(diagramStops(m_session));
-    updateRows();
+    m_rowUpdate.runNow();
 }
 
 } // namespace stopline::app

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/dispatch/stopline_choice.h"
+#include "app/widgets/paced_update.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QWidget>
@@ -69,7 +70,7 @@ class DiagramPane : public QWidget {
     Actions* m_actions;
     viewer::DiagramWidget* m_diagram;
     QToolBar* m_bar;
-    bool m_rowsDue = false;
+    PacedUpdate m_rowUpdate{[this] { updateRows(); }};
     StoplineKind m_chosen = StoplineKind::Nearest; ///< The next click sets a stopline of this kind.
 };
 

@@ -4,6 +4,7 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/model/describe/words.h"
+#include "viewer/model/rank_folding.h"
 #include "viewer/paint/state_icon.h"
 
 #include <QHelpEvent>
@@ -26,6 +27,14 @@ constexpr int kMargin = 8;
 constexpr int kEdge = 4;            ///< above and below the tiles
 constexpr int kRanksInOneRow = 16;  ///< more make the strip higher
 constexpr int kSmallestWithIcon = 9; ///< pixels
+
+/// Views with the same facts have the same text in the summary.
+auto stateFacts(const RankView& view) {
+    return std::tuple_cat(std::tie(view.phase, view.why, view.detail, view.callName, view.insideMpi, view.place.inside,
+                                   view.silent, view.deadlocked, view.past, view.untraced, view.exitCode, view.exitSignal,
+                                   view.endedWithJob, view.signalName),
+                          std::tuple(view.place.event.value() == 0));
+}
 } // namespace
 
 RankStrip::RankStrip(QWidget* parent) : QWidget(parent) {
@@ -47,10 +56,9 @@ void RankStrip::setContent(Content content) {
     m_content = std::move(content);
     if (!sameCount) {
         updateGeometry();
-        layoutTiles();
     }
-    const QString state = summary();
-    setAccessibleDescription(state);
+    layoutTiles();
+    setAccessibleDescription(summary());
     update();
 }
 
@@ -77,12 +85,21 @@ QString RankStrip::shortState(const RankView& view) {
 
 QString RankStrip::summary() const {
     QMap<QString, int> counts;
+    const RankView* counted = nullptr;
+    int* count = nullptr;
     for (const RankView& view : m_content.ranks) {
+        // Most neighbours in a large job are in the same state, and its text is slow to make.
+        if (counted != nullptr && stateFacts(view) == stateFacts(*counted)) {
+            ++*count;
+            continue;
+        }
         const bool inCall = view.phase == RankPhase::Stopped && view.why == StopWhy::Paused &&
                             view.insideMpi && !view.callName.isEmpty();
-        ++counts[view.phase == RankPhase::Running || view.silent ? liveStateText(view)
-                 : inCall                                        ? tr("paused in %1").arg(view.callName)
-                                                                 : stateText(view)];
+        counted = &view;
+        count = &counts[view.phase == RankPhase::Running || view.silent ? liveStateText(view)
+                        : inCall                                        ? tr("paused in %1").arg(view.callName)
+                                                                        : stateText(view)];
+        ++*count;
     }
     QVector<QPair<int, QString>> sorted;
     for (auto it = counts.cbegin(); it != counts.cend(); ++it) {
@@ -91,10 +108,17 @@ QString RankStrip::summary() const {
     std::stable_sort(sorted.begin(), sorted.end(),
                      [](const auto& a, const auto& b) { return a.first > b.first; });
     QStringList parts;
-    for (const auto& [count, state] : sorted) {
-        parts << QStringLiteral("%1 %2").arg(count).arg(state);
+    for (const auto& [ranks, state] : sorted) {
+        parts << QStringLiteral("%1 %2").arg(ranks).arg(state);
     }
     return parts.join(QStringLiteral("   "));
+}
+
+QString RankStrip::heading() const {
+    const int omitted = m_folded ? m_folded->omittedRanks() : 0;
+    const QString ranks = omitted > 0 ? tr("%1 ranks (%2 only in the diagram)").arg(m_content.ranks.size()).arg(omitted)
+                                      : tr("%1 ranks").arg(m_content.ranks.size());
+    return tr("%1:  %2").arg(ranks, accessibleDescription());
 }
 
 void RankStrip::resizeEvent(QResizeEvent*) {
@@ -107,6 +131,7 @@ void RankStrip::layoutTiles() {
     const int line = fontMetrics().height();
     m_tileArea = QRect(left, kEdge, qMax(60, width() - left - kMargin), height() - 2 * kEdge - 1);
     const int count = static_cast<int>(m_content.ranks.size());
+    m_folded.reset();
     if (count == 0) {
         return;
     }
@@ -119,6 +144,10 @@ void RankStrip::layoutTiles() {
         return;
     }
     m_tileArea.setTop(kEdge + line + 2); // the counts stand above
+    if (m_content.folds && m_content.folds->foldedJobSize() == count) {
+        m_folded.emplace(m_content.folds, m_content.ranks, m_tileArea, font());
+        return;
+    }
     m_gap = 2;
     for (int size = line + 6; size >= 3; --size) {
         m_gap = size > 8 ? 2 : 1;
@@ -136,12 +165,25 @@ QRect RankStrip::tileRect(int index) const {
     if (index < 0 || index >= m_content.ranks.size()) {
         return {};
     }
+    if (m_folded) {
+        const FoldedTiles::Tile* tile = m_folded->of(index);
+        return tile != nullptr ? tile->rect : QRect();
+    }
     const QPoint at(m_tileArea.left() + (index % m_columns) * (m_tile.width() + m_gap),
                     m_tileArea.top() + (index / m_columns) * (m_tile.height() + m_gap));
     return {at, m_tile};
 }
 
+const viewer::RankKind* RankStrip::kindAt(const QPoint& pos) const {
+    const FoldedTiles::Tile* tile = m_folded ? m_folded->at(pos) : nullptr;
+    return tile != nullptr && !tile->row->alike.ranks.empty() ? &tile->row->alike : nullptr;
+}
+
 int RankStrip::rankAt(const QPoint& pos) const {
+    if (m_folded) {
+        const FoldedTiles::Tile* tile = m_folded->at(pos);
+        return tile != nullptr ? tile->row->rank : -1;
+    }
     for (int i = 0; i < m_content.ranks.size(); ++i) {
         if (tileRect(i).contains(pos)) {
             return i;
@@ -226,12 +268,16 @@ void RankStrip::paintTiles(QPainter& painter) const {
     if (!detailed) {
         painter.setFont(font());
         painter.setPen(p.color(QPalette::Text));
-        const QString text = tr("%1 ranks:  %2").arg(m_content.ranks.size()).arg(summary());
+        const QString text = heading();
         const QRect area(m_tileArea.left(), kEdge - 1, m_tileArea.width(), fontMetrics().height() + 2);
         painter.drawText(area, Qt::AlignVCenter,
                          fontMetrics().elidedText(text, Qt::ElideRight, area.width()));
     }
-    for (int i = 0; i < m_content.ranks.size(); ++i) {
+    if (m_folded) {
+        m_folded->paint(painter, p, m_content.shown, m_content.focus);
+        return;
+    }
+    for (int i = 0; i < m_content.ranks.size() && tileRect(i).top() < height(); ++i) {
         const RankView& view = m_content.ranks.at(i);
         const QRect tile = tileRect(i);
         const QColor colour = stateColour(view, dark);
@@ -347,7 +393,15 @@ void RankStrip::mousePressEvent(QMouseEvent* event) {
     if (rank < 0 || event->button() != Qt::LeftButton) {
         return;
     }
-    if (event->modifiers() & (Qt::ControlModifier | Qt::ShiftModifier)) {
+    const viewer::RankKind* kind = kindAt(event->position().toPoint());
+    const bool choosesFocus = event->modifiers().testAnyFlags(Qt::ControlModifier | Qt::ShiftModifier);
+    if (kind != nullptr && choosesFocus) {
+        QVector<RankId> ranks;
+        std::ranges::transform(kind->ranks, std::back_inserter(ranks), [](int one) { return RankId{one}; });
+        emit focusWanted(Focus::of(ranks));
+    } else if (kind != nullptr) {
+        emit foldToggled(RankId{rank});
+    } else if (choosesFocus) {
         emit focusWanted(focusWith(rank, event->modifiers()));
     } else {
         emit rankChosen(RankId{rank});
@@ -356,7 +410,7 @@ void RankStrip::mousePressEvent(QMouseEvent* event) {
 
 void RankStrip::mouseDoubleClickEvent(QMouseEvent* event) {
     const int rank = rankAt(event->position().toPoint());
-    if (event->modifiers() & (Qt::ControlModifier | Qt::ShiftModifier)) {
+    if (event->modifiers() & (Qt::ControlModifier | Qt::ShiftModifier) || kindAt(event->position().toPoint()) != nullptr) {
         mousePressEvent(event); // a quick second one adds or takes away like any other
     } else if (rank >= 0 && event->button() == Qt::LeftButton) {
         emit rankFocused(RankId{rank});
@@ -373,6 +427,12 @@ bool RankStrip::event(QEvent* event) {
     const int rank = block ? m_content.shown.value() : rankAt(help->pos());
     if (rank < 0 || rank >= m_content.ranks.size()) {
         QToolTip::hideText();
+        return true;
+    }
+    if (const viewer::RankKind* kind = kindAt(help->pos())) {
+        QToolTip::showText(help->globalPos(),
+                           viewer::likenessText(*kind) + tr("\nClick to unfold or fold them. Ctrl+click gives them the focus."),
+                           this, tileRect(rank));
         return true;
     }
     const RankView& view = m_content.ranks.at(rank);
