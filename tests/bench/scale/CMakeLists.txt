@@ -13,3 +13,6 @@ stopline_precompile(bench_hosts core)
 add_executable(bench_history bench_history.cpp)
 target_link_libraries(bench_history PRIVATE stopline_replay)
 stopline_precompile(bench_history core)
+
+add_library(stall_clock MODULE stall_clock.c)
+target_link_libraries(stall_clock PRIVATE ${CMAKE_DL_LIBS} stopline_warnings)
