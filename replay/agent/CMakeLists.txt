@@ -9,7 +9,7 @@ list(FILTER agent_sources EXCLUDE REGEX "/replay/agent/(containment|ledger|plans
 add_executable(stopline-agent ${agent_sources})
 set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD})
 stopline_compile_apart(stopline-agent replay/agent "history;images;past" ${agent_sources})
-target_link_libraries(stopline-agent PRIVATE stopline_agent_plans stopline_containment stopline_files stopline_ledger stopline_warnings stopline_sanitizers ${CMAKE_DL_LIBS})
+target_link_libraries(stopline-agent PRIVATE stopline_agent_plans stopline_containment stopline_files stopline_ledger stopline_trace_reader stopline_warnings stopline_sanitizers ${CMAKE_DL_LIBS})
 if(TARGET stopline_headers_standard_light)
     stopline_precompile(stopline-agent standard_light) # its time goes to the kernel, zlib and zstd
 else()

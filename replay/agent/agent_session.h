@@ -15,6 +15,7 @@
 #include "replay/agent/seekers/peek_service.h"
 #include "replay/agent/past/rewind_service.h"
 #include "replay/protocol/commands.h"
+#include "tracelib/reader/trace_surveyor.h"
 
 #include <csignal>
 #include <cstdint>
@@ -117,6 +118,7 @@ class Session {
     void surviveOwnFaults();
     void followRecorder();
     void tellRankSize();
+    void sendSurvey(std::string_view body);
 
     [[nodiscard]] pid_t rankPid() const;
     [[nodiscard]] bool outputsOpen() const;
@@ -140,6 +142,7 @@ class Session {
     std::uint64_t m_toldBytes = 0; ///< of the rank's private memory
     std::int64_t m_nextSizeLook = 0;
     std::optional<SignalWitness> m_witness;
+    std::optional<trace::TraceSurveyor> m_surveyor;
     ModuleReader m_modules;
     std::string m_modulesTold;
     bool m_gateOpened = false;

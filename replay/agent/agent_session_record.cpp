@@ -8,6 +8,7 @@
 #include "replay/agent/live/fail_safe.h"
 #include "replay/protocol/flight_protocol.h"
 #include "replay/protocol/link_timeout.h"
+#include "replay/protocol/trace_piece.h"
 
 #include <csignal>
 #include <cstring>
@@ -24,6 +25,7 @@ constexpr std::int64_t kGateSoonNs = 2'000'000'000;
 
 std::optional<FaultText> Session::startRecorded(RankStart start, int& exitCode) {
     m_record = true;
+    m_surveyor.emplace(m_config.data.use == DataUse::Recent);
     // However short it lives: where its code is must have been seen.
     m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::Constructor));
     start.ownOutput = true;
@@ -136,6 +138,25 @@ void Session::followRecorder() {
         RankHolds::endHistory(m_rewind->control());
     } else {
         m_holds.lift(m_rewind->control(), !m_recorderAwaited);
+    }
+}
+
+/// `body` is that of the next Trace frame. The recorder writes its blocks without decoding them.
+void Session::sendSurvey(std::string_view body) {
+    TraceHeader parts{};
+    std::memcpy(&parts, body.data(), sizeof parts);
+    const std::size_t startAt = body.size() - parts.startBytes;
+    trace::TraceSurvey survey = m_surveyor->follow({.header = body.substr(sizeof parts, parts.headerBytes),
+                                                    .dictionary = m_mapping.guard().dictionary(),
+                                                    .blocks = body.substr(startAt - parts.blocksBytes, parts.blocksBytes),
+                                                    .start = body.substr(startAt)});
+    if (!survey.bookmarks.empty() || !survey.sites.empty()) {
+        const TracePiece piece{.from = parts.blocksFrom,
+                               .blocks = {},
+                               .start = {},
+                               .bookmarks = std::move(survey.bookmarks),
+                               .sites = std::move(survey.sites)};
+        m_window.send(Channel::Data, encodeData({DataHeader::Kind::Blocks, 0}, wire::encode(piece)));
     }
 }
 

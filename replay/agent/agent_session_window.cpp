@@ -67,7 +67,11 @@ void Session::readWindow() {
             while (const auto notice = m_mapping.takeNotice()) {
                 fault(*notice);
             }
-            m_window.send(Channel::Trace, m_mapping.copyForWindow(pull));
+            const std::string body = m_mapping.copyForWindow(pull);
+            if (m_surveyor) {
+                sendSurvey(body);
+            }
+            m_window.send(Channel::Trace, body);
             break;
         }
         default:

@@ -2,64 +2,16 @@
 
 #include "gdbmi/debuginfo/build_identity.h"
 #include "replay/model/recording/python_sites.h"
-#include "tracelib/reader/decode.h"
-#include "tracelib/format/trace/signatures.h"
+#include "tracelib/reader/call_sites.h"
 #include "gdbmi/debuginfo/debug_file.h"
 
 #include <algorithm>
-#include <cstring>
 #include <map>
-#include <span>
 #include <sys/stat.h>
 
 namespace stopline::replay {
 
 namespace {
-
-/// Blocks that are decoded together when events themselves are looked at.
-constexpr std::size_t kSliceBytes = 64 * 1024;
-
-void takeSites(const trace::RankReader& reader, std::set<std::uint64_t>& sites) {
-    for (std::uint32_t i = 0; i < reader.detailsCount(); ++i) {
-        sites.insert(reader.details(DetailsId{i}).site.value());
-    }
-}
-
-/// Details that stand in the stream itself: the dictionary was full. Piece by piece, as nobody wants the
-/// events.
-void takeInlineSites(const trace::RankImage& image, std::set<std::uint64_t>& sites) {
-    trace::RankImage part;
-    part.header = image.header;
-    part.dictionary = image.dictionary;
-    std::size_t at = 0;
-    while (at < image.blocks.size()) {
-        std::size_t end = at;
-        while (image.blocks.size() - end >= sizeof(trace::BlockHeader) && end - at < kSliceBytes) {
-            trace::BlockHeader header{};
-            std::memcpy(&header, image.blocks.data() + end, sizeof header);
-            const std::size_t length =
-                sizeof header + ((std::size_t{header.compressedBytes} + 7) & ~std::size_t{7});
-            if (header.magic != trace::kBlockMagic || length > image.blocks.size() - end) {
-                break;
-            }
-            end += length;
-        }
-        if (end == at) {
-            break;
-        }
-        part.blocks.assign(image.blocks.begin() + static_cast<std::ptrdiff_t>(at),
-                           image.blocks.begin() + static_cast<std::ptrdiff_t>(end));
-        trace::RankReader reader;
-        (void)reader.update(part); // what is damaged is told by whoever reads the events
-        takeSites(reader, sites);
-        at = end;
-    }
-    part.blocks.clear();
-    part.staging = image.staging;
-    trace::RankReader reader;
-    (void)reader.update(part);
-    takeSites(reader, sites);
-}
 
 SiteText textOf(const debuginfo::CodeLine& line) {
     SiteText text{line.file, line.line, line.function, line.approximate};
@@ -68,31 +20,6 @@ SiteText textOf(const debuginfo::CodeLine& line) {
 }
 
 } // namespace
-
-bool blocksTellSites(const trace::RankImage& image) {
-    // No entry is so short that there could be as many as are allowed in less.
-    return image.dictionary.size() > trace::kDictionaryBytes / 2;
-}
-
-std::set<std::uint64_t> callSitesOf(const trace::RankImage& image) {
-    std::set<std::uint64_t> sites;
-    std::span<const std::byte> rest(image.dictionary);
-    std::size_t entries = 0;
-    for (std::size_t used = 0; !rest.empty(); rest = rest.subspan(used), ++entries) {
-        trace::EventDetails details;
-        if (!trace::decodeDetails(rest, details, used) || used == 0) {
-            break;
-        }
-        sites.insert(details.site.value());
-    }
-    constexpr std::size_t kNearlyFull = trace::kDictionaryBytes - trace::kDictionaryBytes / 8;
-    if (image.dictionary.size() > kNearlyFull || entries + 1 >= trace::SignatureMemory::kMaxSignatures ||
-        !rest.empty()) {
-        takeInlineSites(image, sites);
-    }
-    sites.erase(0);
-    return sites;
-}
 
 BuildMatch matchBuild(const std::string& path, const std::string& build, std::int64_t notAfter,
                       std::string* now) {
@@ -152,7 +79,7 @@ CallSites::CallSites(RecordingFile& file) : m_notAfter(file.started), m_sites(st
         for (auto& [site, text] : python) {
             m_sites[{{}, {}, site}] = std::move(text);
         }
-        for (const std::uint64_t address : callSitesOf(rank.image)) {
+        for (const std::uint64_t address : trace::callSitesOf(rank.image)) {
             if (const CodeModule* module = moduleOf(rank.modules, CodeAddress{address}); module != nullptr) {
                 Use& use = callers[{module->path, module->build}];
                 add(use, number);

@@ -56,6 +56,16 @@ std::string_view view(const std::vector<std::byte>& bytes, std::size_t from, std
     return {reinterpret_cast<const char*>(bytes.data()) + from, to - from};
 }
 
+/// Returns the event that follows a packed trace::HistoryStart, or 0 if that is cut off.
+std::uint64_t firstEventAfter(std::string_view start) {
+    constexpr std::size_t kAt = offsetof(trace::HistoryStart, firstEvent);
+    std::uint64_t first = 0;
+    if (start.size() >= kAt + sizeof first) {
+        std::memcpy(&first, start.data() + kAt, sizeof first);
+    }
+    return first;
+}
+
 /// A file without a name, gone when we are, that takes so much room. Where there is none of it, or no such thing, -1.
 int reserve(const std::string& folder, off_t bytes) {
     const int file = ::open(folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
@@ -265,6 +275,10 @@ bool RecordingWriter::addPart(ChunkType type, std::int32_t rank, const std::vect
     return true;
 }
 
+void RecordingWriter::addBookmark(std::int32_t rank, std::string state) {
+    m_bookmarks[rank].push_back(std::move(state));
+}
+
 /// Blocks are recognised by their first event and not by where they stand: old ones may have been dropped in
 /// front. At the end, what is no block is written as it is: whoever reads it says what is wrong.
 bool RecordingWriter::addBlocks(std::int32_t rank, const trace::RankImage& image, Written& written, bool last) {
@@ -295,7 +309,12 @@ bool RecordingWriter::addBlocks(std::int32_t rank, const trace::RankImage& image
         }
         std::size_t to = at;
         std::uint64_t next = written.nextEvent;
-        while (length != 0 && (to == at || to + length - at <= kBlockPiece)) {
+        std::deque<std::string>& bookmarks = m_bookmarks[rank];
+        while (!bookmarks.empty() && firstEventAfter(bookmarks.front()) <= header.firstEvent) {
+            bookmarks.pop_front();
+        }
+        const std::uint64_t marked = bookmarks.empty() ? 0 : firstEventAfter(bookmarks.front());
+        while (length != 0 && (to == at || (next != marked && to + length - at <= kBlockPiece))) {
             next = header.firstEvent + header.eventCount;
             to += length;
             length = lengthAt(to, header);
@@ -306,9 +325,9 @@ bool RecordingWriter::addBlocks(std::int32_t rank, const trace::RankImage& image
         written.blockBytes += to - at;
         written.nextEvent = next;
         written.blocks = image.blocksFrom + to;
-        if (const std::string_view state = m_addsBookmarks ? m_bookmarks[rank].follow(image, view(blocks, at, to), next) : "";
-            !state.empty()) {
-            add(ChunkType::Bookmark, rank, state, written.blockBytes); // a missing one only costs time
+        if (!bookmarks.empty() && next == marked) {
+            add(ChunkType::Bookmark, rank, bookmarks.front(), written.blockBytes); // a missing one only costs time
+            bookmarks.pop_front();
         }
         at = to;
     }
@@ -324,16 +343,10 @@ bool RecordingWriter::addBlocks(std::int32_t rank, const trace::RankImage& image
 
 /// The image begins behind what is written: the stream of blocks begins anew, unless nothing is missing between.
 bool RecordingWriter::addStart(std::int32_t rank, const trace::RankImage& image, Written& written) {
-    if (image.start.size() < sizeof(trace::HistoryStart::position) * 2) {
-        return true;
-    }
-    std::uint64_t first = 0;
-    std::memcpy(&first, image.start.data() + offsetof(trace::HistoryStart, firstEvent), sizeof first);
-    if (first > written.nextEvent) {
+    if (const std::uint64_t first = firstEventAfter(view(image.start, 0, image.start.size())); first > written.nextEvent) {
         if (!add(ChunkType::Start, rank, view(image.start, 0, image.start.size()))) {
             return false;
         }
-        m_bookmarks[rank].restart(image);
         written.nextEvent = first;
         written.blockBytes = 0;
         written.blocks = image.blocksFrom;

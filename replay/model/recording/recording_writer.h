@@ -1,10 +1,11 @@
 // Writes the file of a recording while the job runs (see recording_file.h for the format).
 #pragma once
 
-#include "replay/model/recording/bookmarks.h"
 #include "replay/model/recording/image_space.h"
 #include "replay/model/recording/recording_file.h"
+#include "replay/model/recording/recording_reader.h"
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -56,8 +57,8 @@ class RecordingWriter {
     /// Where the blocks of a rank end that are written, as RankImage::blocksFrom counts: its image may let go of them.
     [[nodiscard]] std::uint64_t blocksWritten(std::int32_t rank) const;
 
-    /// From now on, bookmarks are written between the blocks. To be called before the first image.
-    void addBookmarks() { m_addsBookmarks = true; }
+    /// Takes one of trace::TraceSurvey::bookmarks. addImage() writes it after the block that it follows.
+    void addBookmark(std::int32_t rank, std::string state);
 
     /// Gives the file the target's name. Empty, or why not: it then stays under its part name.
     [[nodiscard]] std::string finish();
@@ -88,8 +89,7 @@ class RecordingWriter {
     bool addBlocks(std::int32_t rank, const trace::RankImage& image, Written& written, bool last);
     bool write(const void* bytes, std::size_t count);
 
-    bool m_addsBookmarks = false;
-    std::map<std::int32_t, BookmarkMaker> m_bookmarks;
+    std::map<std::int32_t, std::deque<std::string>> m_bookmarks; ///< They wait for their blocks.
     std::string m_target;
     std::string m_part;
     int m_fd = -1;

@@ -3,9 +3,10 @@ stopline_mpi_program(${folder}/crowd COMPILER ${STOPLINE_MPICC} SOURCES programs
 stopline_mpi_program(${folder}/crowd_optimised COMPILER ${STOPLINE_MPICC} SOURCES programs/crowd.c OPTIONS -pthread -O2)
 stopline_mpi_program(${folder}/crowd_fortran COMPILER ${STOPLINE_MPIFORT} SOURCES programs/crowd.f90)
 stopline_mpi_program(${folder}/probing COMPILER ${STOPLINE_MPICC} SOURCES programs/probing.c OPTIONS -O2)
+stopline_mpi_program(${folder}/new_tags COMPILER ${STOPLINE_MPICC} SOURCES programs/new_tags.c)
 stopline_mpi_program(${folder}/idle COMPILER ${STOPLINE_MPICC} SOURCES programs/idle.c)
 add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/crowd ${folder}/crowd_optimised ${folder}/crowd_fortran
-    ${folder}/probing ${folder}/idle)
+    ${folder}/probing ${folder}/new_tags ${folder}/idle)
 stopline_python_tests(on_demand TIMEOUT 300)
 
 add_library(stopline_simulated_hosts STATIC simulated/simulated_hosts.cpp)

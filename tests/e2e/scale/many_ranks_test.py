@@ -1,15 +1,18 @@
 """Jobs with many events or many ranks. Large ones run on simulated hosts. The argument names one test."""
 import re
+import shutil
 import sys
 import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path.append(str(HERE.parent / "install"))
+sys.path += [str(HERE.parent), str(HERE.parent / "install")]
+from record_support import chunks  # noqa: E402
 from support import BUILD, Case  # noqa: E402
 
 PROGRAMS = BUILD / "tests/e2e/scale"
+BOOKMARK_CHUNK = 24
 
 
 def simulated(ranks, pattern, rounds, end):
@@ -64,6 +67,17 @@ class Tests(Case):
         unlisted = [int(count) for count in re.findall(r"(\d+) other messages are not listed", output)]
         self.assertEqual(unlisted, list(range(138, 8, -1)))
         self.assertEqual(output.count("need not come after") + sum(unlisted), sum(range(199)))
+
+    def test_agent_finds_the_sites_in_blocks(self):
+        """The barrier is in neither the dictionary nor the last events, and its program is gone afterwards."""
+        shutil.copy(PROGRAMS / "new_tags", self.folder)
+        self.call(self.stopline, "record", "-o", "run.stopline", "-n", 1, "./new_tags")
+        (self.folder / "new_tags").unlink()
+        self.assertRegex(self.script("profile", "open", "run.stopline"), r"MPI_Barrier .*new_tags.c:15\b")
+
+    def test_agent_makes_the_bookmarks(self):
+        self.call(self.stopline, "record", "--last", "10s", "-o", "run.stopline", "-n", 1, PROGRAMS / "new_tags")
+        self.assertIn(BOOKMARK_CHUNK, [chunk[0] for chunk in chunks(self.folder / "run.stopline")])
 
     def test_strides(self):
         output = self.script("run; wait events 255 12; pause; group odd 1-255/2; stacks odd", "--wait", 100,

@@ -15,6 +15,7 @@
 #include "replay/protocol/staging_transfer.h"
 #include "replay/protocol/trace_piece.h"
 #include "replay/protocol/wire.h"
+#include "tracelib/reader/call_sites.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -247,7 +248,7 @@ void LiveSave::writeRank() {
                           {"by", status.ended ? "" : "had not ended when the run was saved"}}));
     const std::vector<CodeModule> modules = parseModules(link()->modules());
     m_programs->add(modules, hello.remote ? std::vector<qint64>() : std::vector{hello.agentPid, status.pid});
-    addSiteKeys(m_keys, modules, callSitesOf(m_image), values);
+    addSiteKeys(m_keys, modules, trace::callSitesOf(m_image), values);
     m_image = {};
     m_patience.stop();
     link()->disconnect(m_fetch.get());

@@ -15,8 +15,9 @@
 #include "replay/debugger/job/recorder/recording_files.h"
 #include "replay/debugger/job/recorder/recording_job_rank.h"
 #include "replay/debugger/job/recorder/recording_room.h"
-#include "replay/model/recording/recording_sites.h"
 #include "replay/protocol/host/buffer_reuse.h"
+#include "replay/protocol/trace_piece.h"
+#include "replay/protocol/wire.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -113,7 +114,6 @@ void RecordingJob::setFlight(const FlightOptions& options) {
         const bool crowds = m_flight->jobGoesOn() && crowdsDisk(bytes);
         return crowds ? tr("%1 has taken half of the free space").arg(m_file) : QString();
     };
-    m_writer.addBookmarks();
     m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }, &m_writer, whyNoRoom});
     m_flight->relayOutputOf(m_launcher.process());
     connect(m_flight.get(), &FlightRecorder::said, this, &RecordingJob::said);
@@ -381,6 +381,12 @@ void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_vi
             sayFault(tr("%1: %2. The job goes on, but its data log is cut short.")
                          .arg(m_file, crowds ? tr("It has taken half of the free space") : qt_error_string(m_writer.fault())));
         }
+    } else if (header.kind == Kind::Blocks) {
+        agent::TracePiece piece = wire::decode<agent::TracePiece>(bytes).value_or(agent::TracePiece());
+        rank.sites.insert_range(piece.sites);
+        for (std::string& state : piece.bookmarks) {
+            m_writer.addBookmark(rank.number, std::move(state));
+        }
     } else if (header.kind == Kind::Answer) {
         add(ChunkType::DataDigest, rank.number, std::string(bytes));
     } else if (header.kind == Kind::End && bytes.size() == sizeof(trace::LogPosition)) {
@@ -465,10 +471,8 @@ void RecordingJob::keep(Rank& rank, bool last) {
     rank.unwritten = !m_writer.addImage(rank.number, image, last);
     if (rank.unwritten) {
         sayNoRoom();
-    } else if (!rank.link.isNull()) {
-        if (blocksTellSites(image)) {
-            rank.sites.merge(callSitesOf(image));
-        }
+    } else if (!rank.link.isNull() && rank.link->connected()) {
+        // The blocks of a killed agent's rank have not been surveyed, so they stay for sites().
         rank.link->releaseBlocks(m_writer.blocksWritten(rank.number));
     }
 }

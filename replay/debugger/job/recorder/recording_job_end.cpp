@@ -16,6 +16,7 @@
 #include "replay/model/recording/loaded_recording.h"
 #include "replay/model/recording/place_facts.h"
 #include "replay/model/recording/recording_sites.h"
+#include "tracelib/reader/call_sites.h"
 
 #include <QFile>
 
@@ -119,7 +120,7 @@ SiteTable RecordingJob::sites() const {
         if (rank == nullptr || rank->link.isNull()) {
             continue;
         }
-        std::set<std::uint64_t> addresses = callSitesOf(rank->link->image());
+        std::set<std::uint64_t> addresses = trace::callSitesOf(rank->link->image());
         addresses.insert(rank->sites.begin(), rank->sites.end());
         addSiteKeys(keys, parseModules(rank->modules), std::move(addresses), rank->link->values());
     }

@@ -18,7 +18,7 @@ struct RecordingJob::Rank {
     trace::RankImage image; ///< once the link is not needed any more
     std::string modules;
     std::string faults;
-    std::set<std::uint64_t> sites; ///< addresses of calls of which only blocks have told that are written and let go of
+    std::set<std::uint64_t> sites; ///< The agent has found these call sites in the blocks.
     StagedEventsClock stagedEvents;
     bool dataLost = false; ///< a piece of its data log did not fit, so later ones are of no use
     bool fetching = false;

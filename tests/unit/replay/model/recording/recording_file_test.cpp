@@ -1,7 +1,9 @@
 // The file of a recording: what is written is read back.
 #include "tests/unit/replay/model/recording/recording_fixture.h"
 
+#include "replay/model/recording/bookmarks.h"
 #include "replay/model/recording/recording_summary.h"
+#include "tracelib/reader/trace_surveyor.h"
 
 #include <QFile>
 
@@ -281,16 +283,19 @@ TEST_F(RecordingFileTest, BookmarksLeadToTheSameLatestEvents) {
     const auto latest = [&](bool bookmarks) {
         RecordingWriter writer;
         EXPECT_EQ(writer.open(m_path), "");
-        if (bookmarks) {
-            writer.addBookmarks();
-        }
         EXPECT_TRUE(writer.add(ChunkType::Job, -1, encodeFileFields({{"command", "./a"}, {"ranks", "4"}})));
         for (std::int32_t rank = 0; rank < kRanks; ++rank) {
             const trace::RankImage& image = images[std::size_t(rank)];
             EXPECT_TRUE(writer.add(ChunkType::Rank, rank, encodeFileFields({{"host", "node"}, {"program", "./a"}})));
             trace::RankImage growing = image;
+            trace::TraceSurveyor surveyor(bookmarks);
+            const auto text = [](const std::vector<std::byte>& bytes) { return std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()); };
             for (std::size_t step = 1; step <= 20; ++step) {
                 growing.blocks.assign(image.blocks.begin(), image.blocks.begin() + std::ptrdiff_t(image.blocks.size() * step / 20));
+                const std::string_view added = text(growing.blocks).substr(image.blocks.size() * (step - 1) / 20);
+                for (const std::string& state : surveyor.follow({text(image.header), text(image.dictionary), added}).bookmarks) {
+                    writer.addBookmark(rank, state);
+                }
                 EXPECT_TRUE(writer.addImage(rank, growing, step == 20));
             }
         }
