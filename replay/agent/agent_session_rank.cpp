@@ -534,7 +534,8 @@ void Session::sendState() {
     state.formerProcesses = m_formerCount;
     state.background = m_backgroundTold;
     state.recordingOff = static_cast<int>(header.recordingOff.load());
-    std::string text = wire::encode(state);
+    // A relay that dies may take some progress with it, so the whole state is then sent again.
+    std::string text = wire::encode(state) + char(m_window.isRelayed());
     if (m_rewind) {
         state.progress = m_rewind->progress();
     }
@@ -545,7 +546,11 @@ void Session::sendState() {
     if (text == m_lastState && (progress == m_lastProgress || now - m_lastStateTime < kProgressNs)) {
         return;
     }
-    m_window.send(Channel::State, wire::encode(state));
+    if (text == m_lastState && m_window.isRelayed()) {
+        m_window.send(kRelayChannel, RelayControl{.progress = {state.progress}}.encode());
+    } else {
+        m_window.send(Channel::State, wire::encode(state));
+    }
     m_lastState = std::move(text);
     m_lastProgress = progress;
     m_lastStateTime = now;

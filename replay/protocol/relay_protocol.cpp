@@ -3,6 +3,8 @@
 #include "replay/protocol/rewind_protocol.h"
 #include "replay/protocol/wire.h"
 
+#include <algorithm>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -47,6 +49,29 @@ std::string FrameMerger::take() {
     m_entries.clear();
     m_bytes = 0;
     return pairs;
+}
+
+std::chrono::milliseconds HostStatus::periodOfJob(int ranks) {
+    constexpr int kRanksPerMillisecond = 40;
+    // The recorder looks for a hang every 500 ms, and must have had a status by then.
+    return std::chrono::milliseconds(std::clamp(ranks / kRanksPerMillisecond, 50, 400));
+}
+
+void HostStatus::release(std::uint32_t agent, FrameMerger& frames) {
+    if (const auto entry = m_progress.extract(agent)) {
+        frames.add(agent, kRelayChannel, RelayControl{.progress = {entry.mapped()}}.encode());
+    }
+}
+
+std::string HostStatus::take() {
+    if (m_progress.empty()) {
+        return {};
+    }
+    const auto agents = std::ranges::to<std::vector>(std::views::keys(m_progress));
+    const RelayControl status{.progress = std::ranges::to<std::vector>(std::views::values(m_progress))};
+    m_progress.clear();
+    return encodeFrame(kRelayChannel, {}, entryBytes<std::uint32_t>(agents)) +
+           encodeFrame(kRelayChannel, {}, status.encode());
 }
 
 std::vector<std::uint32_t> FrameSplitter::agentsOf(const Frame& frame) {

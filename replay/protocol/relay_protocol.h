@@ -6,8 +6,11 @@
 #pragma once
 
 #include "replay/protocol/agent_frames.h"
+#include "replay/protocol/messages.h"
 
+#include <chrono>
 #include <deque>
+#include <map>
 #include <optional>
 #include <tuple>
 #include <unordered_map>
@@ -27,7 +30,10 @@ struct RelayControl {
     bool ends = false;
     std::optional<std::uint64_t> received = {};     ///< See ResendLog.
     std::optional<std::int64_t> clockOffsetNs = {}; ///< A relay greets its agents with it, for their Hello.
-    auto fields() { return std::tie(asks, ends, received, clockOffsetNs); }
+    /// An agent tells its relay of one. The relay tells the debugger of one for each agent of the frame, or of one
+    /// for all of them.
+    std::vector<messages::Progress> progress = {};
+    auto fields() { return std::tie(asks, ends, received, clockOffsetNs, progress); }
 
     /// Another body gives one that says nothing.
     [[nodiscard]] static RelayControl decode(std::string_view body);
@@ -61,6 +67,25 @@ class FrameMerger {
     std::unordered_map<std::string_view, std::size_t> m_latestByBody;
     std::unordered_map<std::uint32_t, std::size_t> m_firstAllowed; ///< the entry after an agent's last one
     std::size_t m_bytes = 0;
+};
+
+/// Collects the progress of a host's ranks, so that the debugger gets one frame for all of them. The relay
+/// owns it. Only the latest progress of a rank counts, so these frames are in no ResendLog.
+class HostStatus {
+  public:
+    /// Returns how long a status waits for further progress. A larger job has fewer of them.
+    [[nodiscard]] static std::chrono::milliseconds periodOfJob(int ranks);
+
+    void set(std::uint32_t agent, const messages::Progress& progress) { m_progress[agent] = progress; }
+    /// Moves the agent's progress to `frames`. Call it before adding another frame of the agent, so that whoever
+    /// hears of a stop or an output already knows where the rank is.
+    void release(std::uint32_t agent, FrameMerger& frames);
+    [[nodiscard]] bool empty() const { return m_progress.empty(); }
+    /// Returns one pair, or nothing if no rank has progressed, and begins anew.
+    [[nodiscard]] std::string take();
+
+  private:
+    std::map<std::uint32_t, messages::Progress> m_progress;
 };
 
 /// Reads the pairs of a FrameMerger. The relay and the debugger's HostLink each own one. It must get every

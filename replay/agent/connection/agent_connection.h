@@ -41,6 +41,7 @@ class Connection {
     [[nodiscard]] int fd() const { return m_fd; }
     [[nodiscard]] bool authenticated() const { return m_tls && m_tls->established(); }
     [[nodiscard]] bool open() const { return m_open; }
+    [[nodiscard]] bool isRelayed() const { return m_local && m_log; }
     [[nodiscard]] std::size_t queued() const { return m_queued; }
 
     /// Queues a frame and sends what the socket takes at once.

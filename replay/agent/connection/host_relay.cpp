@@ -65,8 +65,7 @@ class HostRelay {
         for (const auto& [number, agent] : m_agents) {
             waits.push_back(waitOf(*agent.connection, m_debugger.queued() < kQueueLimit));
         }
-        const std::int64_t leftMs = std::max<std::int64_t>(m_due - monotonicNs(), 0) / 1'000'000 + 1;
-        ::poll(waits.data(), waits.size(), m_merger.bytes() > 0 ? int(leftMs) : -1);
+        ::poll(waits.data(), waits.size(), timeoutMs());
         auto wait = waits.begin() + 2;
         for (auto agent = m_agents.begin(); agent != m_agents.end(); ++wait) {
             const bool stays = wait->revents == 0 || serveAgent(agent->first, agent->second);
@@ -82,6 +81,31 @@ class HostRelay {
         if (m_merger.bytes() > 0 && (monotonicNs() >= m_due || std::ranges::none_of(m_agents, peeks))) {
             m_debugger.sendEncoded(m_merger.take());
         }
+        if (!m_status.empty() && monotonicNs() >= m_statusDue) {
+            // An agent's progress is newer than its other frames.
+            m_debugger.sendEncoded(m_merger.take() + m_status.take());
+        }
+    }
+
+    [[nodiscard]] int timeoutMs() const {
+        constexpr std::int64_t kNever = INT64_MAX;
+        const std::int64_t due =
+            std::min(m_merger.bytes() > 0 ? m_due : kNever, m_status.empty() ? kNever : m_statusDue);
+        return due == kNever ? -1 : int(std::max<std::int64_t>(due - monotonicNs(), 0) / 1'000'000 + 1);
+    }
+
+    /// Returns true if the frame is only for the host's status.
+    bool takeProgress(std::uint32_t number, const Frame& frame) {
+        const RelayControl control =
+            frame.channel() == kRelayChannel ? RelayControl::decode(frame.body) : RelayControl();
+        if (control.progress.empty()) {
+            return false;
+        }
+        if (m_status.empty()) {
+            m_statusDue = monotonicNs() + std::chrono::nanoseconds(HostStatus::periodOfJob(m_jobSize)).count();
+        }
+        m_status.set(number, control.progress.front());
+        return true;
     }
 
     void acceptAgents() {
@@ -97,9 +121,14 @@ class HostRelay {
         }
     }
 
-    [[nodiscard]] bool showsSecret(std::string_view body) const {
+    /// Returns true if the Hello shows the secret.
+    [[nodiscard]] bool admit(std::string_view body) {
         const std::optional<messages::Hello> hello = wire::decode<messages::Hello>(body);
-        return hello && equalConstantTime(hello->token, m_setup.secret);
+        if (!hello || !equalConstantTime(hello->token, m_setup.secret)) {
+            return false;
+        }
+        m_jobSize = std::max(m_jobSize, int(hello->size));
+        return true;
     }
 
     /// False if the agent has gone, or is a stranger.
@@ -108,8 +137,11 @@ class HostRelay {
         const bool open = agent.connection->receive();
         for (Frame frame; agent.connection->next(frame);) {
             if (!std::exchange(agent.admitted, true) &&
-                (frame.channel() != Channel::Hello || !showsSecret(frame.body))) {
+                (frame.channel() != Channel::Hello || !admit(frame.body))) {
                 return false;
+            }
+            if (takeProgress(number, frame)) {
+                continue;
             }
             const bool answersPeek = isPeekFrame(frame);
             agent.openPeeks -= answersPeek ? 1 : 0;
@@ -118,9 +150,11 @@ class HostRelay {
             } else if (m_merger.bytes() == 0) {
                 m_due = monotonicNs() + kMergeNs;
             }
+            m_status.release(number, m_merger);
             m_merger.add(number, frame.channel(), frame.body);
         }
         if (!open && agent.admitted) {
+            m_status.release(number, m_merger);
             m_merger.add(number, kRelayChannel, relayEnd());
             m_due = 0;
         }
@@ -193,6 +227,9 @@ class HostRelay {
     FrameMerger m_merger;
     FrameSplitter m_splitter;
     std::int64_t m_due = 0; ///< when the merged frames must leave
+    HostStatus m_status;
+    std::int64_t m_statusDue = 0;
+    int m_jobSize = 0;
     bool m_answered = false;
     bool m_configured = false;
     bool m_records = false;

@@ -22,6 +22,14 @@ namespace {
 constexpr int kDyingMs = 1500;
 constexpr int kDyingStepMs = 10;
 
+void setProgress(RankStatus& status, const messages::Progress& progress) {
+    status.event = EventIndex{progress.event};
+    status.insideCall = progress.insideCall;
+    status.pollOpen = progress.pollOpen;
+    status.replay.calls = progress.loggedCalls;
+    status.replay.inCall = progress.inLoggedCall;
+}
+
 RankStatus statusFrom(const messages::State& state) {
     RankStatus status;
     status.pid = state.pid;
@@ -45,12 +53,10 @@ RankStatus statusFrom(const messages::State& state) {
     status.formerProcesses = state.formerProcesses;
     status.background = state.background;
     status.recordingOff = state.recordingOff;
-    status.event = EventIndex{state.progress.event};
-    status.insideCall = state.progress.insideCall;
-    status.pollOpen = state.progress.pollOpen;
     status.ended = !state.alive;
     status.gdbLoss = fromNative(state.gdbLoss);
     status.replay = ReplayStatus::from(state.replay, state.progress);
+    setProgress(status, state.progress);
     return status;
 }
 
@@ -387,6 +393,13 @@ void AgentLink::Impl::handleState(const messages::State& state) {
             return;
         }
     }
+    const RankStatus now = status; // a receiver may cause a newer one
+    emit link->statusChanged(before, now);
+}
+
+void AgentLink::Impl::handleProgress(const messages::Progress& progress) {
+    const RankStatus before = status;
+    setProgress(status, progress);
     const RankStatus now = status; // a receiver may cause a newer one
     emit link->statusChanged(before, now);
 }

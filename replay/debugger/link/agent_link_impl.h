@@ -114,6 +114,7 @@ struct AgentLink::Impl {
     void fail(const QString& why); ///< end() for an error in the link itself
     void handle(const Frame& frame);
     void handleState(const messages::State& state);
+    void handleProgress(const messages::Progress& progress);
     void handlePast(std::string_view bytes);
     void handleData(std::string_view body);
     void handleModules(const messages::Modules& told);

@@ -368,7 +368,8 @@ void AgentServer::Impl::admitRelayed(HostLink& host, std::uint32_t number, const
     AgentLink::Impl* impl = link->m_impl.get();
     impl->relayed = std::make_unique<RelayedAgent>(host, number,
                                                    RelayedAgent::Receiver{[impl](const Frame& next) { impl->handle(next); },
-                                                                          [impl](int error) { impl->disconnected(error); }});
+                                                                          [impl](int error) { impl->disconnected(error); },
+                                                                          [impl](const messages::Progress& now) { impl->handleProgress(now); }});
     emit server->agentConnected(link);
 }
 

@@ -19,7 +19,14 @@ void HostLink::receive(std::string_view bytes) {
     const auto self = shared_from_this();
     m_tls ? m_reader.append(m_tls->decrypt(bytes)) : m_reader.append(bytes);
     for (Frame frame; m_reader.next(frame);) {
-        for (const std::uint32_t number : m_splitter.agentsOf(frame)) {
+        const std::vector<std::uint32_t> numbers = m_splitter.agentsOf(frame);
+        if (!numbers.empty() && frame.channel() == kRelayChannel) {
+            if (const RelayControl control = RelayControl::decode(frame.body); !control.progress.empty()) {
+                takeStatus(numbers, control.progress);
+                continue;
+            }
+        }
+        for (const std::uint32_t number : numbers) {
             const auto agent = m_agents.find(number);
             agent != m_agents.end() ? agent->second->take(frame) : m_greeter(*this, number, frame);
         }
@@ -27,6 +34,16 @@ void HostLink::receive(std::string_view bytes) {
     if (m_splitter.broken() || !m_reader.error().empty() || (m_tls && !m_tls->error().empty())) {
         m_socket.close();
         onEnded(0);
+    }
+}
+
+void HostLink::takeStatus(std::span<const std::uint32_t> agents,
+                          std::span<const messages::Progress> progress) {
+    for (std::size_t i = 0; i < agents.size(); ++i) {
+        if (const auto agent = m_agents.find(agents[i]); agent != m_agents.end()) {
+            const auto progressed = agent->second->m_receiver.progressed;
+            progressed(progress[std::min(i, progress.size() - 1)]);
+        }
     }
 }
 

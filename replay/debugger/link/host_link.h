@@ -32,6 +32,7 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
   private:
     friend class RelayedAgent;
     void send(std::uint32_t agent, Channel channel, std::string_view body);
+    void takeStatus(std::span<const std::uint32_t> agents, std::span<const messages::Progress> progress);
     void flush();
     void onEnded(int error);
     void endAgents(int error);
@@ -50,10 +51,11 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
 /// One agent's share of a HostLink. Destroying it closes the agent's connection.
 class RelayedAgent {
   public:
-    /// Both may destroy the RelayedAgent.
+    /// Each may destroy the RelayedAgent.
     struct Receiver {
         std::function<void(const Frame&)> received;
         std::function<void(int error)> ended; ///< See AgentSocket::Receiver.
+        std::function<void(const messages::Progress&)> progressed;
     };
 
     RelayedAgent(HostLink& host, std::uint32_t number, Receiver receiver);

@@ -98,14 +98,23 @@ class Host : public QObject {
     /// Tells the debugger of the ranks that have made calls or have exited.
     void report(bool ranksLive) {
         for (auto& [rank, agent] : m_agents) {
-            const std::uint64_t event = headerOf(m_job.imageOf(rank)).eventCount;
+            const std::uint64_t event = headerOf(m_job.imageOf(rank)).eventCount + m_job.untracedEvents();
             if (agent.state.alive && (!ranksLive || event != agent.state.progress.event)) {
                 agent.state.alive = ranksLive;
                 agent.state.progress = {.event = event, .insideCall = event % 2 == 1};
-                sendState(rank);
+                if (ranksLive) {
+                    m_status.set(std::uint32_t(rank), agent.state.progress);
+                } else {
+                    sendState(rank);
+                }
             }
         }
         write(m_merger.take());
+        if (!m_sinceStatus.isValid() ||
+            m_sinceStatus.hasExpired(agent::HostStatus::periodOfJob(m_job.ranks()).count())) {
+            m_sinceStatus.start();
+            write(m_status.take());
+        }
     }
 
   private:
@@ -120,6 +129,7 @@ class Host : public QObject {
 
     void send(int rank, Channel channel, std::string_view body) {
         if (!m_agents[rank].hasLeft) {
+            m_status.release(std::uint32_t(rank), m_merger);
             m_merger.add(std::uint32_t(rank), channel, body);
         }
     }
@@ -210,6 +220,8 @@ class Host : public QObject {
     agent::FrameReader m_reader;
     agent::FrameSplitter m_splitter;
     agent::FrameMerger m_merger;
+    agent::HostStatus m_status;
+    QElapsedTimer m_sinceStatus;
     std::map<int, Agent> m_agents;
 };
 

@@ -21,6 +21,8 @@ class Job {
     virtual bool advance(std::chrono::milliseconds time) = 0;
     /// The rank's trace, after packImage(). An odd count of events means that the rank is inside a call.
     [[nodiscard]] virtual const trace::RankImage& imageOf(int rank) = 0;
+    /// The number of events that each rank reports beyond those of its image.
+    [[nodiscard]] virtual std::uint64_t untracedEvents() const { return 0; }
     /// The rank's value log, which holds its check records.
     [[nodiscard]] virtual std::string_view valuesOf(int /*rank*/) const { return {}; }
     /// The encoded peek::Answer of a paused rank.

@@ -7,6 +7,7 @@
 //   exit    all ranks call MPI_Finalize, and exit
 //   hang    the last rank waits for a message, and the others wait for it in MPI_Finalize
 //   linger  rank 0 goes on making calls for 8 s while the others wait in MPI_Finalize, and then all exit
+//   busy    as hang, but each rank reports 10,000 further calls per second, which its trace lacks
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 #include "tests/e2e/scale/simulated/patterns.h"
 
@@ -24,7 +25,7 @@ namespace {
 using namespace stopline;
 using namespace std::chrono_literals;
 
-enum class End : std::uint8_t { Exit, Hang, Linger };
+enum class End : std::uint8_t { Exit, Hang, Linger, Busy };
 
 class PatternJob final : public simulated::Job {
   public:
@@ -38,7 +39,10 @@ class PatternJob final : public simulated::Job {
 
     bool advance(std::chrono::milliseconds time) override {
         constexpr std::chrono::milliseconds kLingering = 8s;
-        if (m_end == End::Linger && time < kLingering) {
+        constexpr std::uint64_t kBusyEventsPerMs = 20;
+        if (m_end == End::Busy) {
+            m_untraced = kBusyEventsPerMs * std::uint64_t(time.count());
+        } else if (m_end == End::Linger && time < kLingering) {
             ++m_lateCalls;
             record(0);
         } else if (m_end == End::Linger && !std::exchange(m_hasExited, true)) {
@@ -48,6 +52,8 @@ class PatternJob final : public simulated::Job {
     }
 
     [[nodiscard]] const trace::RankImage& imageOf(int rank) override { return m_images[std::size_t(rank)]; }
+
+    [[nodiscard]] std::uint64_t untracedEvents() const override { return m_untraced; }
 
     [[nodiscard]] std::string_view valuesOf(int rank) const override { return m_values[std::size_t(rank)]; }
 
@@ -72,7 +78,7 @@ class PatternJob final : public simulated::Job {
         if (m_end == End::Linger && rank == 0 && !m_hasExited) {
             return;
         }
-        if (m_end == End::Hang && rank + 1 == ranks()) {
+        if ((m_end == End::Hang || m_end == End::Busy) && rank + 1 == ranks()) {
             calls.recv(0, m_rounds + 1);
         } else {
             calls.finalize();
@@ -123,6 +129,7 @@ class PatternJob final : public simulated::Job {
     End m_end;
     bool m_hasExited;
     int m_lateCalls = 0; ///< Rank 0 has made this many while it lingers.
+    std::uint64_t m_untraced = 0;
     std::vector<trace::RankImage> m_images;
     std::vector<std::string> m_values;
 };
@@ -135,10 +142,10 @@ int main(int argc, char** argv) {
     const int ranks = words.value(words.indexOf(u"-n") + 1).toInt();
     const simulated::Pattern pattern = simulated::patternNamed(words.value(words.size() - 3).toStdString());
     const int rounds = words.value(words.size() - 2).toInt();
-    const std::map<std::string, End> ends{{"exit", End::Exit}, {"hang", End::Hang}, {"linger", End::Linger}};
+    const std::map<std::string, End> ends{{"exit", End::Exit}, {"hang", End::Hang}, {"linger", End::Linger}, {"busy", End::Busy}};
     const auto end = ends.find(words.last().toStdString());
     if (ranks < 2 || pattern == nullptr || rounds < 1 || end == ends.end()) {
-        std::fputs("usage: simulated_launcher -n RANKS ... PATTERN ROUNDS exit|hang|linger\n", stderr);
+        std::fputs("usage: simulated_launcher -n RANKS ... PATTERN ROUNDS exit|hang|linger|busy\n", stderr);
         return 2;
     }
     PatternJob job(ranks, pattern, rounds, end->second);

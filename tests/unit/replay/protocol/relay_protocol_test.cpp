@@ -36,6 +36,26 @@ TEST(RelayProtocol, EqualFramesTravelOnceAndInOrder) {
     EXPECT_EQ(merger.take(), "");
 }
 
+TEST(RelayProtocol, AStatusHasTheLatestProgressOfEachAgent) {
+    HostStatus status;
+    status.set(5, {.event = 10});
+    status.set(2, {.event = 7, .insideCall = true});
+    status.set(3, {.event = 99});
+    status.set(5, {.event = 12});
+    FrameMerger others;
+    status.release(3, others);
+    status.release(4, others);
+    others.add(3, Channel::Mi, "stop");
+    EXPECT_EQ(pairsText(others.take()), "3:" + RelayControl{.progress = {{.event = 99}}}.encode() + " 3:stop");
+    const RelayControl expected{.progress = {{.event = 7, .insideCall = true}, {.event = 12}}};
+    EXPECT_EQ(pairsText(status.take()), "2,5:" + expected.encode());
+    EXPECT_EQ(status.take(), "");
+    const RelayControl decoded = RelayControl::decode(expected.encode());
+    ASSERT_EQ(decoded.progress.size(), 2U);
+    EXPECT_TRUE(decoded.progress[0].insideCall);
+    EXPECT_EQ(decoded.progress[1].event, 12U);
+}
+
 TEST(RelayProtocol, InvalidListsAreRefused) {
     const std::string frame = encodeFrame(Channel::Data, {}, "abcd");
     EXPECT_EQ(pairsText(frame + frame), "broken");
