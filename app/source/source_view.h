@@ -1,6 +1,7 @@
 // The source files in tabs, following the shown rank.
 #pragma once
 
+#include "app/widgets/paced_update.h"
 #include "replay/debugger/session/api/uses.h"
 #include "app/source/source_editor.h"
 #include "app/script/source_finder.h"
@@ -98,7 +99,7 @@ class SourceView : public QWidget {
     SourceWatch* m_watch;
     BuildSources* m_build;
     QHash<QString, QString> m_outdatedSaid; ///< what the user has been told in this run, by file
-    bool m_marksDue = false;
+    PacedUpdate m_marksUpdate{[this] { updateMarks(); }};
 };
 
 } // namespace stopline::app

@@ -35,14 +35,10 @@ QString shortSet(const QVector<int>& ranks) {
 
 /// Many ranks change at once; one repaint serves them all.
 void SourceView::scheduleMarks() {
-    if (!m_marksDue) {
-        m_marksDue = true;
-        QTimer::singleShot(0, this, &SourceView::updateMarks);
-    }
+    m_marksUpdate.request();
 }
 
 void SourceView::updateMarks() {
-    m_marksDue = false;
     const int shown = m_session.ranks().shownRank().value();
     for (SourceEditor* editor : editors()) {
         QMap<int, QVector<int>> byLine;

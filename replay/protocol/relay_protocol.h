@@ -30,8 +30,8 @@ struct RelayControl {
     bool ends = false;
     std::optional<std::uint64_t> received = {};     ///< See ResendLog.
     std::optional<std::int64_t> clockOffsetNs = {}; ///< A relay greets its agents with it, for their Hello.
-    /// An agent tells its relay of one. The relay tells the debugger of one for each agent of the frame, or of one
-    /// for all of them.
+    /// An agent tells its relay of one. The relay tells the debugger of one for each agent of the frame, or
+    /// of one for all of them.
     std::vector<messages::Progress> progress = {};
     auto fields() { return std::tie(asks, ends, received, clockOffsetNs, progress); }
 
@@ -77,8 +77,8 @@ class HostStatus {
     [[nodiscard]] static std::chrono::milliseconds periodOfJob(int ranks);
 
     void set(std::uint32_t agent, const messages::Progress& progress) { m_progress[agent] = progress; }
-    /// Moves the agent's progress to `frames`. Call it before adding another frame of the agent, so that whoever
-    /// hears of a stop or an output already knows where the rank is.
+    /// Moves the agent's progress to `frames`. Call it before adding another frame of the agent, so that
+    /// whoever hears of a stop or an output already knows where the rank is.
     void release(std::uint32_t agent, FrameMerger& frames);
     [[nodiscard]] bool empty() const { return m_progress.empty(); }
     /// Returns one pair, or nothing if no rank has progressed, and begins anew.

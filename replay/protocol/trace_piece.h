@@ -8,7 +8,8 @@
 namespace stopline::agent {
 
 /// Compressed events, as in trace::RankImage. The debugger fetches them again when it saves a run.
-/// The agent of a recorder sends pieces without blocks by itself, just before the Trace frame that they describe.
+/// The agent of a recorder sends pieces without blocks by itself, just before the Trace frame that they
+/// describe.
 struct TracePiece {
     std::uint64_t from = 0;
     std::string blocks;

@@ -41,7 +41,8 @@ TraceSurvey TraceSurveyor::follow(const Piece& piece) {
         }
         BlockHeader header{};
         std::memcpy(&header, rest.data(), sizeof header);
-        const std::size_t length = sizeof header + ((std::size_t{header.compressedBytes} + 7) & ~std::size_t{7});
+        const std::size_t length =
+            sizeof header + ((std::size_t{header.compressedBytes} + 7) & ~std::size_t{7});
         if (header.magic != kBlockMagic || length > rest.size()) {
             break;
         }
@@ -77,7 +78,8 @@ void TraceSurveyor::findSites(const Piece& piece, std::span<const std::byte> blo
     }
 }
 
-void TraceSurveyor::placeBookmark(const Piece& piece, std::span<const std::byte> blocks, TraceSurvey& survey) {
+void TraceSurveyor::placeBookmark(const Piece& piece, std::span<const std::byte> blocks,
+                                  TraceSurvey& survey) {
     constexpr std::uint64_t kFewestEvents = 1 << 16;
     constexpr std::uint64_t kEventsPerByte = 16; // A large state would otherwise outweigh the trace.
     if (!m_makesBookmarks || m_isStateLost) {

@@ -30,7 +30,8 @@ void addPartners(const replay::Timeline& timeline, std::span<const RowState> sta
             if (!last || last->call.value() < back) {
                 continue;
             }
-            for (const auto index : timeline.messagesOf({rank, replay::CallIndex{last->call.value() - back}})) {
+            for (const auto index :
+                 timeline.messagesOf({rank, replay::CallIndex{last->call.value() - back}})) {
                 const replay::Message message = timeline.messages()[index.value()];
                 const int partner = (message.sender == rank ? message.receiver : message.sender).value();
                 if (rows.size() < leaders + kMostPartners && partner >= 0 && partner < std::ssize(states) &&
@@ -121,7 +122,8 @@ void RankFolding::toggle(int rank) {
     if (kind == m_kinds.end()) {
         return;
     }
-    if (std::erase_if(m_unfolded, [&](int one) { return std::ranges::binary_search(kind->ranks, one); }) == 0) {
+    if (std::erase_if(m_unfolded, [&](int one) { return std::ranges::binary_search(kind->ranks, one); }) ==
+        0) {
         m_unfolded.push_back(rank);
     }
     arrange();

@@ -85,8 +85,9 @@ std::optional<std::vector<RankKind>> RankSorter::kindsBy(std::span<const RowStat
     return kinds;
 }
 
-std::optional<std::vector<RankKind>>
-RankSorter::sort(const replay::Timeline& timeline, std::span<const RowState> rows, replay::Deadline deadline) {
+std::optional<std::vector<RankKind>> RankSorter::sort(const replay::Timeline& timeline,
+                                                      std::span<const RowState> rows,
+                                                      replay::Deadline deadline) {
     m_calls.resize(rows.size());
     for (int rank = 0; rank < std::ssize(rows); ++rank) {
         CallSummary& calls = m_calls[std::size_t(rank)];

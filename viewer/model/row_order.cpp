@@ -16,7 +16,8 @@ RowOrder::RowOrder(std::span<const RankId> ranks) {
 RowOrder::RowOrder(std::vector<RankRow> rows, int ranks)
     : m_rows(std::move(rows)), m_slots(std::size_t(ranks), -1), m_foldedJobSize(ranks) {
     for (int slot = 0; const RankRow& row : m_rows) {
-        for (const int rank : row.role == RowRole::Folded ? std::span(row.alike.ranks) : std::span(&row.rank, 1)) {
+        for (const int rank :
+             row.role == RowRole::Folded ? std::span(row.alike.ranks) : std::span(&row.rank, 1)) {
             STOPLINE_ASSERT(m_slots.at(std::size_t(rank)) < 0, "a rank is in one row only");
             m_slots[std::size_t(rank)] = slot;
         }

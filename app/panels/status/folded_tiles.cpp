@@ -74,7 +74,8 @@ FoldedTiles::FoldedTiles(std::shared_ptr<const viewer::RowOrder> order, QVector<
 }
 
 std::span<const int> FoldedTiles::ranksOf(const Tile& tile) {
-    return tile.row->role == RowRole::Folded ? std::span(tile.row->alike.ranks) : std::span(&tile.row->rank, 1);
+    return tile.row->role == RowRole::Folded ? std::span(tile.row->alike.ranks)
+                                             : std::span(&tile.row->rank, 1);
 }
 
 FoldedTiles::Tile FoldedTiles::tileOf(const viewer::RankRow& row) const {
@@ -106,13 +107,15 @@ int FoldedTiles::widthOf(const Tile& tile) const {
         return metrics.horizontalAdvance(tile.title) + kTilePadding;
     }
     const int symbols = tile.row->alike.ranks.empty() ? 1 : 2;
-    const int call = std::min(metrics.horizontalAdvance(tile.call), kLongestCall * metrics.averageCharWidth());
+    const int call =
+        std::min(metrics.horizontalAdvance(tile.call), kLongestCall * metrics.averageCharWidth());
     return QFontMetrics(m_bold).horizontalAdvance(tile.title) + symbols * metrics.height() + call +
            3 * kTilePadding;
 }
 
 const FoldedTiles::Tile* FoldedTiles::at(const QPoint& point) const {
-    const auto tile = std::ranges::find_if(m_tiles, [&](const Tile& one) { return one.rect.contains(point); });
+    const auto tile =
+        std::ranges::find_if(m_tiles, [&](const Tile& one) { return one.rect.contains(point); });
     return tile != m_tiles.end() ? &*tile : nullptr;
 }
 

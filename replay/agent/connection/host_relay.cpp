@@ -102,7 +102,8 @@ class HostRelay {
             return false;
         }
         if (m_status.empty()) {
-            m_statusDue = monotonicNs() + std::chrono::nanoseconds(HostStatus::periodOfJob(m_jobSize)).count();
+            m_statusDue =
+                monotonicNs() + std::chrono::nanoseconds(HostStatus::periodOfJob(m_jobSize)).count();
         }
         m_status.set(number, control.progress.front());
         return true;

@@ -1,5 +1,6 @@
 /* Preloaded into stopline by window_stalls.py. It writes each long turn of the event loop to the file
- * STOPLINE_STALLS, as its processor time and its end on CLOCK_MONOTONIC. A turn ends when the main thread polls. */
+ * STOPLINE_STALLS, as its processor time and its end on CLOCK_MONOTONIC. A turn ends when the main thread
+ * polls. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <poll.h>

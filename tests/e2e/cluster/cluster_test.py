@@ -350,6 +350,13 @@ class Tests(unittest.TestCase):
         self.assertIn(f"[{'0,1,3' if rank == 2 else '0-2'}] 8\n", printed)
         self.expect_clean()
 
+    def test_status_of_a_relay(self):
+        """The debugger reads only ranks that have moved, and only the status of their hosts tells it so."""
+        subprocess.check_call(["mpicc.openmpi", "-g", HERE / "late_hang.c", "-o", "late_hang"])
+        self.start_script("run; findings wait", "--listen", "cluster:7000", *MPIEXEC, "./late_hang")
+        self.assertIn("Deadlock: ranks 0-3 wait in MPI_Recv (late_hang.c:12", self.finish())
+        self.expect_clean()
+
     def test_relay_outlives_a_recorded_rank(self):
         subprocess.check_call(["mpicc.openmpi", "-g", HERE / "chatter.c", "-o", "chatter"])
         self.start(STOPLINE, "record", "--listen", "cluster:7000", *MPIEXEC, "./chatter")

@@ -77,8 +77,8 @@ class FoldsTest : public WindowFixture {
         const CallRef reduction{RankId{1}, CallIndex{4}};
         diagram()->setAxis(viewer::Axis::Events);
         const auto& boxes = diagram()->geometry().boxes;
-        const auto box = std::ranges::find(boxes, std::pair(1, 4U),
-                                           [](const viewer::Box& one) { return std::pair(one.row, one.call); });
+        const auto box = std::ranges::find(
+            boxes, std::pair(1, 4U), [](const viewer::Box& one) { return std::pair(one.row, one.call); });
         QVERIFY(box != boxes.end());
         const QPoint at = diagram()->plotRect().topLeft() + QPoint(box->x0 + box->x1, box->y0 + box->y1) / 2;
         QTest::mouseClick(diagram(), Qt::LeftButton, {}, at);

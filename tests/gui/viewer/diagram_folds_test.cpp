@@ -65,7 +65,8 @@ class DiagramFoldsTest : public QObject {
             const replay::Message message = m_fixture->timeline().messages()[line.message];
             pairs.emplace(message.sender.value(), message.receiver.value());
             const bool goesUp = message.sender == RankId{76};
-            QCOMPARE(line.from.y(), geometry.layout.top(message.sender.value()) + (goesUp ? lane.top : lane.bottom));
+            QCOMPARE(line.from.y(),
+                     geometry.layout.top(message.sender.value()) + (goesUp ? lane.top : lane.bottom));
         }
         // The message from rank 0 to rank 1 would seem to go to all folded ranks.
         QCOMPARE(pairs, (std::set<std::pair<int, int>>{{76, 77}, {77, 78}}));
@@ -89,10 +90,11 @@ class DiagramFoldsTest : public QObject {
     void theTooltipSaysWhatWasCompared() {
         QHelpEvent help(QEvent::ToolTip, labelOf(1), widget().mapToGlobal(labelOf(1)));
         QApplication::sendEvent(&widget(), &help);
-        QCOMPARE(QToolTip::text(),
-                 u"95 ranks: 1-19,21-75,79-99\nThey have the same state, event number and last 16 MPI calls.\n"
-                 u"The row shows rank 1. The times, arguments and other calls of the rest can differ.\n"
-                 u"Click to unfold them."_s);
+        QCOMPARE(
+            QToolTip::text(),
+            u"95 ranks: 1-19,21-75,79-99\nThey have the same state, event number and last 16 MPI calls.\n"
+            u"The row shows rank 1. The times, arguments and other calls of the rest can differ.\n"
+            u"Click to unfold them."_s);
     }
 
     void aSelectedCallGetsARowThatStays() {
@@ -125,7 +127,8 @@ class DiagramFoldsTest : public QObject {
         QVERIFY(!steps.front().band && !steps.front().hollow);
         QVERIFY(steps.back().hollow);
         QCOMPARE(steps.back().band.value().first, std::floor(geometry.view.toPixel(2 * kUnitsPerEvent)));
-        QCOMPARE(steps.back().band.value().second, std::floor(geometry.view.toPixel(19 * kUnitsPerEvent / 2)));
+        QCOMPARE(steps.back().band.value().second,
+                 std::floor(geometry.view.toPixel(19 * kUnitsPerEvent / 2)));
     }
 
     void aRangeCoversAllRanks() {

@@ -142,7 +142,8 @@ int main(int argc, char** argv) {
     const int ranks = words.value(words.indexOf(u"-n") + 1).toInt();
     const simulated::Pattern pattern = simulated::patternNamed(words.value(words.size() - 3).toStdString());
     const int rounds = words.value(words.size() - 2).toInt();
-    const std::map<std::string, End> ends{{"exit", End::Exit}, {"hang", End::Hang}, {"linger", End::Linger}, {"busy", End::Busy}};
+    const std::map<std::string, End> ends{
+        {"exit", End::Exit}, {"hang", End::Hang}, {"linger", End::Linger}, {"busy", End::Busy}};
     const auto end = ends.find(words.last().toStdString());
     if (ranks < 2 || pattern == nullptr || rounds < 1 || end == ends.end()) {
         std::fputs("usage: simulated_launcher -n RANKS ... PATTERN ROUNDS exit|hang|linger|busy\n", stderr);

@@ -46,7 +46,8 @@ TEST(RelayProtocol, AStatusHasTheLatestProgressOfEachAgent) {
     status.release(3, others);
     status.release(4, others);
     others.add(3, Channel::Mi, "stop");
-    EXPECT_EQ(pairsText(others.take()), "3:" + RelayControl{.progress = {{.event = 99}}}.encode() + " 3:stop");
+    EXPECT_EQ(pairsText(others.take()),
+              "3:" + RelayControl{.progress = {{.event = 99}}}.encode() + " 3:stop");
     const RelayControl expected{.progress = {{.event = 7, .insideCall = true}, {.event = 12}}};
     EXPECT_EQ(pairsText(status.take()), "2,5:" + expected.encode());
     EXPECT_EQ(status.take(), "");

@@ -12,7 +12,8 @@ namespace {
 /// A rank that only sends, with its agent.
 class SurveyedRank {
   public:
-    explicit SurveyedRank(std::uint64_t ringBytes = 0) : m_mapping(kDefaultToleranceNs, 64 << 20, ringBytes) {}
+    explicit SurveyedRank(std::uint64_t ringBytes = 0)
+        : m_mapping(kDefaultToleranceNs, 64 << 20, ringBytes) {}
 
     void send(std::int32_t tag, std::uint64_t site = 0x1000) {
         DetailsView begin = testing::sendDetails(tag);

@@ -8,7 +8,8 @@
 
 namespace stopline::viewer::test {
 
-/// After two steps of a ring, rank `odd` waits for a message from `awaited`, and the others wait in a barrier.
+/// After two steps of a ring, rank `odd` waits for a message from `awaited`, and the others wait in a
+/// barrier.
 inline Story stuckRing(int ranks, int odd, int awaited) {
     constexpr TimeNs kEnd = 200'000;
     Story story = haloStory(ranks, 2);
@@ -25,7 +26,7 @@ inline Story stuckRing(int ranks, int odd, int awaited) {
 /// Each rank is paused at its last event.
 inline std::vector<RowState> pausedRows(const replay::Timeline& timeline) {
     std::vector<RowState> rows(std::size_t(timeline.rankCount()));
-    for (int rank = 0; RowState& row : rows) {
+    for (int rank = 0; RowState & row : rows) {
         const EventIndex last = timeline.lastEvent(RankId{rank});
         row.place = {last, timeline.isBegin(RankId{rank++}, last)};
         row.mark = StopMark::Pause;
