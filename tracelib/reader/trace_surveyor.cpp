@@ -4,6 +4,7 @@
 #include "tracelib/reader/history_advance.h"
 
 #include <cstring>
+#include <ranges>
 
 namespace stopline::trace {
 
