@@ -30,10 +30,23 @@ SourceWatch::SourceWatch(Access session, QObject* parent) : QObject(parent), m_s
     m_settle.setInterval(kSettleMs);
     connect(&m_settle, &QTimer::timeout, this, &SourceWatch::check);
     connect(&m_watcher, &QFileSystemWatcher::fileChanged, &m_settle, qOverload<>(&QTimer::start));
-    connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
-        if (noteProcess(rank)) {
-            check();
-            emit programsChanged();
+    const auto announce = [this] {
+        check();
+        emit programsChanged();
+    };
+    // The ranks of a large job all start in one turn of the event loop.
+    auto* soon = new QTimer(this);
+    soon->setSingleShot(true);
+    soon->callOnTimeout(this, announce);
+    connect(session.events(), &SessionEvents::rankChanged, this, [this, announce, soon](RankId rank) {
+        constexpr int kManyRanks = 64;
+        if (!noteProcess(rank)) {
+            return;
+        }
+        if (m_session.ranks().rankCount() <= kManyRanks) {
+            announce();
+        } else if (!soon->isActive()) {
+            soon->start();
         }
     });
     connect(session.events(), &SessionEvents::ranksChanged, this, &SourceWatch::noteProcesses);

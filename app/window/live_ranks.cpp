@@ -1,5 +1,7 @@
 #include "app/window/live_ranks.h"
 
+#include <QElapsedTimer>
+
 namespace stopline::app {
 
 using namespace replay;
@@ -29,6 +31,8 @@ void LiveRanks::schedule() {
 }
 
 void LiveRanks::tick() {
+    QElapsedTimer work;
+    work.start();
     const int count = m_session.ranks().rankCount();
     m_seen.resize(static_cast<std::size_t>(count));
     bool differs = false;
@@ -60,6 +64,9 @@ void LiveRanks::tick() {
     if (differs) {
         emit changed();
     }
+    // A tick and its receivers look at every rank. In a large job, they get a tenth of the time.
+    constexpr int kPeriodPerWork = 10;
+    m_timer.setInterval(std::max(kPeriodMs, kPeriodPerWork * int(work.elapsed())));
     if (!m_session.ranks().jobExists() || !anyMoves) {
         m_timer.stop();
     }

@@ -6,6 +6,7 @@
 #include "replay/model/describe/words.h"
 
 #include <QAction>
+#include <QElapsedTimer>
 #include <QLabel>
 #include <QLocale>
 #include <QStatusBar>
@@ -31,14 +32,21 @@ StatusLine::StatusLine(Access session, QStatusBar* bar, Actions* actions)
     // An update looks at every rank, so the news of single ranks of a large job are taken together.
     auto* soon = new QTimer(this);
     soon->setSingleShot(true);
-    soon->callOnTimeout(this, &StatusLine::update);
+    constexpr int kSoonMs = 100;
+    soon->setInterval(kSoonMs);
+    soon->callOnTimeout(this, [this, soon] {
+        constexpr int kRestPerWork = 10;
+        QElapsedTimer work;
+        work.start();
+        update();
+        soon->setInterval(kSoonMs + kRestPerWork * int(work.elapsed()));
+    });
     const auto updateSoon = [this, soon] {
         constexpr int kManyRanks = 32;
-        constexpr int kSoonMs = 100;
         if (m_session.ranks().rankCount() <= kManyRanks) {
             update();
         } else if (!soon->isActive()) {
-            soon->start(kSoonMs);
+            soon->start();
         }
     };
     for (const auto signal :

@@ -16,6 +16,15 @@ namespace {
 
 constexpr QLatin1StringView kPartlyExamined("not all of the run was examined: ");
 
+/// The lists ascend, so that adding all ranks of a large job does not search them again and again.
+void insertRank(QVector<RankId>& ranks, RankId rank) {
+    if (ranks.isEmpty() || ranks.constLast().value() < rank.value()) {
+        ranks << rank;
+    } else if (const auto at = std::lower_bound(ranks.cbegin(), ranks.cend(), rank); *at != rank) {
+        ranks.insert(at, rank);
+    }
+}
+
 QVector<int> numbersOfRanks(const QVector<RankId>& ranks) {
     QVector<int> numbers;
     for (const RankId rank : ranks) {
@@ -55,23 +64,18 @@ Coverage Coverage::none(Limit limit, const QString& reason) {
 }
 
 void Coverage::addRank(RankId rank) {
-    if (!m_ranks.contains(rank)) {
-        m_ranks << rank;
-    }
+    insertRank(m_ranks, rank);
 }
 
 void Coverage::addGap(Limit limit, const QString& reason, const QVector<RankId>& ranks) {
-    const auto same = std::ranges::find_if(m_gaps, [&](const Gap& one) {
+    auto same = std::ranges::find_if(m_gaps, [&](const Gap& one) {
         return one.limit == limit && one.reason == reason && one.ranks.isEmpty() == ranks.isEmpty();
     });
     if (same == m_gaps.end()) {
-        m_gaps.push_back({.limit = limit, .reason = reason, .ranks = ranks});
-        return;
+        same = m_gaps.insert(same, {.limit = limit, .reason = reason});
     }
     for (const RankId rank : ranks) {
-        if (!same->ranks.contains(rank)) {
-            same->ranks << rank;
-        }
+        insertRank(same->ranks, rank);
     }
 }
 

@@ -40,10 +40,10 @@ static void end_turn(void) {
 
 int poll(struct pollfd* descriptors, nfds_t count, int timeout) {
     end_turn();
-    return ((typeof(&poll))dlsym(RTLD_NEXT, "poll"))(descriptors, count, timeout);
+    return (__extension__(__typeof__(&poll)) dlsym(RTLD_NEXT, "poll"))(descriptors, count, timeout);
 }
 
 int ppoll(struct pollfd* descriptors, nfds_t count, const struct timespec* timeout, const sigset_t* mask) {
     end_turn();
-    return ((typeof(&ppoll))dlsym(RTLD_NEXT, "ppoll"))(descriptors, count, timeout, mask);
+    return (__extension__(__typeof__(&ppoll)) dlsym(RTLD_NEXT, "ppoll"))(descriptors, count, timeout, mask);
 }

@@ -11,7 +11,7 @@ stopline_python_tests(on_demand TIMEOUT 300)
 
 add_library(stopline_simulated_hosts STATIC simulated/simulated_hosts.cpp)
 target_link_libraries(stopline_simulated_hosts PUBLIC stopline_protocol stopline_trace_reader Qt6::Network
-    PRIVATE stopline_warnings stopline_sanitizers)
+    PRIVATE stopline_process stopline_warnings stopline_sanitizers)
 add_executable(simulated_launcher simulated/simulated_launcher.cpp simulated/patterns.cpp)
 target_link_libraries(simulated_launcher PRIVATE stopline_simulated_hosts stopline_warnings stopline_sanitizers)
 set_target_properties(simulated_launcher PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${folder})

@@ -85,8 +85,9 @@ class FoldsTest : public WindowFixture {
         QCOMPARE(diagram()->selection(), reduction);
         QTRY_VERIFY(m_session->stopline());
         QVERIFY(m_session->stopline()->cut == Cut(256, Place{EventIndex{9}}));
-        m_window->actions()->go->trigger();
-        QTRY_COMPARE(calls().last(), u"go"_s);
+        QTest::mouseDClick(diagram(), Qt::LeftButton, {}, at);
+        QTRY_COMPARE(calls().count(u"go"_s), 1);
+        QCOMPARE(m_session->shownRank(), RankId{1});
     }
 };
 

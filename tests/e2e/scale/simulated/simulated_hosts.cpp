@@ -1,5 +1,6 @@
 #include "tests/e2e/scale/simulated/simulated_hosts.h"
 
+#include "gdbmi/base/process/host_facts.h"
 #include "replay/protocol/commands.h"
 #include "replay/protocol/messages.h"
 #include "replay/protocol/relay_protocol.h"
@@ -78,6 +79,7 @@ class Host : public QObject {
                               .size = job.ranks()};
         write(agent::encodeFrame(Channel::Hello, {}, wire::encode(hello)));
         hello.isRelay = false;
+        hello.boot = process::bootId(); // The hosts share the debugger's clock.
         for (int rank = first; rank < std::min(first + kRanksPerHost, job.ranks()); ++rank) {
             hello.rank = rank;
             m_agents[rank] = {};

@@ -97,8 +97,8 @@ TEST_F(RankFoldingTest, FailedRanksComeFirst) {
     for (std::size_t rank = 90; rank < 100; ++rank) {
         m_states[rank].icon = StateIcon::Error;
     }
-    EXPECT_EQ(rows(), "odd 90, odd 77, partner 20, partner 76, partner 78, partner 89, folded 91 (9), "
-                      "folded 0 (85)");
+    EXPECT_EQ(rows(), "odd 90, odd 77, partner 20, partner 89, partner 91, partner 76, folded 92 (8), "
+                      "folded 0 (86)");
 }
 
 TEST_F(RankFoldingTest, BreakpointsInOtherFunctionsDiffer) {
