@@ -1,4 +1,5 @@
 #include "app/widgets/actions.h"
+#include "app/widgets/paced_update.h"
 
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/debug_build_choice.h"
@@ -261,10 +262,13 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
     bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
-         {&SessionEvents::racesChanged, &SessionEvents::verbsChanged, &SessionEvents::focusChanged, &SessionEvents::historyChanged, &SessionEvents::ranksChanged,
+         {&SessionEvents::verbsChanged, &SessionEvents::focusChanged, &SessionEvents::historyChanged, &SessionEvents::ranksChanged,
           &SessionEvents::stoplineChanged, &SessionEvents::operationChanged}) {
         connect(session.events(), signal, this, &Actions::update);
     }
+    // It follows each piece of a large job's traces.
+    connect(session.events(), &SessionEvents::racesChanged, this,
+            [paced = std::make_shared<PacedUpdate>([this] { update(); })] { paced->runSoon(); });
     connect(session.events(), &SessionEvents::operationFinished, this, &Actions::update);
     connect(m_commands, &CommandLauncher::replied, this, &Actions::update, Qt::QueuedConnection);
     update();
@@ -432,8 +436,9 @@ void Actions::setSelectionAvailable(bool callSelected) {
 }
 
 void Actions::setAlternativeAvailable(bool chosen) {
-    m_alternativeChosen = chosen;
-    update();
+    if (std::exchange(m_alternativeChosen, chosen) != chosen) {
+        update();
+    }
 }
 
 void Actions::update() {

@@ -3,6 +3,7 @@
 #include <QTimer>
 
 #include <chrono>
+#include <ctime>
 #include <functional>
 
 namespace stopline::app {
@@ -36,14 +37,21 @@ class PacedUpdate {
         constexpr std::chrono::milliseconds kQuick(10);
         constexpr int kRestPerWork = 9;
         m_timer.stop();
-        const Clock::time_point start = Clock::now();
+        const std::chrono::nanoseconds start = threadTime();
         m_update();
-        const Clock::time_point end = Clock::now();
-        m_restEnd = end - start > kQuick ? end + kRestPerWork * (end - start) : end;
+        const std::chrono::nanoseconds work = threadTime() - start;
+        m_restEnd = Clock::now() + (work > kQuick ? kRestPerWork : 0) * work;
     }
 
   private:
     using Clock = std::chrono::steady_clock;
+
+    /// Elapsed time would also delay the updates of a small job on a busy machine.
+    [[nodiscard]] static std::chrono::nanoseconds threadTime() {
+        timespec now{};
+        ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+        return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
+    }
 
     std::function<void()> m_update;
     QTimer m_timer;

@@ -34,7 +34,7 @@ std::optional<EventIndex> comparedEvent(const replay::Timeline& timeline, std::s
 
 RankSorter::CallSummary RankSorter::summarise(const replay::Timeline& timeline, RankId rank,
                                               EventIndex event) {
-    constexpr std::uint64_t kEvents = 2 * kComparedCalls;
+    constexpr std::uint64_t kEvents = 2 * std::uint64_t{kComparedCalls};
     const std::uint64_t count = std::min(kEvents, event.value() + 1 - timeline.firstEvent(rank).value());
     const std::uint64_t eventsOfLastCall = timeline.isBegin(rank, event) ? 1 : 2;
     CallSummary summary{.event = event};

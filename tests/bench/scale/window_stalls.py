@@ -23,7 +23,7 @@ def main() -> int:
     parser.add_argument("build", type=lambda text: Path(text).resolve())
     parser.add_argument("--ranks", type=int, default=16_384)
     parser.add_argument("--pattern", default="polls")
-    parser.add_argument("--rounds", type=int, default=6)
+    parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
     programs = options.build / "tests/e2e/scale"
     with tempfile.TemporaryDirectory() as name:
@@ -32,7 +32,7 @@ def main() -> int:
         (folder / "script").write_text(script.format(last=options.ranks - 1))
         environment = dict(os.environ, QT_QPA_PLATFORM="offscreen", STOPLINE_GDB_RANKS="0", XDG_CONFIG_HOME=name,
                            XDG_DATA_HOME=name, XDG_STATE_HOME=name, STOPLINE_STALLS="stalls",
-                           LD_PRELOAD=str(options.build / "tests/bench/scale/libstall_clock.so"))
+                           LD_PRELOAD=str(options.build / "bin/libstall_clock.so"))
         done = subprocess.run([options.build / "bin/stopline", "--session-script", "script", "--wait", "900",
                                "--launcher", programs / "simulated_launcher", "-n", str(options.ranks),
                                programs / "idle", options.pattern, str(options.rounds), "hang"],

@@ -91,5 +91,5 @@ class FoldsTest : public WindowFixture {
     }
 };
 
-STOPLINE_SUITE(FoldsTest)
+STOPLINE_SUITE(FoldsTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "folds_test.moc"

@@ -159,5 +159,5 @@ class DiagramFoldsTest : public QObject {
     }
 };
 
-STOPLINE_SUITE(DiagramFoldsTest)
+STOPLINE_SUITE(DiagramFoldsTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "diagram_folds_test.moc"
