@@ -1,5 +1,6 @@
 #include "tests/e2e/scale/simulated/simulated_hosts.h"
 
+#include "gdbmi/base/process/host_facts.h"
 #include "replay/protocol/commands.h"
 #include "replay/protocol/messages.h"
 #include "replay/protocol/relay_protocol.h"
@@ -78,6 +79,7 @@ class Host : public QObject {
                               .size = job.ranks()};
         write(agent::encodeFrame(Channel::Hello, {}, wire::encode(hello)));
         hello.isRelay = false;
+        hello.boot = process::bootId(); // The hosts share the debugger's clock.
         for (int rank = first; rank < std::min(first + kRanksPerHost, job.ranks()); ++rank) {
             hello.rank = rank;
             m_agents[rank] = {};
@@ -98,14 +100,23 @@ class Host : public QObject {
     /// Tells the debugger of the ranks that have made calls or have exited.
     void report(bool ranksLive) {
         for (auto& [rank, agent] : m_agents) {
-            const std::uint64_t event = headerOf(m_job.imageOf(rank)).eventCount;
+            const std::uint64_t event = headerOf(m_job.imageOf(rank)).eventCount + m_job.untracedEvents();
             if (agent.state.alive && (!ranksLive || event != agent.state.progress.event)) {
                 agent.state.alive = ranksLive;
                 agent.state.progress = {.event = event, .insideCall = event % 2 == 1};
-                sendState(rank);
+                if (ranksLive) {
+                    m_status.set(std::uint32_t(rank), agent.state.progress);
+                } else {
+                    sendState(rank);
+                }
             }
         }
         write(m_merger.take());
+        if (!m_sinceStatus.isValid() ||
+            m_sinceStatus.hasExpired(agent::HostStatus::periodOfJob(m_job.ranks()).count())) {
+            m_sinceStatus.start();
+            write(m_status.take());
+        }
     }
 
   private:
@@ -120,6 +131,7 @@ class Host : public QObject {
 
     void send(int rank, Channel channel, std::string_view body) {
         if (!m_agents[rank].hasLeft) {
+            m_status.release(std::uint32_t(rank), m_merger);
             m_merger.add(std::uint32_t(rank), channel, body);
         }
     }
@@ -210,6 +222,8 @@ class Host : public QObject {
     agent::FrameReader m_reader;
     agent::FrameSplitter m_splitter;
     agent::FrameMerger m_merger;
+    agent::HostStatus m_status;
+    QElapsedTimer m_sinceStatus;
     std::map<int, Agent> m_agents;
 };
 
