@@ -70,6 +70,20 @@ bool isAssertion(Words statement) {
             first.starts_with("__glibcxx_requires_"));
 }
 
+FunctionText::Tokens withoutAssertions(Words body) {
+    FunctionText::Tokens kept;
+    for (std::size_t i = 0; i < body.size(); ++i) {
+        const std::size_t end = isIdentifier(body[i]) ? closingOf(body, i + 1) + 1 : body.size();
+        const bool starts = kept.empty() || isOneOf(kept.back(), {";", "{", "}"});
+        if (starts && end < body.size() && body[end] == ";" && isAssertion(body.subspan(i, end - i))) {
+            i = end;
+        } else {
+            kept.push_back(body[i]);
+        }
+    }
+    return kept;
+}
+
 void addStatements(Words body, FunctionText& function) {
     FunctionText::Tokens statement;
     for (std::size_t i = 0; i < body.size(); ++i) {
@@ -195,6 +209,7 @@ std::optional<FunctionText> FunctionSource::functionAt(int line, int column, std
             function.parameters = parameterNames(inner);
         } else if (words[i] == "{" && (!inList || isOneOf(words[i - 1], {")", "}"}))) {
             addStatements(inner, function);
+            function.body = withoutAssertions(inner);
             function.lastLine = m_tokens[*head + end].line;
             return function;
         } else if (inList && end > i) {

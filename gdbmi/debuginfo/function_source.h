@@ -19,6 +19,7 @@ struct FunctionText {
     std::vector<Tokens> initialisers = {}; ///< These are the arguments in a constructor's initialiser list.
     std::vector<Tokens> statements = {};   ///< They lack semicolons, braces and assertions.
     bool branches = false;                 ///< The body has blocks, conditions or loops.
+    Tokens body = {};                      ///< These are all tokens between its braces, except assertions.
 
     /// The expression of a body that is one return statement. Otherwise it is empty.
     [[nodiscard]] Tokens returned() const;

@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/expression/argument_filter.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/constructs.h"
+#include "replay/seeker/mechanisms/expression/function_body.h"
 #include "replay/seeker/mechanisms/expression/reductions.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
@@ -41,6 +42,22 @@ void readAsSource(const std::string& text, bool fortran) {
     }
 }
 
+/// The text is the body of an accessor.
+void readAsBody(const std::string& text) try {
+    using namespace stopline::expression;
+    std::vector<std::string> words;
+    for (const stopline::source::Token& token : stopline::source::scanC(text)) {
+        words.push_back(token.text);
+    }
+    const Syntax returned = returnedExpression(words);
+    if (returned.kind == Syntax::Kind::Omitted ||
+        (returned.kind == Syntax::Kind::Conditional && returned.operands.size() != 3)) {
+        std::abort();
+    }
+} catch (const stopline::expression::Unsupported&) {
+    return;
+}
+
 /// `a` is the array 0, 1, 2. Each part of a reduction over the ranks stands for its result too.
 void compute(const std::string& text, stopline::expression::Dialect dialect) {
     using namespace stopline::expression;
@@ -61,6 +78,7 @@ void compute(const std::string& text, stopline::expression::Dialect dialect) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace stopline::expression;
+    readAsBody({data, data + size});
     for (const Dialect dialect : {Dialect::C, Dialect::Fortran, Dialect::Python}) {
         readAsSource({data, data + size}, dialect == Dialect::Fortran);
         try {

@@ -1,7 +1,11 @@
 #include "replay/seeker/mechanisms/expression/compiler.h"
 
+#include "replay/seeker/mechanisms/expression/accessors.h"
+#include "replay/seeker/mechanisms/expression/classes.h"
 #include "replay/seeker/mechanisms/expression/fortran_bounds.h"
 #include "replay/seeker/mechanisms/expression/gdb_arithmetic.h"
+#include "replay/seeker/mechanisms/expression/matrices.h"
+#include "replay/seeker/mechanisms/expression/operands.h"
 #include "replay/seeker/mechanisms/expression/reductions.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/slices.h"
@@ -11,6 +15,7 @@
 #include <dwarf.h>
 #include <map>
 #include <span>
+#include <tuple>
 
 namespace stopline::expression {
 
@@ -90,6 +95,12 @@ class Compiler {
         if (!m_scope.fortran && (syntax.text == "true" || syntax.text == "false") && isFreeName(syntax)) {
             return smallInteger(syntax.text == "true" ? 1 : 0);
         }
+        if (isOnlyInBody(syntax)) {
+            return operandValue(operand(syntax), allowsPointer);
+        }
+        if (syntax.kind == Kind::Unary && syntax.text == "~") {
+            return number(syntax.operands[0]).apply("^", smallInteger(-1));
+        }
         if (syntax.kind == Kind::Binary) {
             return binary(syntax.text, syntax.operands[0], syntax.operands[1]);
         }
@@ -99,17 +110,57 @@ class Compiler {
         if (const auto result = syntax.kind == Kind::Call ? function(syntax) : std::nullopt) {
             return *result;
         }
+        if (syntax.kind == Kind::Call && readsAccessors() && !hasRange(syntax)) {
+            // In a reduction, the result can also be an array.
+            if (const Operand result = Compiler(m_scope).called(syntax);
+                m_extents == nullptr || !result.object || isNumberType(result.object->type)) {
+                return operandValue(result, allowsPointer);
+            }
+        }
         const Object found =
             m_extents != nullptr && !m_scope.fortran ? elementOfSlice(syntax) : elemental(object(syntax));
-        if (found.isPointer() && !allowsPointer) {
-            throw Unsupported("arithmetic on a pointer");
+        return operandValue({.object = found}, allowsPointer);
+    }
+
+    /// For C and C++.
+    [[nodiscard]] Operand operand(const Syntax& syntax) const {
+        using Kind = Syntax::Kind;
+        const std::vector<Syntax>& operands = syntax.operands;
+        if (syntax.kind == Kind::Unary && syntax.text == "&") {
+            return {.object = object(operands[0]), .isAddress = true};
         }
-        return found.value();
+        if (syntax.kind == Kind::Conditional) {
+            return chosen(number(operands[0], true), branch(operands[1]), branch(operands[2]));
+        }
+        if (syntax.kind == Kind::Binary && syntax.text == ",") {
+            std::ignore = operand(operands[0]); // this shows that it has no side effects
+            return operand(operands[1]);
+        }
+        if (syntax.kind == Kind::Binary && (syntax.text == "+" || syntax.text == "-") && inAccessor()) {
+            return sum(syntax.text, operand(operands[0]), number(operands[1]));
+        }
+        if (syntax.kind == Kind::Name && syntax.text == "this" && inAccessor() && m_scope.call->self) {
+            return {.object = m_scope.call->self, .isAddress = true};
+        }
+        if (syntax.kind == Kind::Call) {
+            const std::optional<Term> known = function(syntax);
+            return known ? Operand{.number = *known} : called(syntax);
+        }
+        if (syntax.kind == Kind::Index && !hasRange(syntax)) {
+            return indexed(syntax);
+        }
+        const bool isTruth = syntax.kind == Kind::Name && (syntax.text == "true" || syntax.text == "false");
+        const std::optional<Object> named = isTruth ? std::nullopt : objectIfAny(syntax);
+        return named ? Operand{.object = named} : Operand{.number = number(syntax)};
     }
 
     /// Nothing for a computed value.
     [[nodiscard]] std::optional<Object> objectIfAny(const Syntax& syntax) const {
         using Kind = Syntax::Kind;
+        if (syntax.kind == Kind::Call && readsAccessors()) {
+            const Operand result = operand(syntax);
+            return result.isAddress ? std::nullopt : result.object;
+        }
         const bool names = (syntax.kind == Kind::Name && !m_scope.given.contains(syntax.text)) ||
                            syntax.kind == Kind::Member || syntax.kind == Kind::Index ||
                            (syntax.kind == Kind::Unary && syntax.text == "*") ||
@@ -121,11 +172,21 @@ class Compiler {
     /// gdb has no reductions. It leaves them to this compiler.
     [[nodiscard]] bool followsGdb() const { return m_scope.point.asGdb && m_extents == nullptr; }
     [[nodiscard]] bool isGdbsFortran() const { return m_scope.fortran && followsGdb(); }
+    [[nodiscard]] bool readsAccessors() const { return m_scope.readsAccessors && !m_scope.fortran; }
+    [[nodiscard]] bool inAccessor() const { return m_scope.call != nullptr; }
+    [[nodiscard]] static bool isOnlyInBody(const Syntax& syntax) {
+        return syntax.kind == Syntax::Kind::Conditional ||
+               (syntax.kind == Syntax::Kind::Binary && syntax.text == ",") ||
+               (syntax.kind == Syntax::Kind::Unary && syntax.text == "&");
+    }
     [[nodiscard]] bool isFreeName(const Syntax& syntax) const {
         return syntax.kind == Syntax::Kind::Name && !m_scope.hidesIntrinsic(syntax.text);
     }
 
     [[nodiscard]] Term binary(const std::string& operation, const Syntax& first, const Syntax& second) const {
+        if (operation == "<<" || operation == ">>") { // the sum promotes a short integer
+            return number(first).apply("+", smallInteger(0)).apply(operation, number(second));
+        }
         const bool allowsPointer = operation.find_first_of("=<>&|") != std::string::npos;
         const Term left = number(first, allowsPointer);
         const Term right = number(second, allowsPointer);
@@ -136,11 +197,79 @@ class Compiler {
                           allowsPointer ? comparable(second, right, left) : right, isGdbsFortran());
     }
 
+    [[nodiscard]] Operand sum(const std::string& operation, const Operand& left, const Term& right) const {
+        if (!isPointerOrArray(left)) {
+            return {.number = operandValue(left).apply(operation, right)};
+        }
+        const Term distance = operation == "-" ? asSubscript(right).negated() : right;
+        return {.object = elementOf(left, distance, m_scope), .isAddress = true};
+    }
+
+    /// Nothing for a branch that has no value.
+    [[nodiscard]] std::optional<Operand> branch(const Syntax& syntax) const {
+        return syntax.kind == Syntax::Kind::Omitted ? std::nullopt : std::optional(operand(syntax));
+    }
+
+    /// The arguments of a call, or the subscripts in brackets.
+    [[nodiscard]] std::vector<Operand> argumentsOf(const Syntax& call) const {
+        std::vector<Operand> arguments;
+        for (const Syntax& one : std::span(call.operands).subspan(1)) {
+            arguments.push_back(Compiler(m_scope).operand(one));
+        }
+        return arguments;
+    }
+
+    /// A call of C++ that is no known function.
+    [[nodiscard]] Operand called(const Syntax& call) const {
+        const Syntax& callee = call.operands[0];
+        if (callee.kind == Syntax::Kind::Member) {
+            const Object whole = owner(callee);
+            const std::optional<Object> field = memberOf(whole, callee.text);
+            return field ? callMethod(followed(*field), "operator()", argumentsOf(call), m_scope)
+                         : callMethod(whole, callee.text, argumentsOf(call), m_scope);
+        }
+        if (callee.kind == Syntax::Kind::Name) {
+            if (const auto type = inAccessor() ? numberTypeNamed(callee.text, m_scope) : std::nullopt) {
+                return call.operands.size() == 2 ? Operand{.number = type->convert(number(call.operands[1]))}
+                                                 : throw Unsupported("a cast takes one value");
+            }
+            if (!m_scope.variable(callee.text)) {
+                return callFunction(callee.text, argumentsOf(call), m_scope);
+            }
+        }
+        return callMethod(object(callee), "operator()", argumentsOf(call), m_scope);
+    }
+
+    /// The operand of a subscript, of * or of a member's name.
+    [[nodiscard]] Operand base(const Syntax& syntax) const {
+        const Operand found = readsAccessors() ? operand(syntax) : Operand{.object = object(syntax)};
+        return found.object ? found : throw Unsupported("a number has no parts");
+    }
+
+    [[nodiscard]] Operand indexed(const Syntax& index) const {
+        const Operand whole = base(index.operands[0]);
+        if (readsAccessors() && !whole.isAddress && hasOwnSubscripts(*whole.object)) {
+            return callMethod(*whole.object, "operator[]", argumentsOf(index), m_scope);
+        }
+        if (index.operands.size() != 2) {
+            throw Unsupported("an array takes one subscript in each pair of brackets");
+        }
+        return {.object = followed(elementOf(whole, number(index.operands[1]), m_scope))};
+    }
+
+    [[nodiscard]] Object dereferenced(const Syntax& pointer) const {
+        const Operand found = base(pointer);
+        if (readsAccessors() && !found.isAddress && hasOwnSubscripts(*found.object)) {
+            return operandObject(callMethod(*found.object, "operator*", {}, m_scope));
+        }
+        return readsAccessors() ? elementOf(found, Term::word(0), m_scope) : found.object->target();
+    }
+
     /// Nothing if the call is no known function.
     [[nodiscard]] std::optional<Term> function(const Syntax& call) const {
         const Syntax& callee = call.operands[0];
         if (!m_scope.fortran && callee.kind == Syntax::Kind::Member && callee.text == "size" &&
-            call.operands.size() == 1) {
+            call.operands.size() == 1 && !readsAccessors()) {
             const Object whole = object(callee.operands[0]);
             return (whole.isPointer() && whole.target().dimensions() > 0 ? whole.target() : whole)
                 .length(m_scope.point);
@@ -273,6 +402,9 @@ class Compiler {
     [[nodiscard]] Object elementOfSlice(const Syntax& syntax) const {
         std::vector<Term> ranges;
         Object found = Compiler(m_scope, m_extents, &ranges).object(syntax);
+        if (const auto matrix = readsAccessors() ? matrixOf(found, m_scope, false) : std::nullopt) {
+            found = sliceOfMatrix(*matrix, {}, ranges);
+        }
         while (found.dimensions() > 0) {
             found = sliceOf(found, std::vector<SliceRange>(1), m_scope.point, ranges);
         }
@@ -295,7 +427,8 @@ class Compiler {
         };
         std::vector<SliceRange> ranges;
         const Syntax* array = &index;
-        for (; array->kind == Syntax::Kind::Index && array->operands[1].kind == Syntax::Kind::Range;
+        for (; array->kind == Syntax::Kind::Index && array->operands.size() == 2 &&
+               array->operands[1].kind == Syntax::Kind::Range;
              array = &array->operands.front()) {
             const std::vector<Syntax>& parts = array->operands[1].operands;
             ranges.insert(ranges.begin(), {.from = bound(parts[0]),
@@ -303,11 +436,18 @@ class Compiler {
                                            .step = bound(parts[2]),
                                            .width = parts.size() > 3 ? bound(parts[3]) : std::nullopt});
         }
-        return sliceOf(object(*array), ranges, m_scope.point, *m_ranges);
+        const Object whole = object(*array);
+        if (const auto matrix = readsAccessors() ? matrixOf(whole, m_scope, true) : std::nullopt) {
+            return sliceOfMatrix(*matrix, ranges, *m_ranges);
+        }
+        return sliceOf(whole, ranges, m_scope.point, *m_ranges);
     }
 
     /// The object of which `member` names a member.
     [[nodiscard]] Object owner(const Syntax& member) const {
+        if (readsAccessors()) {
+            return ownerOf(base(member.operands[0]), member.text);
+        }
         const Object whole = elemental(object(member.operands[0]));
         return whole.isPointer() ? whole.target() : whole;
     }
@@ -323,27 +463,26 @@ class Compiler {
                                   ? "it calls a function; name the member instead"
                                   : "`" + syntax.text + "` is unknown");
         }
-        const int tag = tagOf(found->type);
-        return tag == DW_TAG_reference_type || tag == DW_TAG_rvalue_reference_type ||
-                       (m_scope.fortran && found->isPointer())
-                   ? found->target()
-                   : *found;
+        return m_scope.fortran && found->isPointer() ? found->target() : followed(*found);
     }
 
     [[nodiscard]] std::optional<Object> plainObject(const Syntax& syntax) const {
         const std::vector<Syntax>& operands = syntax.operands;
+        if (isOnlyInBody(syntax) || (syntax.kind == Syntax::Kind::Call && readsAccessors())) {
+            return operandObject(operand(syntax));
+        }
         switch (syntax.kind) {
         case Syntax::Kind::Name:
             return m_scope.variable(syntax.text);
         case Syntax::Kind::Member:
-            return owner(syntax).member(syntax.text);
+            return readsAccessors() ? memberOf(owner(syntax), syntax.text)
+                                    : owner(syntax).member(syntax.text);
         case Syntax::Kind::Index:
-            if (operands[1].kind == Syntax::Kind::Range) {
-                return sliced(syntax);
-            }
-            return object(operands[0]).element(number(operands[1]), m_scope.point);
+            return operands.size() == 2 && operands[1].kind == Syntax::Kind::Range
+                       ? sliced(syntax)
+                       : operandObject(indexed(syntax));
         case Syntax::Kind::Unary:
-            return syntax.text == "*" ? std::optional(object(operands[0]).target()) : std::nullopt;
+            return syntax.text == "*" ? std::optional(dereferenced(operands[0])) : std::nullopt;
         case Syntax::Kind::Call:
             if (m_scope.fortran) {
                 return subscripted(arrayOf(operands[0]), std::span(operands).subspan(1));
@@ -389,6 +528,10 @@ Term::Order orderOfElements(const Scope& scope) {
 
 std::optional<Object> compileObject(const std::string& text, const Scope& scope) {
     return Compiler(scope).objectIfAny(parse(text, scope.fortran));
+}
+
+Operand compileOperand(const Syntax& syntax, const Scope& scope) {
+    return Compiler(scope).operand(syntax);
 }
 
 } // namespace stopline::expression

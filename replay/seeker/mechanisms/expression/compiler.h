@@ -14,6 +14,13 @@ struct Elements {
     std::vector<Term> extents = {};
 };
 
+/// The value of an expression of C or C++: an object, a pointer to one, or else a computed number.
+struct Operand {
+    std::optional<Object> object = {};
+    bool isAddress = false; ///< The value is the address of `object`.
+    Term number = {};
+};
+
 /// The term is not missing. Throws Unsupported.
 [[nodiscard]] Term compile(const std::string& text, const Scope& scope);
 [[nodiscard]] Term compile(const Syntax& syntax, const Scope& scope);
@@ -24,5 +31,7 @@ struct Elements {
 [[nodiscard]] Term::Order orderOfElements(const Scope& scope);
 /// Nothing if the expression computes a value. Throws Unsupported.
 [[nodiscard]] std::optional<Object> compileObject(const std::string& text, const Scope& scope);
+/// Throws Unsupported.
+[[nodiscard]] Operand compileOperand(const Syntax& syntax, const Scope& scope);
 
 } // namespace stopline::expression

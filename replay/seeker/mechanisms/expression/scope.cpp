@@ -3,6 +3,8 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/locations.h"
+#include "replay/seeker/mechanisms/expression/accessors.h"
+#include "replay/seeker/mechanisms/expression/classes.h"
 #include "replay/seeker/mechanisms/expression/scope_finder.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/names/fortran_types.h"
@@ -260,6 +262,7 @@ Scope Scope::ofCondition(debuginfo::ProcessImage& image, std::uint64_t address) 
             !path.empty()) {
             Scope scope = scopeOfCondition({module, address, bias}, path, *unit);
             scope.point.asGdb = true;
+            scope.readsAccessors = true;
             scope.files = image.files();
             return scope;
         }
@@ -373,9 +376,30 @@ std::optional<Scope> Scope::ofFrame(const CodePoint& point, Dwarf_Die unit, int 
     return scopeOf(point, path, std::ranges::find_if(path, isShown), line);
 }
 
+Object Scope::suppliedVariable(const std::string& name, Dwarf_Die entry) const {
+    const auto number = std::size_t(std::ranges::find(*supplied, name) - supplied->begin());
+    if (number == supplied->size()) {
+        supplied->push_back(name);
+    }
+    const Dwarf_Die type = typeOf(entry); // gdb follows references itself
+    return {isReference(type) ? typeOf(type) : type, {Term::leaf(Term::Kind::Counter, number)}};
+}
+
 std::optional<Object> Scope::variable(const std::string& name) const {
     using enum names::Meaning::Kind;
+    if (const auto own = call != nullptr ? variableOfCall(*call, name, *this) : std::nullopt) {
+        return own;
+    }
     const names::Meaning meaning = names::resolve(*this, name);
+    if (call != nullptr && (!meaning.inScope || meaning.kind == Local || meaning.kind == Host)) {
+        return std::nullopt; // the locals of an accessor have been replaced, and a lambda's host is gone
+    }
+    const bool isStored = (meaning.kind == Local || meaning.kind == Host || meaning.kind == Global) &&
+                          !attributeOf(meaning.entry, DW_AT_const_value);
+    // In an accessor, only an external name means the same to gdb.
+    if (supplied != nullptr && isStored && (call == nullptr || attributeOf(meaning.entry, DW_AT_external))) {
+        return suppliedVariable(call == nullptr ? name : "::" + meaning.spellings.at(0), meaning.entry);
+    }
     for (const names::Viewpoint& caller : callers) {
         const names::Meaning other = names::resolve(caller, name);
         if (other.kind != Unknown && other.inScope && other.entry.addr != meaning.entry.addr) {
@@ -395,6 +419,9 @@ std::optional<Object> Scope::variable(const std::string& name) const {
                    ? narrowed(objectOf(meaning.entry, point), meaning.guardedType, *this)
                    : throw Unsupported("a variable is in another frame");
     case Member: {
+        if (call != nullptr) {
+            return call->self ? memberOf(*call->self, name) : std::nullopt;
+        }
         const auto self = name != "this" ? variable("this") : std::nullopt;
         return self ? self->target().member(name) : std::nullopt;
     }

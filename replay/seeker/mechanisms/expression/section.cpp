@@ -37,6 +37,14 @@ bool isLinearIn(const Syntax& syntax, const std::string& counter, bool isPlace) 
                                [&counter](const Syntax& one) { return isLinearIn(one, counter, false); });
 }
 
+/// The subscripts of an accessor need not move its element evenly.
+bool needsNoAccessor(const std::string& element, Scope scope) try {
+    scope.readsAccessors = false;
+    return compileObject(element, scope).has_value();
+} catch (const Unsupported&) {
+    return false;
+}
+
 std::uint64_t wordOfNumber(const Number& number) {
     return number.type.isReal() ? std::bit_cast<std::uint64_t>(number.real) : std::uint64_t(number.integer);
 }
@@ -222,7 +230,7 @@ Section::Section(const std::string& text, const Scope& scope)
         m_values.push_back(object->storage.plus(Term::word(part * m_type.bytes)).load(m_type));
     }
     m_address = object->storage.pieces.empty() ? object->storage.address : m_address;
-    m_mayBeRegular = !m_loops.empty() &&
+    m_mayBeRegular = !m_loops.empty() && needsNoAccessor(m_syntax.element, inner) &&
                      isLinearIn(parse(m_syntax.element, m_fortran), m_syntax.loops.back().counter, true);
 }
 

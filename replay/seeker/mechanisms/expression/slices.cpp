@@ -69,4 +69,21 @@ Object sliceOf(Object array, std::span<const SliceRange> ranges, const CodePoint
     return array;
 }
 
+Object sliceOfMatrix(const FortranArray& matrix, std::span<const SliceRange> ranges,
+                     std::vector<Term>& extents) {
+    if (ranges.size() > matrix.dimensions.size()) {
+        throw Unsupported("a matrix has fewer subscripts");
+    }
+    Object element = matrix.first;
+    for (std::size_t i = 0; i < matrix.dimensions.size(); ++i) {
+        const Dimension& dimension = matrix.dimensions[i];
+        SliceRange range = i < ranges.size() ? ranges[i] : SliceRange();
+        range.from = range.from.value_or(dimension.lower);
+        const Term end = range.to.value_or(dimension.upper.apply("+", Term::word(1)));
+        element.storage =
+            element.storage.plus(dimension.offsetOf(addSliceAxis(range, end, extents).subscript));
+    }
+    return element;
+}
+
 } // namespace stopline::expression

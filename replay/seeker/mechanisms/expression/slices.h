@@ -18,5 +18,8 @@ struct SliceRange {
 /// Returns the element at the reduction's position, and appends the extent of each range. Throws Unsupported.
 [[nodiscard]] Object sliceOf(Object array, std::span<const SliceRange> ranges, const CodePoint& point,
                              std::vector<Term>& extents);
+/// The same for the elements of a matrix class. The subscripts after the given ranges are taken whole.
+[[nodiscard]] Object sliceOfMatrix(const FortranArray& matrix, std::span<const SliceRange> ranges,
+                                   std::vector<Term>& extents);
 
 } // namespace stopline::expression

@@ -30,6 +30,11 @@ constexpr OperatorSpelling kPythonOperators[] = {
     {"or", "||", 1},  {"and", "&&", 2}, {"==", "==", 4}, {"!=", "!=", 4}, {"<=", "<=", 4}, {">=", ">=", 4},
     {"<", "<", 4},    {">", ">", 4},    {"|", "|", 5},   {"&", "&", 6},   {"+", "+", 7},   {"-", "-", 7},
     {"**", "**", 10}, {"*", "*", 8},    {"//", "//", 8}, {"/", "/", 8},   {"%", "%", 8}};
+constexpr OperatorSpelling kBodyOperators[] = {
+    {"||", "||", 1}, {"&&", "&&", 2}, {"|", "|", 3},   {"^", "^", 4},   {"&", "&", 5},   {"==", "==", 6},
+    {"!=", "!=", 6}, {"<<", "<<", 8}, {">>", ">>", 8}, {"<=", "<=", 7}, {">=", ">=", 7}, {"<", "<", 7},
+    {">", ">", 7},   {"+", "+", 9},   {"-", "-", 9},   {"*", "*", 10},  {"/", "/", 10},  {"%", "%", 10}};
+constexpr int kBodySignPrecedence = 11;
 constexpr int kNotPrecedence = 3;
 constexpr int kPythonComparison = 4;
 constexpr int kSignPrecedence = 9;
@@ -46,7 +51,7 @@ class Parser {
   public:
     Parser(std::string text, Dialect dialect)
         : m_text(std::move(text)), m_fortran(dialect == Dialect::Fortran),
-          m_python(dialect == Dialect::Python) {
+          m_python(dialect == Dialect::Python), m_body(dialect == Dialect::AccessorBody) {
         constexpr std::size_t kLongest = 1000; // this also bounds the recursion
         if (m_text.size() > kLongest) {
             throw Unsupported("the expression is too long");
@@ -97,7 +102,7 @@ class Parser {
     /// C has increments and shifts, which must not be read as two operators.
     void refuseDoubledOperator() {
         for (const std::string_view token : {"++", "--", "<<", ">>"}) {
-            if (rest().starts_with(token)) {
+            if (rest().starts_with(token) && (!m_body || token == "++" || token == "--")) {
                 fail();
             }
         }
@@ -113,6 +118,9 @@ class Parser {
         if (m_python) {
             return kPythonOperators;
         }
+        if (m_body) {
+            return kBodyOperators;
+        }
         return m_fortran ? std::span<const OperatorSpelling>(kFortranOperators) : kCOperators;
     }
 
@@ -124,7 +132,7 @@ class Parser {
             const auto found = std::ranges::find_if(
                 operators, [this](const OperatorSpelling& one) { return isAt(one.written); });
             if (found == operators.end() || found->precedence < least) {
-                return left;
+                return m_body && least == 0 && accept("?") ? conditional(std::move(left)) : left;
             }
             if (m_python && previous == kPythonComparison && found->precedence == kPythonComparison) {
                 throw Unsupported("comparisons are chained; write (a < b) & (b < c)");
@@ -136,8 +144,63 @@ class Parser {
         }
     }
 
+    Syntax conditional(Syntax condition) {
+        Syntax result = node(Syntax::Kind::Conditional, "", std::move(condition));
+        result.operands.push_back(binary(0));
+        expect(":");
+        result.operands.push_back(binary(0));
+        return result;
+    }
+
+    static Syntax cast(std::string type, Syntax value) {
+        Syntax result = node(Syntax::Kind::Call, "", {.kind = Syntax::Kind::Name, .text = std::move(type)});
+        result.operands.push_back(std::move(value));
+        return result;
+    }
+
+    [[nodiscard]] bool isAtWord() { return !rest().empty() && isNameCharacter(rest().front()); }
+
+    /// Reads names such as `unsigned long` or `std::size_t`. The result is empty if there are none.
+    std::string typeName() {
+        std::string text;
+        while (isAtWord() && !isDigit(rest().front())) {
+            const std::string word = qualifiedName();
+            if (word != "const") {
+                text += (text.empty() ? "" : " ") + word;
+            }
+        }
+        return text;
+    }
+
+    Syntax unaryInBody() {
+        for (const std::string_view sign : {"!", "-", "+", "*", "&", "~"}) {
+            if (accept(sign)) {
+                return node(Syntax::Kind::Unary, sign, binary(kBodySignPrecedence));
+            }
+        }
+        if (accept("static_cast")) {
+            expect("<");
+            std::string type = typeName();
+            expect(">");
+            return cast(std::move(type), primary());
+        }
+        if (accept("nullptr") || accept("NULL")) {
+            return {.kind = Syntax::Kind::Integer};
+        }
+        const std::size_t start = m_at;
+        if (std::string type = accept("(") ? typeName() : "";
+            !type.empty() && accept(")") && (isAtWord() || (type.contains(' ') && isAt("(")))) {
+            return cast(std::move(type), binary(kBodySignPrecedence));
+        }
+        m_at = start;
+        return postfix(primary());
+    }
+
     Syntax unary() {
         refuseDoubledOperator();
+        if (m_body) {
+            return unaryInBody();
+        }
         if (m_python && accept("not")) {
             return node(Syntax::Kind::Unary, "!", binary(kNotPrecedence));
         }
@@ -160,7 +223,7 @@ class Parser {
                 result = node(Syntax::Kind::Index, "", std::move(result));
                 do {
                     result.operands.push_back(subscript());
-                } while (m_python && accept(","));
+                } while (accept(","));
                 expect("]");
             } else if (accept("(")) {
                 result = node(Syntax::Kind::Call, "", std::move(result));
@@ -291,15 +354,30 @@ class Parser {
                                 : std::from_chars(digits.data(), end, result.real);
         const bool octal =
             !m_fortran && result.kind == Syntax::Kind::Integer && digits.size() > 1 && digits[0] == '0';
-        if (parsed.ec != std::errc() || parsed.ptr != end || isNameCharacter(at(0)) || octal) {
+        if (parsed.ec != std::errc() || parsed.ptr != end || (isNameCharacter(at(0)) && !m_body) || octal) {
             fail();
         }
-        return result;
+        return isNameCharacter(at(0)) ? withSuffix(std::move(result)) : result;
+    }
+
+    Syntax withSuffix(Syntax literal) {
+        std::string suffix = name();
+        std::ranges::transform(suffix, suffix.begin(), [](unsigned char c) { return char(std::tolower(c)); });
+        if (literal.kind == Syntax::Kind::Real && suffix == "f") {
+            return cast("float", std::move(literal));
+        }
+        if (literal.kind == Syntax::Kind::Real || suffix.find_first_not_of("ulz") != std::string::npos) {
+            fail();
+        }
+        const bool isLong = suffix != "u" || literal.integer > UINT32_MAX;
+        return cast(std::string(suffix.contains('u') ? "unsigned " : "") + (isLong ? "long" : "int"),
+                    std::move(literal));
     }
 
     std::string m_text;
     bool m_fortran;
     bool m_python;
+    bool m_body;
     std::size_t m_at = 0;
 };
 

@@ -18,7 +18,8 @@ struct UnknownName : Unsupported {
     using Unsupported::Unsupported;
 };
 
-enum class Dialect : std::uint8_t { C, Fortran, Python };
+/// AccessorBody is the C++ in a function of the program. It adds casts, ?:, & and the operators on bits.
+enum class Dialect : std::uint8_t { C, Fortran, Python, AccessorBody };
 
 struct Syntax {
     enum class Kind : std::uint8_t {
@@ -28,10 +29,11 @@ struct Syntax {
         Unary, ///< For Unary and Binary, `text` is the operator in its C spelling.
         Binary,
         Member,  ///< `text` of the only operand, which may be a pointer
-        Index,   ///< a[i], or Python's a[i, j]
-        Call,    ///< f(x, y), or an element of a Fortran array; the first operand is f
+        Index,   ///< a[i] or a[i, j]
+        Call,    ///< f(x, y), a cast to the type f, or an element of a Fortran array; the first operand is f
         Range,   ///< FROM:TO:STEP among subscripts. Only in Fortran does it include TO.
-        Omitted, ///< one of those three
+        Omitted, ///< one of those three, or a branch of a Conditional that has no value
+        Conditional, ///< The operands are a condition and two branches.
     };
     Kind kind = Kind::Name;
     std::string text = {};

@@ -12,10 +12,6 @@ namespace stopline::description {
 
 /// The variables in scope, with their locations and array bounds, and the call that the instruction makes.
 [[nodiscard]] std::string describeFrame(const OpenedCode& code);
-/// The C and C++ functions of this name, with the expressions that they return. Only the instruction's unit
-/// is searched, unless it lacks the members of the class `owner`.
-[[nodiscard]] std::string describeFunctions(const OpenedCode& opened, const std::string& name,
-                                            const std::string& owner);
 /// The address, the line and `inCaller` of each result of findStepTargets().
 [[nodiscard]] std::string describeStepTargets(const OpenedCode& opened, std::size_t depth, int line);
 

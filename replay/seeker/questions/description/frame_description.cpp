@@ -74,8 +74,13 @@ class FrameDescriber {
             return kJsonNull;
         }
         std::vector<Json> dimensions;
-        for (const Dwarf_Die range : childrenOf(*type)) {
-            if (tagOf(range) != DW_TAG_subrange_type) { // its rank is assumed
+        const bool hasAssumedRank = attributeOf(*type, DW_AT_rank).has_value();
+        // Only gfortran's descriptor is known.
+        if (hasAssumedRank && !names::textOf(m_code.root, DW_AT_producer).starts_with("GNU")) {
+            return kJsonNull;
+        }
+        for (const Dwarf_Die range : hasAssumedRank ? names::Entries() : childrenOf(*type)) {
+            if (tagOf(range) != DW_TAG_subrange_type) {
                 return kJsonNull;
             }
             dimensions.push_back(jsonObject({{"lower", property(range, DW_AT_lower_bound)},
@@ -87,6 +92,7 @@ class FrameDescriber {
                            {"data", property(*type, DW_AT_data_location)},
                            {"allocatable", jsonFlag(attributeOf(*type, DW_AT_allocated).has_value())},
                            {"pointer", jsonFlag(attributeOf(*type, DW_AT_associated).has_value())},
+                           {"assumed_rank", jsonFlag(hasAssumedRank)},
                            {"dimensions", jsonList(dimensions)}});
     }
 

@@ -5,6 +5,7 @@
 #include "replay/seeker/mechanisms/expression/statement_order.h"
 #include "replay/seeker/mechanisms/expression/unused_arguments.h"
 #include "replay/seeker/questions/description/code_description.h"
+#include "replay/seeker/questions/description/evaluation_dialogue.h"
 #include "replay/seeker/questions/description/json.h"
 
 #include <array>
@@ -107,13 +108,18 @@ std::string answerQuestion(const std::vector<std::string>& words) {
     if (question == "frame") {
         return describeFrame(code);
     }
-    if (words.size() == 7) {
-        return question == "steps" ? describeStepTargets(code, number(5), int(number(6)))
-                                   : describeFunctions(code, words[5], words[6]);
+    if (question == "steps" && words.size() == 7) {
+        return describeStepTargets(code, number(5), int(number(6)));
     }
-    auto scope = words.size() > 8 ? code.scopeAt(words[5], int(number(7)), int(number(6))) : std::nullopt;
+    const bool isComplete = words.size() > (question == "evaluate" ? 7U : 8U);
+    auto scope = isComplete ? code.scopeAt(words[5], int(number(7)), int(number(6))) : std::nullopt;
     if (!scope) {
         return kJsonNull;
+    }
+    if (question == "evaluate") {
+        scope->program = words[0];
+        holdDialogue(*scope);
+        return jsonFlag(true);
     }
     return answerAboutLine(question, *scope, std::span(words).subspan(8));
 }

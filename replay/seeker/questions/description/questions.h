@@ -9,12 +9,12 @@ namespace stopline::description {
 
 /// The words are FILE BUILD-ID TEXT ADDRESS as in LoadedCode, and then one of these:
 ///   frame
-///   functions NAME OWNER
 ///   steps DEPTH LINE
 ///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
 ///   counters SOURCE CALL-LINE LINE CODE-FILE, for the names and terms of deriveCounters()
 ///   stores SOURCE CALL-LINE LINE CODE-FILE EXPRESSION...
 ///   arguments, with the same words, for a frame that is in a call
+///   evaluate SOURCE CALL-LINE LINE, for holdDialogue(). The answer is `true` after its end.
 /// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().
 [[nodiscard]] std::string answerQuestion(const std::vector<std::string>& words);
 

@@ -90,6 +90,7 @@ LineCode::LineCode(const ResolvedLine& resolved, const std::string& text,
         for (const auto& [address, stop] : copy.stops()) {
             expression::Scope& scope = scopes[address] = stop.scope;
             scope.files = files;
+            scope.readsAccessors = true;
             for (const auto& [name, value] : expression::deriveCounters(scope, copy.order())) {
                 scope.given[name] = {value};
             }

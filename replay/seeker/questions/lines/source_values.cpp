@@ -165,7 +165,9 @@ std::optional<expression::Scope> StatementValues::scopeOf(const Spot& place) {
 }
 
 std::optional<expression::Scope> StatementValues::scopeAt(Address code) const try {
-    return expression::Scope::ofCondition(m_image.files(), code);
+    expression::Scope scope = expression::Scope::ofCondition(m_image.files(), code);
+    scope.readsAccessors = false;
+    return scope;
 } catch (const expression::Unsupported&) {
     return std::nullopt;
 }

@@ -74,6 +74,7 @@ std::optional<expression::Scope> scopeOfCaller(debuginfo::ProcessImage& image, A
     std::optional<expression::Scope> scope = expression::Scope::at(point, unit, line.file, line.line);
     if (scope) {
         scope->files = image.files();
+        scope->readsAccessors = true;
     }
     return scope;
 } catch (const expression::Unsupported&) {
@@ -95,6 +96,7 @@ std::map<std::string, Term> integersOfFrame(debuginfo::ProcessImage& image, Addr
     if (!scope) {
         return {};
     }
+    scope->readsAccessors = false; // the texts come from the source
     try {
         scope = expression::withDerivedCounters(*scope);
     } catch (const expression::Unsupported&) {
