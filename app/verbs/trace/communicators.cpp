@@ -72,6 +72,9 @@ Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expres
         const QString command = u"x/a %1 + 16"_s.arg(object);
         value = co_await gdbOutput(c, rank, command);
     }
+    if (value == u"MPI_COMM_WORLD" || value == u"MPI_COMM_SELF") {
+        co_return std::optional(CommHandle{0, value == u"MPI_COMM_WORLD" ? kCommWorld : kCommSelf});
+    }
     std::optional<CommHandle> handle;
     const QRegularExpressionMatch wrapped = modern.match(value);
     const QRegularExpressionMatch number = plain.match(value.trimmed());

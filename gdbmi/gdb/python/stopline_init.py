@@ -22,7 +22,7 @@ _CALLED = {
 # The functions and modules that only read, with a factor for their time limit. Some search all symbols.
 _READING = {"fortran": 8, "evaluation": 8, "arrays": 8, "scopes": 8, "statement_order": 8, "optimised": 1,
             "line_values": 1, "bad_operands": 1, ("fortran", "variables"): 1, ("evaluation", "corrected_variables"): 1,
-            "scalars": 1, "summaries": 1, ("fortran", "bounds"): 1}
+            "scalars": 1, "summaries": 1, ("fortran", "bounds"): 1, ("fortran", "texts"): 1, ("fortran", "text"): 1}
 _LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 
@@ -133,9 +133,15 @@ class StoplineFunction(gdb.Function):  # type: ignore
             raise gdb.GdbError(str(error)) from error
 
 
+def _stopline_handle_printer(value: Any) -> Any:
+    is_alias = value.type.code == gdb.TYPE_CODE_TYPEDEF
+    return _stopline_module("expressions.mpi_names").printer_for(value) if is_alias else None
+
+
 _stopline_module("values.stl_printers")
 _stopline_module("stops.detours")
 gdb.pretty_printers.append(_stopline_module("frames.lost_records").printer_for)
+gdb.pretty_printers.append(_stopline_handle_printer)
 StoplineCall()
 StoplineLimit()
 StoplineQualified()
@@ -145,9 +151,16 @@ StoplineHit()
 StoplineFunction("_stopline_named", "expressions.scopes", "named")
 StoplineFunction("_stopline_pointer", "expressions.pointers", "pointer")
 StoplineFunction("_stopline_dynamic", "expressions.classes", "dynamic")
+StoplineFunction("_stopline_each", "expressions.classes", "each")
+StoplineFunction("_stopline_text", "expressions.strings", "text_of")
+StoplineFunction("_stopline_mod", "expressions.remainders", "mod")
+StoplineFunction("_stopline_modulo", "expressions.remainders", "modulo")
 StoplineFunction("_stopline_reduce", "expressions.evaluation", "reduce")
 StoplineFunction("_stopline_reduce_c", "values.reduced", "reduce")
 StoplineFunction("_stopline_local", "expressions.evaluation", "local")
+StoplineFunction("_stopline_part", "expressions.evaluation", "part")
+StoplineFunction("_stopline_last_part", "expressions.evaluation", "last_part")
+StoplineFunction("_stopline_entry", "expressions.maps", "entry")
 StoplineFunction("_stopline_forked", "patching.patches", "on_fork")
 StoplineFunction("_stopline_condition", "stops.rewriting", "holds")
 for _event in (gdb.events.breakpoint_created, gdb.events.breakpoint_modified):

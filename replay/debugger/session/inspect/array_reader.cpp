@@ -17,6 +17,20 @@ namespace {
 
 constexpr quint64 kWindowBytes = 1U << 19U;
 
+/// A subscript that the layout lists as faster than another one moves further in memory.
+bool isTransposed(const ArrayLayout& layout) {
+    qint64 widest = 0;
+    for (const ArrayLayout::Axis& axis : layout.axes) {
+        if (axis.length > 1 && axis.stride != 0) {
+            if (std::abs(axis.stride) < widest) {
+                return true;
+            }
+            widest = std::abs(axis.stride);
+        }
+    }
+    return false;
+}
+
 /// Names this machine and pid namespace in the same way as the helper does.
 QString pidNamespace() {
     const std::string boot = process::bootId();
@@ -72,8 +86,11 @@ void ArrayReader::plan(const Descriptions& descriptions) {
     for (const auto& [rank, description] : descriptions) {
         if (description && description.value().toObject().contains(u"pointer")) {
             const QJsonValue& bare = description.value();
-            m_barePointers.push_back(
-                {rank, quint64(bare[u"pointer"].toInteger()), quint64(std::max(1, bare[u"size"].toInt()))});
+            m_barePointers.push_back({.rank = rank,
+                                      .address = quint64(bare[u"pointer"].toInteger()),
+                                      .elementBytes = quint64(std::max<qint64>(1, bare[u"size"].toInteger())),
+                                      .axis = bare[u"axis"].toInt(),
+                                      .first = bare[u"first"].toInteger()});
             m_problems.append({rank, bare[u"problem"].toString(), true});
             continue;
         }
@@ -119,8 +136,10 @@ void ArrayReader::readWindow() {
     // Aligned windows serve negative strides too. They overlap by one element, which may straddle the border.
     const auto [low, high] = data.layout().blockAround(data.count());
     const quint64 aligned = data.layout().addressOf(data.count()) / kWindowBytes * kWindowBytes;
-    const quint64 from = std::max(low, aligned);
-    const quint64 to = std::min(high, aligned + kWindowBytes + quint64(data.layout().size));
+    // The rows of a matrix that is stored by columns would each pass through all windows.
+    const bool isWhole = isTransposed(data.layout()) && high - low <= quint64(kMaxArrayBytes);
+    const quint64 from = isWhole ? low : std::max(low, aligned);
+    const quint64 to = isWhole ? high : std::min(high, aligned + kWindowBytes + quint64(data.layout().size));
     if (to <= from) {
         takeWindow(0, Error{ErrorCode::Unavailable, u"The slice is outside the address space."_s});
     } else if (const auto bytes = readDirectly(m_sources.front().pid, from, qsizetype(to - from))) {

@@ -14,8 +14,9 @@ QString BarePointer::sliceOf(const PointerTarget& target) const {
         !block.release.empty() || !target.notes.isEmpty()) {
         return {};
     }
-    return (target.expression.contains(kDesignator) ? u"%1[0:%2]"_s : u"(%1)[0:%2]"_s)
-        .arg(target.expression, QString::number(block.bytes / elementBytes));
+    const QString range = u"[%1:%2]"_s.arg(first).arg(first + qint64(block.bytes / elementBytes));
+    return (target.expression.contains(kDesignator) ? target.expression : u'(' + target.expression + u')') +
+           u"[:]"_s.repeated(axis) + range;
 }
 
 } // namespace stopline::replay

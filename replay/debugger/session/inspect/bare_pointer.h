@@ -11,6 +11,9 @@ struct BarePointer {
     RankId rank;
     quint64 address = 0;
     quint64 elementBytes = 1;
+    /// For a matrix class, this is the subscript of unknown length. `elementBytes` is then its stride.
+    int axis = 0;
+    qint64 first = 0; ///< This is the lower bound of that subscript.
 
     /// "p[0:160]" if the target is a live heap block that begins at this pointer. Otherwise empty.
     [[nodiscard]] QString sliceOf(const PointerTarget& target) const;

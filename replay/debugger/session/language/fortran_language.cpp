@@ -79,6 +79,25 @@ class FortranLanguage final : public Language {
         Language::qualify(in, expression, handler);
     }
 
+    /// gdb would show polymorphic objects and strings of deferred length as pointers.
+    void evaluate(FrameContext in, const QString& expression,
+                  const Handler<QString>& handler) const override {
+        mi::callHelper(in.gdb, in.scope, "fortran.text", {expression},
+                       [=, this](const Result<QJsonValue>& text) {
+                           if (text && text.value().isString()) {
+                               handler(text.value().toString());
+                           } else if (text || text.error().code == ErrorCode::GdbError) {
+                               Language::evaluate(in, expression, handler);
+                           } else {
+                               handler(text.error());
+                           }
+                       });
+    }
+
+    void assign(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
+        Language::evaluate(in, expression, handler);
+    }
+
     void modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {
         modulesIn(in).scope = in.scope;
         mi::callHelper(in.gdb, in.scope, "fortran.modules", {}, [handler](const Result<QJsonValue>& found) {

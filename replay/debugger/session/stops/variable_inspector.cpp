@@ -257,11 +257,14 @@ Task<QVector<mi::Variable>> VariableInspector::variables(RankId rank, FrameId fr
             const auto corrected = askAbout(language, in, "evaluation.corrected_variables");
             const auto bounds = language.hasModules() ? askAbout(language, in, "fortran.bounds")
                                                       : std::make_shared<QJsonObject>();
+            const auto objects = language.hasModules() ? askAbout(language, in, "fortran.texts")
+                                                       : std::make_shared<QJsonObject>();
             language.variables(in, [=](Result<QVector<mi::Variable>> rows) {
                 for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
                     mi::Variable& row = rows.value()[i];
                     row.bounds = bounds->take(row.name).toString();
                     row.value = corrected->take(row.name).toString(row.value);
+                    row.value = objects->take(row.name).toString(row.value);
                     row.doubt = applicableDoubt(row.value, doubts->value(row.name).toString());
                 }
                 handler(rows);

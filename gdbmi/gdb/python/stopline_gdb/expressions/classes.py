@@ -1,17 +1,18 @@
 """Polymorphic objects and inherited components of gfortran, which gdb does not know."""
 import contextlib
 import itertools
+import math
 import re
-import struct
 from typing import Any, Iterator, List, Tuple
 
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.extension import is_container, is_parent, parents_with
-from stopline_gdb.expressions.shapes import REFERENCES, Dimension, Shape, element_type, value_at
+from stopline_gdb.expressions.shapes import (DIMENSION, DIMENSIONS_OFFSET, REFERENCES, Dimension, Shape, element_type,
+                                             value_at)
+from stopline_gdb.expressions.strings import Unallocated, is_deferred, length_component, string_type, text_of
 
-_DIMENSIONS_OFFSET = 40  # in a descriptor
-_DIMENSION = struct.Struct("3q")  # stride in elements, lower bound, upper bound
+_MOST_COPIED = 20000  # elements
 
 
 def followed(value: Any) -> Any:
@@ -20,12 +21,34 @@ def followed(value: Any) -> Any:
     return value
 
 
-def _components(value: Any) -> Iterator[Tuple[str, Any]]:
-    for field in value.type.strip_typedefs().fields():
+def components(value: Any) -> Iterator[Tuple[str, Any]]:
+    """The inherited ones come first. A string of deferred length is its text, or else a note."""
+    kind = value.type.strip_typedefs()
+    lengths = {field.name: length_component(kind, field.name) for field in kind.fields()}
+    for field in kind.fields():
         if is_parent(field):
-            yield from _components(value[field])
-        else:
+            yield from components(value[field])
+        elif lengths[field.name] is not None:
+            try:
+                yield field.name, text_of(value[field], value[lengths[field.name]])
+            except Unallocated:
+                yield field.name, "<not allocated>"
+        elif field.name not in lengths.values():
             yield field.name, value[field]
+
+
+def elements(array: Any) -> Iterator[Any]:
+    """In the order of storage."""
+    low, high = array.type.strip_typedefs().range()
+    for index in range(low, high + 1):
+        element = array[index]
+        yield from elements(element) if element.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY else [element]
+
+
+def ranges(kind: Any) -> List[Tuple[int, int]]:
+    """The bounds of an array. The last dimension comes first."""
+    kind = kind.strip_typedefs()
+    return [kind.range(), *ranges(kind.target())] if kind.code == gdb.TYPE_CODE_ARRAY else []
 
 
 def _types_of_table(table: Any) -> Iterator[Any]:
@@ -34,6 +57,9 @@ def _types_of_table(table: Any) -> Iterator[Any]:
     if named is None:
         return
     module, name = named.groups()
+    intrinsic = re.fullmatch(r"(INTEGER|REAL|COMPLEX|LOGICAL)_(\d+)_", name)
+    if intrinsic:
+        yield gdb.parse_and_eval(f"({intrinsic[1].lower()}(kind={intrinsic[2]})) 0").type
     default = gdb.lookup_global_symbol(f"{module}::__def_init_{name}") if module else None
     if default is not None:
         yield default.type
@@ -48,7 +74,7 @@ def _types_of_table(table: Any) -> Iterator[Any]:
 class Polymorphic:
     def __init__(self, container: Any) -> None:
         self._data, self._table = container["_data"], container["_vptr"]
-        self._place = container.address
+        self._container, self._place = container, container.address
         self.is_array = self._data.type.code == gdb.TYPE_CODE_ARRAY
         self.declared_type = element_type(self._data.type)
 
@@ -63,8 +89,18 @@ class Polymorphic:
     def type_identity(self) -> int:
         return int(self._table)
 
-    def _dynamic_type(self) -> Any:
+    def _element_bytes(self) -> int:
+        """Only an unlimited object can hold strings, and has their length."""
+        is_unlimited = any(field.name == "_len" for field in self._container.type.strip_typedefs().fields())
+        return int(self._container["_len"]) if is_unlimited and self._holds_strings() else int(self._table["_size"])
+
+    def _holds_strings(self) -> bool:
+        return "__vtab_CHARACTER_1_" in str(self._table)
+
+    def dynamic_type(self) -> Any:
         """The declared type stands in for one without debug information."""
+        if self._holds_strings():
+            return string_type(self._element_bytes())
         with contextlib.suppress(gdb.error):
             for kind in _types_of_table(self._table):
                 if kind.sizeof == int(self._table["_size"]):
@@ -75,16 +111,16 @@ class Polymorphic:
         dimensions: List[Dimension] = []
         kind = self._data.type
         while kind.code == gdb.TYPE_CODE_ARRAY:
-            offset = _DIMENSIONS_OFFSET + len(dimensions) * _DIMENSION.size
-            stride, lower, upper = _DIMENSION.unpack(self._descriptor(offset, _DIMENSION.size))
-            dimensions.append(Dimension(lower, upper, stride * int(self._table["_size"])))
+            offset = DIMENSIONS_OFFSET + len(dimensions) * DIMENSION.size
+            stride, lower, upper = DIMENSION.unpack(self._descriptor(offset, DIMENSION.size))
+            dimensions.append(Dimension(lower, upper, stride * self._element_bytes()))
             kind = kind.target()
-        return Shape("the array", self.address(), self._dynamic_type(), dimensions)
+        return Shape("the array", self.address(), self.dynamic_type(), dimensions)
 
     def value(self) -> Any:
         if self.address() == 0:
             raise ValueError("The polymorphic object is not allocated or associated.")
-        return self._shape().whole(False) if self.is_array else value_at(self.address(), self._dynamic_type())
+        return self._shape().whole(False) if self.is_array else value_at(self.address(), self.dynamic_type())
 
     def parts(self) -> Iterator[Tuple[str, Any]]:
         """Its elements, or its own and inherited components."""
@@ -95,7 +131,7 @@ class Polymorphic:
             return
         value = self.value()
         if value.type.code == gdb.TYPE_CODE_STRUCT:
-            yield from _components(value)
+            yield from components(value)
         else:
             yield "<value>", value
 
@@ -119,25 +155,78 @@ def dynamic(container: Any) -> Any:
     return Polymorphic(followed(container)).value()
 
 
-def owner_text(designator: str, component: str) -> str:
-    """Respells a designator so that gdb finds a component in it, or without one, an element."""
+def each(array: Any, path: Any) -> Any:
+    """$_stopline_each(ARRAY, PATH): a copy of one component of all elements. The path includes its parents."""
+    names, array = str(path).strip("'").split("%"), followed(array)
+    kind = element_type(array.type)
+    for name in names:
+        kind = kind[name].type
+    bounds = ranges(array.type)
+    if kind.dynamic or kind.code == gdb.TYPE_CODE_PTR or is_container(kind):
+        raise ValueError(f"Fortran has no array of the allocatable or pointer component {names[-1]}. Name one element.")
+    if math.prod(high - low + 1 for low, high in bounds) > _MOST_COPIED:
+        raise ValueError("The array is too large to be shown here. Name an element, or use `array`.")
+    data, as_bytes = bytearray(), gdb.parse_and_eval("(integer(kind=1)) 0").type.array(kind.sizeof - 1)
+    for part in elements(array):
+        for name in names:
+            part = part[name]
+        data += (gdb.selected_inferior().read_memory(part.address, kind.sizeof).tobytes() if part.address is not None
+                 else bytes(int(one) % 256 for one in elements(part.cast(as_bytes))))
+    for low, high in reversed(bounds):
+        kind = kind.array(1, high - low + 1)
+    return gdb.Value(bytes(data), kind)
+
+
+def _owner(designator: str, component: str) -> Tuple[str, Any]:
+    """The designator and its type, past the container of a polymorphic object."""
     value = followed(gdb.parse_and_eval(designator))
     kind = value.type.strip_typedefs()
-    if is_container(kind):
-        found = Polymorphic(value)
-        if not found.is_array and parents_with(found.declared_type, component) is not None:
-            designator, kind = f"{designator}%_data", found.declared_type
-        else:
-            designator, kind = f"$_stopline_dynamic({designator})", found.value().type
-    return "%".join([designator, *(parents_with(element_type(kind), component) or [])])
+    if not is_container(kind):
+        return designator, kind
+    found = Polymorphic(value)
+    if not found.is_array and parents_with(found.declared_type, component) is not None:
+        return f"{designator}%_data", found.declared_type
+    return f"$_stopline_dynamic({designator})", found.value().type
+
+
+def subscripted_text(designator: str, subscripts: str) -> str:
+    """Respells a designator so that gdb finds its elements. gdb would crash without a subscript."""
+    designator, kind = _owner(designator, "")
+    if not subscripts.strip() and kind.code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_STRING):
+        raise ValueError("An array or a string needs a subscript or a range in its parentheses.")
+    return designator
+
+
+def component_text(designator: str, component: str, is_inquiry: bool) -> str:
+    """Spells a component so that gdb finds it. `is_inquiry` keeps the pointer of a string of deferred length."""
+    designator, kind = _owner(designator, component)
+    record, parents = element_type(kind), parents_with(element_type(kind), component)
+    if parents is None:
+        return f"{designator}%{component}"
+    if kind.code == gdb.TYPE_CODE_ARRAY:
+        return f"$_stopline_each({designator}, '{'%'.join([*parents, component])}')"
+    for parent in parents:
+        designator, record = f"{designator}%{parent}", record[parent].type
+    length = None if is_inquiry else length_component(record, component)
+    whole = f"{designator}%{component}"
+    return f"$_stopline_text({whole}, {designator}%{length})" if length else whole
+
+
+def variable_text(name: str) -> str:
+    """Respells a variable that is a string of deferred length."""
+    symbol = gdb.lookup_symbol(name.lower())[0]
+    return f"$_stopline_text({name})" if symbol is not None and is_deferred(symbol.type) else name
 
 
 def inquiry_text(function: str, arguments: str) -> str:
-    """Respells a call such as size(x) or allocated(x), whose first argument may be polymorphic."""
+    """Respells a call such as size(x) or allocated(x), whose first argument may be polymorphic or a string."""
     parts = re.fullmatch(r"(.*?)\s*(,\s*\w+\s*)?", arguments)
     assert parts is not None
     with contextlib.suppress(gdb.error):
-        value = followed(gdb.parse_and_eval(parts[1]))
+        value = gdb.parse_and_eval(parts[1])
+        if is_deferred(value.type) and function.lower() == "allocated":
+            return f"associated({parts[1]})"
+        value = followed(value)
         if is_container(value.type.strip_typedefs()):
             is_scalar_test = function.lower() == "allocated" and not Polymorphic(value).is_array
             return f"{'associated' if is_scalar_test else function}({parts[1]}%_data{parts[2] or ''})"

@@ -9,6 +9,7 @@ from stopline_gdb.expressions import last_operands, reductions
 from stopline_gdb.expressions.effects import checked, checked_change
 from stopline_gdb.expressions.literals import with_default_reals
 from stopline_gdb.expressions.pointers import with_plain_pointers
+from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
 from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
@@ -18,7 +19,7 @@ from stopline_gdb.source.statements import closing, masked, tokens
 
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
 _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
-_INQUIRIES = ("allocated", "associated", "lbound", "shape", "size", "ubound")
+_INQUIRIES = ("allocated", "associated", "lbound", "rank", "shape", "size", "ubound")
 _SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*(\w+))")
 _COMPONENT = re.compile(r"""'[^']*'|"[^"]*"|%\s*\w+|(?<![\w$:])([A-Za-z]\w*)\s*%\s*(\w+)""")
 _unwinders: List[bool] = []  # empty until they have been loaded
@@ -145,31 +146,62 @@ def reduce(call: Any, _frame: Any) -> Any:
         return reductions.reduce(READER, view, call.format_string(max_elements=0, repeat_threshold=0).strip("'"))
 
 
-def _through_classes(text: str) -> str:
-    """Spells out the way into polymorphic objects, and to inherited components."""
-    from stopline_gdb.expressions.classes import inquiry_text, owner_text
+def part(pattern: Any, _frame: Any, *subscripts: Any) -> Any:
+    """$_stopline_part(PATTERN, $pc, SUBSCRIPTS)."""
+    from stopline_gdb.expressions import accessors
+
+    with remembering():
+        return accessors.part(pattern.string(), list(map(_followed, subscripts)), evaluate)
+
+
+def _last_value(name: str) -> Any:
+    return evaluate(last_operands.substituted(name))
+
+
+def last_part(pattern: Any, _frame: Any, *subscripts: Any) -> Any:
+    """As part(), with the last values of the variables that are optimised out."""
+    from stopline_gdb.expressions import accessors
+
+    return accessors.part(pattern.string(), list(map(_followed, subscripts)), _last_value)
+
+
+def with_last_operands(text: str) -> str:
+    from stopline_gdb.expressions.accessors import expand
+
+    return last_operands.substituted(expand(checked(text, False), evaluate, "$_stopline_last_part"))
+
+
+def _through_classes(text: str, is_inquiry: bool = False) -> str:
+    """Spells out the way into polymorphic objects, to inherited components, and to strings of deferred length."""
+    from stopline_gdb.expressions import classes
 
     match = _DESIGNATOR.search(text)
     while match is not None:
         start, end = match.span()
         more = _SELECTOR.match(masked(text[end:])) if match[1] else None
+        spelled = match[0]
         if more is not None and more[1] and match[0].lower() in _INQUIRIES:
             arguments = text[end:end + more.end()].strip()[1:-1]
-            call = inquiry_text(match[0], _through_classes(arguments))
-            text, end, more = text[:start] + call + text[end + more.end():], start + len(call), None
-        while more is not None:
+            spelled = classes.inquiry_text(match[0], _through_classes(arguments, True))
+            end, more = end + more.end(), None
+        elif match[1] and not is_inquiry:
             with contextlib.suppress(gdb.error):
-                component = (more[2] or "").lower()
-                if not component.startswith("_"):
-                    owner = owner_text(text[start:end], component)
-                    text, end = text[:start] + owner + text[end:], start + len(owner)
-            if more[1]:
-                inner = _through_classes(text[end + more.start(1):end + more.end(1)])
-                text = text[:end + more.start(1)] + inner + text[end + more.end(1):]
-                end += len(inner) - len(more[1])
+                spelled = classes.variable_text(spelled)
+        while more is not None:
+            component = (more[2] or "").lower()
+            subscripts = text[end + more.start(1):end + more.end(1)] if more[1] else ""
+            selector = f"%{component}" if component else f"({_through_classes(subscripts)})"
+            try:
+                if component and not component.startswith("_"):
+                    spelled = classes.component_text(spelled, component, is_inquiry)
+                else:
+                    spelled = (spelled if component else classes.subscripted_text(spelled, subscripts)) + selector
+            except gdb.error:
+                spelled += selector
             end += more.end()
             more = _SELECTOR.match(masked(text[end:]))
-        match = _DESIGNATOR.search(text, end)
+        text = text[:start] + spelled + text[end:]
+        match = _DESIGNATOR.search(text, start + len(spelled))
     return text
 
 
@@ -177,7 +209,7 @@ def qualify(expression: str) -> str:
     """The expression as gdb can evaluate it in the selected frame, in any language. It must not assign."""
     operands = last_operands.unmarked(expression)
     if operands is not None:
-        return qualify(last_operands.substituted(operands))
+        return qualify(with_last_operands(operands))
     fortran = in_fortran()
     return _respelled(checked(expression, fortran), fortran)
 
@@ -194,14 +226,14 @@ def _respelled(expression: str, fortran: bool) -> str:
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
-        text = expand(respelled(view, reductions.with_c_reductions(view, expression) if view else expression))
+        text = respelled(view, expand(reductions.with_c_reductions(view, expression), evaluate) if view else expression)
         return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
     qualified = respelled(view, text)
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _check_components(qualified)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
-    return _through_classes(qualified) if "%" in qualified or "(" in qualified else qualified
+    return _through_classes(with_safe_remainders(qualified))
 
 
 def evaluate(expression: str) -> Any:

@@ -147,11 +147,13 @@ class Locals:
         return _is_of_flang(self._call.code) and any(one is not None and one.is_lost() for one in arrays)
 
     def replaced_array(self, name: str) -> Optional[ArrayVariable]:
-        """One that must not be left to gdb. gdb 13 gets a negative stride wrong in any code."""
+        """One that must not be left to gdb. gdb 13 gets a negative stride wrong in any code, and takes the first
+        elements of an array of assumed rank for its descriptor."""
         found = self.array(name)
         with contextlib.suppress(ValueError):
             if found is not None and (self.replaces_gdb or found.is_lost()
-                                      or any(one.stride < 0 for one in found.shape().dimensions)):
+                                      or any(one.stride < 0 for one in found.shape().dimensions)
+                                      or found.has_assumed_rank()):
                 return found
         return None
 

@@ -3,6 +3,7 @@ import contextlib
 import itertools
 import math
 import operator
+import struct
 from typing import Any, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
@@ -16,6 +17,9 @@ from stopline_gdb.frames.terms import Lost, parts_of, variable_in
 REFERENCES = (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF)
 _REMEDY = "Look at it in the caller, or compile with -O0."
 _ELEMENT_BYTES, _RANK = 16, 28  # offsets in a descriptor of gfortran
+DIMENSIONS_OFFSET = 40
+DIMENSION = struct.Struct("3q")  # stride in elements, lower bound, upper bound
+_HIGHEST_RANK = 15
 _MOST_COPIED = 20000  # elements
 _seeking: Set[int] = set()  # the arrays whose declared bounds are being evaluated
 
@@ -80,10 +84,26 @@ class ArrayVariable:
         self.kind = element_type(kind)
 
     def type_text(self) -> str:
-        return f"{self.kind} ({','.join(':' * len(self._array['dimensions']))})"
+        return f"{self.kind} ({','.join(':' * len(self._array['dimensions'])) or '..'})"
 
     def has_descriptor(self) -> bool:
         return bool(self._array["data"])
+
+    def has_assumed_rank(self) -> bool:
+        return bool(self._array["assumed_rank"])
+
+    def _of_assumed_rank(self, whole: Storage, address: int) -> Shape:
+        """Reads a descriptor of gfortran. Other compilers put the rank elsewhere."""
+        rank = load(whole, 1, _RANK)[0]
+        if int.from_bytes(load(whole, 8, _ELEMENT_BYTES), "little") != self.kind.sizeof or rank > _HIGHEST_RANK:
+            raise Lost(f"The bounds of {self._name} are unknown here. {_REMEDY}")
+        dimensions: List[Dimension] = []
+        for stride, lower, upper in DIMENSION.iter_unpack(load(whole, rank * DIMENSION.size, DIMENSIONS_OFFSET)):
+            first = lower if self._array["allocatable"] or self._array["pointer"] else 1
+            has_assumed_size = upper == lower - 2 and len(dimensions) == rank - 1
+            dimensions.append(Dimension(first, None if has_assumed_size else first + upper - lower,
+                                        (stride or 1) * self.kind.sizeof))
+        return Shape(self._name, address, self.kind, dimensions)
 
     def _memory(self) -> Tuple[Storage, int]:
         """The array or its descriptor, and the address of its data."""
@@ -194,6 +214,10 @@ class ArrayVariable:
         if address == 0:
             state = "allocated" if self._array["allocatable"] else "associated" if self._array["pointer"] else "present"
             raise ValueError(f"{self._name} is not {state}.")
+        if self.has_assumed_rank():
+            if whole is None or address is None:
+                raise Lost(f"The array {self._name} is optimised out here. {_REMEDY}")
+            return self._of_assumed_rank(whole, address)
         # A descriptor can also seem complete by what an earlier one has left in its place.
         is_passed = (self._optimised or whole is None) and self._entry["argument"] and self._array["data"]
         if is_passed and (not is_complete or may_see_caller(self._owner)):
@@ -211,6 +235,8 @@ class ArrayVariable:
 
     def value(self, for_section: bool) -> Any:
         """gdb reads a sound descriptor itself, which keeps the functions allocated() and associated()."""
+        if self.has_assumed_rank():
+            return self.shape().whole(for_section)
         terms = [term for one in self._array["dimensions"] for term in one.values() if term]
         needs_frame = any(variable_in(part) for term in terms for part in parts_of(term))
         with contextlib.suppress(Lost):

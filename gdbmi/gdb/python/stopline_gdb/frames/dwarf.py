@@ -18,7 +18,7 @@ def objfile_at(address: int) -> Any:
 
 
 @functools.lru_cache(maxsize=None)
-def _text_of(library: Optional[str]) -> Optional[int]:
+def text_address(library: Optional[str]) -> Optional[int]:
     place = f" in {re.escape(library)}" if library else ""
     found = re.search(rf"^\s*(0x\w+) - 0x\w+ is \.text{place}$", gdb.execute("info files", to_string=True), re.M)
     return int(found[1], 16) if found else None
@@ -30,17 +30,23 @@ def _loaded_build(path: str) -> str:
     return dict(zip(lines[::2], lines[1::2])).get(os.path.realpath(path), path)
 
 
-@functools.lru_cache(maxsize=256)
-def _ask(address: int, *question: str) -> Any:
-    objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
+def describing_words(address: int) -> List[List[str]]:
+    """The seeker's arguments before a question, for each file that may have the code at an address."""
+    objfile, text = objfile_at(address), text_address(gdb.solib_name(address))
     if objfile is None or text is None:
-        return None
+        return []
     build_id = objfile.build_id or ""
     if build_id.startswith(b"content id ".hex()):  # only gdb sees it; see preload/content_id.cpp
         build_id = ""
     # The second path leads to the running build after a rebuild.
-    for path in (_loaded_build(objfile.filename), f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if build_id else 1]:
-        reply = run_seeker("--describe", path, build_id, text, address, *question)
+    paths = (_loaded_build(objfile.filename), f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if build_id else 1]
+    return [["--describe", path, build_id, str(text), str(address)] for path in paths]
+
+
+@functools.lru_cache(maxsize=256)
+def _ask(address: int, *question: str) -> Any:
+    for words in describing_words(address):
+        reply = run_seeker(*words, *question)
         if reply is None:
             return None
         found = json.loads(reply)
@@ -50,7 +56,7 @@ def _ask(address: int, *question: str) -> Any:
 
 
 def _forget(_event: Any) -> None:
-    _text_of.cache_clear()
+    text_address.cache_clear()
     _ask.cache_clear()
 
 
@@ -59,10 +65,6 @@ gdb.events.clear_objfiles.connect(_forget)
 
 def frame_at(address: int) -> Optional[Description]:
     return _ask(address, "frame")  # type: ignore
-
-
-def functions_named(address: int, name: str, owner: str) -> List[Description]:
-    return _ask(address, "functions", name, owner) or []
 
 
 def about_line(question: str, line: Tuple[int, str, int, int], *words: str) -> Any:

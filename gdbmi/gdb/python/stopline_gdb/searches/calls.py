@@ -13,6 +13,7 @@ from stopline_gdb.searches.origin import cell_of, try_read
 from stopline_gdb.source.statements import references
 
 _SECONDS = 30
+_LITERAL = re.compile(r'"(?:\\.|[^"\\])*"')
 
 
 def _identity(frame: Any) -> List[Any]:
@@ -51,7 +52,10 @@ def _with_call_operators(text: str) -> str:
 
 
 def _evaluate(text: str) -> Dict[str, Any]:
-    value = evaluation.evaluate(_with_call_operators(evaluation.qualify(text)))
+    qualified = evaluation.qualify(text)
+    literals = iter(_LITERAL.findall(qualified))  # they include the patterns of accessors
+    called = _LITERAL.sub(lambda _: str(next(literals)), _with_call_operators(_LITERAL.sub('""', qualified)))
+    value = evaluation.evaluate(called)
     try:
         return {"value": str(value), **cell_of(text, value)}
     except ValueError as error:
@@ -84,7 +88,7 @@ def evaluate(text: str, frame: List[Any]) -> Dict[str, Any]:
     except gdb.error as error:
         inlined = re.search("inlined|Couldn't find method|no member or method|No symbol \"operator", str(error))
         hint = " If the compiler has inlined the function, name the member that it returns." if inlined else ""
-        hint += f" {refusal(text)}".rstrip() if inlined else ""
+        hint += f" {refusal(text, evaluation.evaluate)}".rstrip() if inlined else ""
         return {"error": str(error).splitlines()[0].rstrip(".") + "." + hint}
     finally:
         gdb.execute("kill", to_string=True)

@@ -9,7 +9,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions import last_operands
 from stopline_gdb.expressions.effects import reading_only
-from stopline_gdb.expressions.evaluation import evaluate
+from stopline_gdb.expressions.evaluation import evaluate, with_last_operands
 from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.expressions.shapes import value_at
 from stopline_gdb.frames.language import in_fortran
@@ -76,7 +76,7 @@ def _is_lost(name: str) -> bool:
 def locate(text: str) -> Cell:
     operands = last_operands.unmarked(text)
     if operands is not None:
-        return cell_of(operands, read(last_operands.substituted(operands)))
+        return cell_of(operands, read(with_last_operands(operands)))
     plain = PLAIN_MEMORY.fullmatch(text)
     if plain:
         kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"
@@ -100,6 +100,9 @@ def pointer(text: str) -> Dict[str, int]:
     kind = value.type.strip_typedefs()
     inner = owned_pointer(value)
     value = value if inner is None else inner
+    elements = arrays.elements_outside(text, value)
+    if elements is not None:
+        value = gdb.Value(elements.address).cast(elements.kind.pointer())
     if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR:
         if value.is_optimized_out:
             raise ValueError(f"{text} is optimised out. Select another frame, or compile with -O0.")

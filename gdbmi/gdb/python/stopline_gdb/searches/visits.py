@@ -9,6 +9,7 @@ from stopline_gdb.expressions import evaluation
 from stopline_gdb.frames.viewpoint import select_frame_of
 from stopline_gdb.machine.processor import thread_pointer
 from stopline_gdb.searches.libraries import load_described_libraries
+from stopline_gdb.values.objects import shown
 
 # The numbers of seek::VisitValue::Kind.
 _MISSING, _SIGNED, _UNSIGNED, _FLOAT, _DOUBLE, _TEXT = range(6)
@@ -39,7 +40,7 @@ def _evaluate(expression: str) -> Tuple[int, int, str]:
         return _FLOAT if kind.sizeof == 4 else _DOUBLE, struct.unpack("<Q", struct.pack("<d", float(value)))[0], ""
     if kind.code in _INTEGERS and -2 ** 63 <= int(value) < 2 ** 64:
         return _SIGNED if int(value) < 2 ** 63 else _UNSIGNED, int(value), ""
-    return _TEXT, 0, " ".join(str(value).split())[:_LONGEST_TEXT]
+    return _TEXT, 0, " ".join(shown(value).split())[:_LONGEST_TEXT]
 
 
 class _Visits:

@@ -10,6 +10,7 @@ from stopline_gdb.expressions.scopes import resolve_together
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.frames.viewpoint import Viewpoint, in_shown_frame, select_frame_of
 from stopline_gdb.machine.processor import RED_ZONE, argument, place_of_argument
+from stopline_gdb.values.objects import shown
 
 # An element of the array viewer, in any language.
 PLAIN_MEMORY = re.compile(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)")
@@ -121,7 +122,7 @@ def _field(match: Any) -> str:
     if match[1] is None:
         return str(match[0][0])
     try:
-        return str(evaluate(match[1]))
+        return shown(evaluate(match[1]))
     except (gdb.error, ValueError) as error:
         return f"<{error}>"
 

@@ -11,6 +11,7 @@ from stopline_gdb.expressions.evaluation import evaluate, load_unwinders
 from stopline_gdb.expressions.literals import compared_literals
 from stopline_gdb.expressions.locals import may_be_misread, may_recover
 from stopline_gdb.expressions.reductions import with_reductions
+from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
                                              with_fetched_pieces)
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, in_shown_frame
@@ -45,7 +46,9 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
     _check_names(view, text)
     names = [name for name, _ in names_in(view, text)]
     if view.fortran:
-        needs_python = "$_stopline_" in text or "%" in text or RESERVED & set(names) - {"abs", "mod"}
+        # A string may be compared with one of deferred length. gdb crashes at an array without subscripts.
+        needs_python = ("$_stopline_" in with_safe_remainders(text) or re.search(r"[%']|\(\s*\)", text)
+                        or RESERVED & set(names) - {"abs", "mod"})
         rounds = any(has_default_real(view, other) for *_, other in compared_literals(condition))
         return None if needs_python or rounds or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)

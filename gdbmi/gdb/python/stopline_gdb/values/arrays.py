@@ -2,10 +2,11 @@
 import contextlib
 import os
 import re
-from typing import Any, Dict, Iterator, List, Optional, Tuple
+from typing import Any, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions import accessors, shapes
 from stopline_gdb.expressions.effects import checked
 from stopline_gdb.expressions.evaluation import READER, evaluate
 from stopline_gdb.expressions.pointers import owned_pointer
@@ -14,7 +15,6 @@ from stopline_gdb.expressions.slices import (Axis, Shape, UnknownLength, address
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.source.statements import masked
-from stopline_gdb.values.grids import grid_shape, has_own_brackets
 
 _MEMBER = re.compile(r"([\w:]+(?:\[_*]|(?:\.|->)\w+)*)(\.|->)(\w+)")
 _MAX_ROWS = 100000
@@ -98,29 +98,43 @@ def _whole(text: str) -> Any:
         return element(text)
 
 
-def _storages(value: Any) -> Iterator[range]:
-    """The addresses of those members of an object that are arrays of a known length."""
-    for field in value.type.strip_typedefs().fields():
-        if field.is_base_class:
-            yield from _storages(value.cast(field.type))
-        elif hasattr(field, "bitpos"):
-            start, length, _ = sequence_of(value[field]) or (None, None, False)
-            if start is not None and length is not None and length > 0:
-                yield range(int(start), int(start + length))
-
-
-def _grid_slice(name: str, value: Any, subscripts: List[str]) -> Optional[Shape]:
+def _matrix(text: str, value: Any, prefers_brackets: bool) -> Optional[shapes.Shape]:
     is_object = value.type.strip_typedefs().code == gdb.TYPE_CODE_STRUCT and sequence_of(value) is None
-    if not is_object or value.address is None or (subscripts and has_own_brackets(name)):
-        return None
-    grid = grid_shape(name, _storages(value))
-    if grid is None or len(subscripts) > len(grid.dimensions):
-        return None
-    subscripts = subscripts + [":"] * (len(grid.dimensions) - len(subscripts))
-    axes = [select(READER, subscript, lower, upper, stride, False)
-            for subscript, (lower, upper, stride) in zip(subscripts, grid.dimensions)]
-    offset = sum((axis.first - one.lower) * one.stride for axis, one in zip(axes, grid.dimensions))
-    return [grid.address + offset], axes, grid.kind
+    return accessors.matrix(text, evaluate, prefers_brackets) if is_object and not in_fortran() else None
+
+
+def elements_outside(text: str, value: Any) -> Optional[shapes.Shape]:
+    """The elements of a matrix object, unless they are a part of it."""
+    with contextlib.suppress(gdb.error, ValueError):
+        matrix = _matrix(text, value, True)
+        if matrix is not None and not 0 <= matrix.address - int(value.address or 0) < value.type.sizeof:
+            return matrix
+    return None
+
+
+def _matrix_slice(matrix: shapes.Shape, subscripts: List[str]) -> Shape:
+    """Further subscripts apply to the elements."""
+    rank = len(matrix.dimensions)
+    given = (subscripts + [":"] * rank)[:rank]
+    try:
+        axes = [select(READER, subscript, lower, upper, stride, False)
+                for subscript, (lower, upper, stride) in zip(given, matrix.dimensions)]
+    except UnknownLength as error:
+        ranges = "".join(f"[{lower}:n]" if upper is None else "[:]" for lower, upper, _ in matrix.dimensions)
+        raise UnknownLength(f"The length is unknown. Give a range, as in a{ranges}.") from error
+    address = matrix.address + sum((axis.first - one.lower) * one.stride for axis, one in zip(axes, matrix.dimensions))
+    if len(subscripts) > rank and not all(axis.fixed for axis in axes):
+        raise ValueError(f"The matrix has {rank} dimensions.")
+    if len(subscripts) > rank:
+        return _c_slice(shapes.value_at(address, matrix.kind), subscripts[rank:])
+    return [address], axes, matrix.kind.strip_typedefs()
+
+
+def _holds_objects(value: Any) -> bool:
+    """The elements of the array may be matrices."""
+    sequence = sequence_of(value)
+    kind = sequence[0].type.strip_typedefs().target().strip_typedefs() if sequence is not None else None
+    return kind is not None and kind.code == gdb.TYPE_CODE_STRUCT and not (kind.tag or "").startswith("std::")
 
 
 def _c_shape(text: str) -> Shape:
@@ -133,7 +147,15 @@ def _c_shape(text: str) -> Shape:
         subscripts.insert(0, group)
         base, group = last_group(base, "[]")
     value = _whole(base)
-    return _grid_slice(f"({base})", value, subscripts) or _c_slice(value, subscripts)
+    # The first subscript may select a matrix from an array.
+    if subscripts and len(split(subscripts[0], ":")) == 1 and _holds_objects(value):
+        with contextlib.suppress(gdb.error):
+            one = f"{base}[{subscripts[0]}]"
+            inner = _matrix(one, evaluate(one), len(subscripts) > 1)
+            if inner is not None:
+                return _matrix_slice(inner, subscripts[1:])
+    matrix = _matrix(base, value, bool(subscripts))
+    return _c_slice(value, subscripts) if matrix is None else _matrix_slice(matrix, subscripts)
 
 
 def element(text: str) -> Any:
@@ -167,13 +189,17 @@ def local_process() -> Dict[str, Any]:
 
 
 def _bare_pointer(text: str) -> Optional[Dict[str, int]]:
-    """For a pointer to numbers, whose allocation may tell their count."""
+    """For a pointer to numbers or a matrix object, whose allocation may tell their count."""
     with contextlib.suppress(gdb.error, ValueError):
         value = evaluate(text)
         if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR and int(value) != 0:
             kind = value.dereference().type.strip_typedefs()
             _element(kind)
             return {"pointer": int(value), "size": kind.sizeof}
+        matrix = elements_outside(text, value)
+        for axis, (lower, upper, stride) in enumerate(matrix.dimensions if matrix is not None else []):
+            if matrix is not None and upper is None:
+                return {"pointer": matrix.address, "size": stride, "axis": axis, "first": lower}
     return None
 
 

@@ -4,9 +4,11 @@ from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.effects import reading_only
 from stopline_gdb.expressions.evaluation import frame_locals, remembering
 from stopline_gdb.expressions.modules import modules
 from stopline_gdb.frames.viewpoint import Viewpoint
+from stopline_gdb.values.objects import better_text, hides_value
 from stopline_gdb.values.summaries import fortran_bounds
 
 
@@ -39,6 +41,27 @@ def bounds() -> Dict[str, str]:
                 if value.type.strip_typedefs().code == gdb.TYPE_CODE_REF:
                     value = value.referenced_value()
                 found[name] = fortran_bounds(value.type)
+    return found
+
+
+def text(qualified: str) -> Optional[str]:
+    """The value for `print`. None if gdb's own text serves."""
+    if "$_stopline_reduce" in qualified:  # it gives a number, and can take long
+        return None
+    with contextlib.suppress(gdb.error), reading_only(), remembering():
+        return better_text(gdb.parse_and_eval(qualified))
+    return None
+
+
+def texts() -> Dict[str, str]:
+    """The same for those variables of the selected frame that need it."""
+    found = {}
+    with remembering():
+        own = frame_locals()
+        for name, _ in own.names():
+            with contextlib.suppress(RuntimeError, ValueError, OverflowError, AttributeError):
+                better = better_text(own.value(name)) if hides_value(gdb.lookup_symbol(name)[0].type) else None
+                found.update({name: better} if better is not None else {})
     return found
 
 

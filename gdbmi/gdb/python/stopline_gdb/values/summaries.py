@@ -5,12 +5,12 @@ Python has no access to a variable object, but gdb passes each new value of one 
 import contextlib
 import itertools
 import re
-from typing import Any, Callable, Dict, Iterable, Iterator, List, Tuple
+from typing import Any, Callable, Dict, Iterable, Iterator
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.classes import ObjectPrinter, Polymorphic
-from stopline_gdb.expressions.extension import is_container, is_parent
+from stopline_gdb.expressions.classes import ObjectPrinter, Polymorphic, components, elements, ranges
+from stopline_gdb.expressions.extension import is_container
 from stopline_gdb.frames.language import in_fortran
 
 _MOST_PARTS = 4
@@ -39,30 +39,18 @@ def _is_array(value: Any) -> bool:
     return bool(value.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY)
 
 
-def _elements(array: Any) -> Iterator[Any]:
-    low, high = array.type.strip_typedefs().range()
-    for index in range(low, high + 1):
-        element = array[index]
-        yield from _elements(element) if _is_array(element) else [element]
-
-
-def _ranges(kind: Any) -> List[Tuple[int, int]]:
-    kind = kind.strip_typedefs()
-    return [kind.range(), *_ranges(kind.target())] if kind.code == gdb.TYPE_CODE_ARRAY else []
-
-
 def _is_unallocated(kind: Any) -> bool:
     return re.search(r"\(:[,:]*\)$", str(kind.strip_typedefs())) is not None
 
 
 def fortran_bounds(kind: Any) -> str:
     """Such as "(1:6,0:5)". Empty for anything but a Fortran array that has bounds."""
-    ranges = _ranges(kind)
-    name = str(kind.strip_typedefs()) if ranges else ""
+    bounds = ranges(kind)
+    name = str(kind.strip_typedefs()) if bounds else ""
     has_assumed_size = name.endswith("*)")
     if not name.endswith(")") or "[" in name or has_assumed_size or _is_unallocated(kind):
         return ""
-    return "(" + ",".join(f"{low}:{high}" for low, high in reversed(ranges)) + ")"
+    return "(" + ",".join(f"{low}:{high}" for low, high in reversed(bounds)) + ")"
 
 
 def _of_array(value: Any, level: int) -> str:
@@ -71,8 +59,8 @@ def _of_array(value: Any, level: int) -> str:
     bounds = fortran_bounds(value.type)
     if not bounds and value.type.strip_typedefs().target().strip_typedefs().name == "char":
         return str(value.format_string(max_elements=_LONGEST_SCALAR))
-    bounds = bounds or "".join(f"[{high + 1}]" for _, high in _ranges(value.type))
-    return f"{bounds} {_braced((summary(one, level + 1) for one in _elements(value)), level)}"
+    bounds = bounds or "".join(f"[{high + 1}]" for _, high in ranges(value.type))
+    return f"{bounds} {_braced((summary(one, level + 1) for one in elements(value)), level)}"
 
 
 def _of_container(printer: Any, level: int) -> str:
@@ -85,13 +73,14 @@ def _of_container(printer: Any, level: int) -> str:
 
 
 def _members(value: Any, level: int) -> Iterator[str]:
+    if in_fortran():
+        yield from (f"{name} = {summary(part, level + 1)}" for name, part in components(value))
+        return
     for field in value.type.strip_typedefs().fields():
         if field.artificial or not hasattr(field, "bitpos"):
             continue
         if field.is_base_class:
             yield from _members(value.cast(field.type), level)
-        elif is_parent(field) and in_fortran():
-            yield from _members(value[field], level)
         else:
             yield (f"{field.name} = " if field.name else "") + summary(value[field], level + 1)
 
