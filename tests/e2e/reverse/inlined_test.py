@@ -21,9 +21,8 @@ def operands(answer: str) -> list[str]:
 
 VALUES = {"domain.e(3)": "16", "domain.last()": "16", "domain.centre.x()": "1.5", "domain.centre.whole()": "2",
           "u(1,2)": "12", "u(10)": "12", "u[2][2]": "12", "u.size()": "24", "work[1]": "8", "work.size()": "5",
-          "flat(1,2)": "6", "domain.e(flat(0,1)) + 1": "13", "domain.e(2.9)": "14"}
-REFUSALS = {"domain.next(0)": "it calls SHIFTED", "domain.taken()": "it does more than return an expression",
-            "other->stored()": "another class has a member count too"}
+          "flat(1,2)": "6", "domain.e(flat(0,1)) + 1": "13", "domain.e(2.9)": "14", "other->stored()": "0"}
+REFUSALS = {"domain.next(0)": "it calls SHIFTED", "domain.taken()": "it does more than return an expression"}
 WALK = ["SET", "SECOND", "PUSH", "THIRD", "SORT", "FOURTH"]
 
 

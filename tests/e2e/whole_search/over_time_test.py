@@ -112,11 +112,12 @@ class Tests(ClaimsCase):
         refused = {"print sum(u)": "The length is unknown", "print sum(ages[0:33])": "outside the bounds",
                    "values sum(ages[0:33])": "subscript out of bounds",
                    "values sum(nothing[0:2])": "`nothing` is unknown",
-                   "values max(ages)": "it calls a function", "when sum(ages[0:allmax(n)]) > 0": "cannot stand in",
+                   "when sum(ages[0:allmax(n)]) > 0": "cannot stand in",
                    "when allsum(ages) < 0": "held at none", "values --reductions 3": "has the curves 1 to 2"}
-        verbs = [self.to_last(), "print max(ages) rank 0", *(f"-{verb}" for verb in refused)]
+        verbs = [self.to_last(), "print max(ages) rank 0", "values max(ages)", *(f"-{verb}" for verb in refused)]
         replies = self.all_replies("; ".join(verbs), *self.command())
         self.assertEqual(replies["print max(ages) rank 0"]["data"]["values"][0]["value"], "-2")
+        self.assertEqual({one["value"] for one in replies["values max(ages)"]["data"]["moments"][-1]["values"]}, {"-2"})
         for verb, reason in refused.items():
             self.assertIn(reason, error(replies[verb]))
         self.assertIn("searched the borders of time steps 1–40", text(replies["when allsum(ages) < 0"]))

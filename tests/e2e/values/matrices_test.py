@@ -1,0 +1,173 @@
+"""Every verb that takes an expression gives the same values for the elements of a matrix class.
+
+The truth is what the program itself prints in a plain run. See programs/probe.h.
+"""
+import os
+import re
+import sys
+import unittest
+from pathlib import Path
+from typing import NamedTuple
+
+from values_case import PROGRAMS, Reply, ValuesCase, at, line_of
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "dap"))
+from checkpoint_case import STOPLINE  # noqa: E402
+from dap_client import Client  # noqa: E402
+
+
+class Row(NamedTuple):
+    element: str
+    matrix: str = ""  # It is the object that `array` shows, with the elements (0, 0) to (2, 3).
+    is_stored: bool = True  # `origin` and `writes` can follow it.
+    has_length: bool = True  # The object knows all its extents, so that it can be reduced.
+
+
+OWN = [Row("all.a(i, j)", "all.a", has_length=False), Row("all.v(i, j)", "all.v", has_length=False),
+       Row("all.rows[i][j]", "all.rows", has_length=False), Row("all.grid[i, j]", "all.grid"),
+       Row("all.right[i, j]", "all.right"), Row("all.left[i, j]", "all.left"), Row("all.strided[i, j]", "all.strided"),
+       Row("all.numbered[12]"), Row('all.named["12"]'), Row("all.grid.wrapped(-2, j)", is_stored=False)]
+LIBRARIES = [*(Row(f"all.{name}(i, j)", f"all.{name}") for name in (
+                 "dynamic", "fixed", "mapped", "block", "ref", "right", "left", "strided", "padded", "dense")),
+             Row("all.vector[4 * i + j]", "all.vector"), Row("all.column(4 * i + j)", "all.column"),
+             Row("all.dense[j][i]"), Row("all.vector.y()")]
+LIBRARY_OPTIONS = ("-std=c++17", "-I/usr/include/eigen3", "-I/usr/include/trilinos", "-ltrilinos_kokkoscore",
+                   "-ltrilinos_teuchosnumerics", "-ltrilinos_teuchoscomm", "-ltrilinos_teuchoscore")
+RANKS = (0, 1)
+
+
+def cells(rank: int) -> list[float]:
+    """All elements in the last pass, row by row."""
+    return [1000 + 100 * rank + 10 * i + j + 0.5 for i in range(3) for j in range(4)]
+
+
+class Tests(ValuesCase):
+    def truth(self, program: Path) -> dict[str, list[list[str]]]:
+        """The values of each expression, for each rank and then for each pass."""
+        found: dict[str, list[list[str]]] = {}
+        for rank, text, value in re.findall(r"^(\d) (.*) = (.*)$", self.plain_output(program, 2), re.M):
+            found.setdefault(text[1:-1] if text[0] == "(" else text, [[], []])[int(rank)].append(value)
+        return found
+
+    def expect_row(self, row: Row, source: str, truth: list[list[str]], replies: dict[str, Reply]) -> None:
+        text, look, last = row.element, at("LOOK", source), [passes[-1] for passes in truth]
+        self.assertEqual(self.printed(replies[f"print {text}"]), last)
+        self.assertEqual([one["value"] for one in self.data(replies[f"across {text}"])["answers"]], last)
+        self.assertEqual(self.visited(replies[f"values {text} at {look}"]), truth)
+        logs = self.data(replies["logs"])["messages"]
+        if '"' not in text:  # the message of a logpoint cannot have quotes
+            self.assertEqual([[one["text"].split(" is ")[1] for one in logs
+                               if one["rank"] == rank and one["text"].startswith(f"{self.label(row)} is ")]
+                              for rank in RANKS], truth)
+        self.assertEqual(self.visited(replies[f"values pass at {look} if {text} == {last[1]} rank 1"]), [["1"]])
+        first = self.data(replies[f"when {text} == {truth[1][0]} at {look} rank 1"])["visits"][0]["values"]
+        self.assertEqual([one["visit"] for one in first], [1])
+        if row.is_stored:
+            link = self.data(replies[f"origin {text} rank 1"])["links"][-1]
+            self.assertEqual((link["value"], link["location"]["line"]), (last[1], line_of("FILL", source)))
+            rows = self.data(replies[f"writes {text} rank 1"])["writes"][0]["rows"]
+            self.assertEqual([one["value"] for one in rows if one["location"]["line"] == line_of("FILL", source)],
+                             truth[1])
+        if row.matrix:
+            arrays = self.data(replies[f"array {row.matrix}"])["arrays"]
+            self.assertEqual([list(map(float, one["values"])) for one in arrays], [cells(rank) for rank in RANKS])
+        if row.matrix and row.has_length:
+            sums = [f"{sum(cells(rank)):g}" for rank in RANKS]
+            self.assertEqual(self.printed(replies[f"print sum({row.matrix})"]), sums)
+            self.assertEqual([one[-1] for one in self.visited(replies[f"values sum({row.matrix}) at {look}"])], sums)
+
+    @staticmethod
+    def label(row: Row) -> str:
+        return re.sub(r"\W", "_", row.element)
+
+    def expect_hovers(self, program: Path, source: str, expected: dict[str, str]) -> None:
+        """An editor's hover may not call the program."""
+        client = Client(STOPLINE, self.gates)
+        try:
+            client.request("initialize", adapterID="stopline")
+            client.until(lambda: client.events("initialized"))
+            launch = client.send("launch", program=str(program), ranks=1, launcher=os.environ["TEST_LAUNCHER"])
+            client.set_breakpoints(PROGRAMS / source, {"line": line_of("LOOK", source)})
+            client.request("configurationDone")
+            client.result(launch)
+            client.wait_stopped(0)
+            self.assertEqual({text: client.evaluate(text, 0, context="hover")["result"] for text in expected}, expected)
+        finally:
+            client.process.stdin.close()
+            client.process.stdout.close()
+            self.assertEqual(client.leftovers(), [])
+
+    def expect_equal_values(self, source: str, rows: list[Row], *options: str) -> None:
+        program, look = self.build(source, *options), at("LOOK", source)
+        truth = self.truth(program)
+        # The ranks stop only if every element has its value of the last pass.
+        condition = " && ".join(f"({row.element} == {truth[row.element][0][1]} || "
+                                f"{row.element} == {truth[row.element][1][1]})" for row in rows)
+        verbs = [f'log {look} "{self.label(row)} is {{{row.element}}}"' for row in rows if '"' not in row.element]
+        verbs += [f"break {at('STOP', source)} if {condition}", "run", "wait", "print pass", "logs", "delete all"]
+        for row in rows:
+            text, passes = row.element, truth[row.element][1]
+            asked = [f"print {text}", f"across {text}", f"values {text} at {look}",
+                     f"values pass at {look} if {text} == {passes[1]} rank 1"]
+            asked += [f"array {row.matrix}"] if row.matrix else []
+            asked += [f"print sum({row.matrix})", f"values sum({row.matrix}) at {look}"] * bool(
+                row.matrix and row.has_length)
+            asked += [f"writes {text} rank 1", f"origin {text} rank 1", "present"] if row.is_stored else []
+            asked += [f"when {text} == {passes[0]} at {look} rank 1", "present", "focus all"]
+            verbs += [f"-{one}" for one in asked]
+        replies = self.replies(verbs, program, 2)
+        self.assertEqual(self.printed(replies["print pass"]), ["1", "1"])
+        for row in rows:
+            with self.subTest(row.element):
+                self.expect_row(row, source, truth[row.element], replies)
+        self.expect_hovers(program, source, {row.element: truth[row.element][0][0] for row in rows})
+
+    def test_own_classes_at_o0(self) -> None:
+        self.expect_equal_values("own.cpp", OWN, "-std=c++23", "-O0")
+
+    def test_own_classes_at_o2(self) -> None:
+        self.expect_equal_values("own.cpp", OWN, "-std=c++23", "-O2")
+
+    def test_libraries_at_o0(self) -> None:
+        self.expect_equal_values("libraries.cpp", LIBRARIES, "-O0", *LIBRARY_OPTIONS)
+
+    def test_libraries_at_o2(self) -> None:
+        self.expect_equal_values("libraries.cpp", LIBRARIES, "-O2", *LIBRARY_OPTIONS)
+
+    def test_guarded_and_templated_accessors(self) -> None:
+        look, copy = at("LOOK", "own.cpp"), at("COPY", "own.cpp")
+        replies = self.replies([
+            f"break {copy} if copy(i, j) > 1000", "run", "wait", "print copy(i, j)", "delete all",
+            f"break {at('STOP', 'own.cpp')}", "continue", "wait", f"values copy(i, j) at {copy}",
+            "print all.a(1,2)", "across all.a(1,2)",
+            f"values all.a(1,2) at {look}", "print all.v(1,2)", "print sizeof(all.v(1,2))", "array all.right[1][1:3]",
+            "origin all.v(1,2) rank 1"], self.build("own.cpp", "-std=c++23", "-O2"), 2)
+        last, both = ["1012.5", "1112.5"], [["12.5", "1012.5"], ["112.5", "1112.5"]]
+        for text in ("copy(i, j)", "all.a(1,2)", "all.v(1,2)"):
+            self.assertEqual(self.printed(replies[f"print {text}"]), last)
+        self.assertEqual([one["value"] for one in self.data(replies["across all.a(1,2)"])["answers"]], last)
+        self.assertEqual(self.visited(replies[f"values copy(i, j) at {copy}"]), both)
+        self.assertEqual(self.visited(replies[f"values all.a(1,2) at {look}"]), both)
+        self.assertEqual(self.printed(replies["print sizeof(all.v(1,2))"]), ["8", "8"])
+        self.assertEqual(self.data(replies["array all.right[1][1:3]"])["arrays"][0]["values"], ["1011.5", "1012.5"])
+        self.assertEqual(self.data(replies["origin all.v(1,2) rank 1"])["links"][-1]["value"], "1112.5")
+
+    def test_refusals(self) -> None:
+        """Looking changes nothing, and gives no value where the program would have none."""
+        refused = {"print all.a(-1, 0)": "The accessor returns no value for these arguments",
+                   "print all.grid[0, 4]": "The accessor returns no value for these arguments",
+                   "print all.right[3, 0]": "Subscript out of bounds", "array all.right[0:4]": "outside the bounds",
+                   "print all.numbered[99]": "The map has no key 99", 'print all.named["x"]': 'The map has no key "x"',
+                   "across all.numbered[98]": "The map has no key 98", "array all.counting": "is not an array"}
+        after = {"all.numbered.size()": "12", "all.named.size()": "12", "all.counting.calls": "0"}
+        replies = self.replies([f"break {at('LOOK', 'own.cpp')}", "run", "wait", *(f"-{verb}" for verb in refused),
+                                *(f"print {text}" for text in after), "set var all.v(1, 2) = 7",
+                                "print all.v.data[7]"], self.build("own.cpp", "-std=c++23"), 1)
+        for verb, reason in refused.items():
+            self.assertIn(reason, str(replies[verb]).replace("\\", ""), verb)
+        self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in after}, after)
+        self.assertEqual(self.printed(replies["print all.v.data[7]"]), ["7"])
+
+
+if __name__ == "__main__":
+    unittest.main()
