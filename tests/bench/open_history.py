@@ -30,7 +30,7 @@ def measure(stopline: Path, ranks: int, steps: int, options: list[str]) -> list[
     further = f"print step rank {ranks - 1}"
     verbs = [*move_to(step), *move_to(step + 1), *move_to(step - 1), further, "echo"]
     Path("script").write_text("".join(f"{verb}\n" for verb in verbs))
-    session = run(stopline, "--batch", "script", "--verbose", "--yes", "open", "run.stopline")
+    session = run(stopline, "--wait", 3600, "--batch", "script", "--verbose", "--yes", "open", "run.stopline")
     session.find(rf"step = {step - 1}$")
     if len(re.findall("Replaying all ranks", session.text())) != 1:
         print("a nearby move or the further rank has replayed the interval again")
