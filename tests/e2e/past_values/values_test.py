@@ -62,8 +62,7 @@ class Tests(Case):
                   "m_values.at(1)": "? 121 121", "shift[1]": "10 11 12", "gravity": "10 11 12"}
 
     def test_cxx(self) -> None:
-        self.check("members_O0", at("ADVANCE", "members.cpp"), self.CXX_VALUES | {"this->at(0)": "100 100 100"},
-                   by_gdb=1)
+        self.check("members_O0", at("ADVANCE", "members.cpp"), self.CXX_VALUES | {"this->at(0)": "100 100 100"})
 
     def test_optimised_cxx(self) -> None:
         self.check("members_O2", at("ADVANCE", "members.cpp"), self.CXX_VALUES)
