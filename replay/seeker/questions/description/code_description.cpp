@@ -15,6 +15,7 @@ std::string describeStepTargets(const OpenedCode& opened, std::size_t depth, int
     DwarfLines lines(opened.dwarf());
     const StepTargets found = findStepTargets(lines, opened.address, depth, line);
     std::vector<Json> targets;
+    targets.reserve(found.statements.size());
     for (const StepTarget& one : found.statements) {
         targets.push_back(jsonList(
             {jsonNumber(one.address + opened.bias), std::to_string(one.line), jsonFlag(one.inCaller)}));

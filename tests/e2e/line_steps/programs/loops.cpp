@@ -28,7 +28,7 @@ volatile long total;
 }
 // clang-format on
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape)
     MPI_Init(&argc, &argv);
     repeat(std::strtol(argv[1], nullptr, 10));
     total = 5; // LAST
