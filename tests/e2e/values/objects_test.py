@@ -1,5 +1,6 @@
 """Fortran's polymorphic objects, strings of deferred length and arrays of assumed rank, and MPI's names in C."""
 import itertools
+import re
 import unittest
 
 from values_case import ValuesCase, at
@@ -35,7 +36,8 @@ class Tests(ValuesCase):
         self.assertEqual(self.visited(replies[f"values given at {before}"]), [[LAKE]])
         rows = {verb: {one["name"]: one["value"] for one in self.data(replies[verb])["ranks"][0]["variables"]}
                 for verb in ("locals", "parts given")}
-        self.assertEqual([rows["locals"][name] for name in ("given", "text", "own")], [LAKE, "'tide'", "'tide!'"])
+        self.assertRegex(rows["locals"]["given"], rf"^Wet at 0x\w+ {re.escape(LAKE)}$")
+        self.assertEqual([rows["locals"][name] for name in ("text", "own")], ["'tide'", "'tide!'"])
         self.assertEqual(rows["parts given"], {"t": "1.5", "water": "0.25", "name": "'lake'"})
 
     def test_polymorphic_objects(self) -> None:

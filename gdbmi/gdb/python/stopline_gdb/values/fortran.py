@@ -8,7 +8,7 @@ from stopline_gdb.expressions.effects import reading_only
 from stopline_gdb.expressions.evaluation import frame_locals, remembering
 from stopline_gdb.expressions.modules import modules
 from stopline_gdb.frames.viewpoint import Viewpoint
-from stopline_gdb.values.objects import better_text, hides_value
+from stopline_gdb.values.objects import better_text, hides_value, text_of_row
 from stopline_gdb.values.summaries import fortran_bounds
 
 
@@ -60,7 +60,7 @@ def texts() -> Dict[str, str]:
         own = frame_locals()
         for name, _ in own.names():
             with contextlib.suppress(RuntimeError, ValueError, OverflowError, AttributeError):
-                better = better_text(own.value(name)) if hides_value(gdb.lookup_symbol(name)[0].type) else None
+                better = text_of_row(own.value(name)) if hides_value(gdb.lookup_symbol(name)[0].type) else None
                 found.update({name: better} if better is not None else {})
     return found
 

@@ -88,6 +88,18 @@ def better_text(value: Any) -> Optional[str]:
     return None
 
 
+def text_of_row(value: Any) -> Optional[str]:
+    """As better_text(). In a list of variables, a polymorphic object also names its dynamic type."""
+    text = better_text(value)
+    target = value.referenced_value() if value.type.strip_typedefs().code in REFERENCES else value
+    if text is None or not is_container(target.type.strip_typedefs()):
+        return text
+    found = Polymorphic(target)
+    if found.address() == 0 or found.is_array:
+        return text
+    return f"{found.dynamic_type().name} at {found.address():#x} {text}"
+
+
 def shown(value: Any) -> str:
     """The text of a value in any language."""
     text = better_text(value) if in_fortran() else None
