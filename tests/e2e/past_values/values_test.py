@@ -56,7 +56,7 @@ class Tests(Case):
 
     def test_calls_and_text(self) -> None:
         self.check("series_O0 2", at("STEP"), {"scaled(energy)": "20 40", "cell->history": "{2, 0, 0} {2, 4, 0}"},
-                   by_gdb=2)
+                   by_gdb=1)
 
     CXX_VALUES = {"steps": "1 2 3", "m_values[steps - 1]": "100 121 144", "this->m_values.size()": "1 2 3",
                   "m_values.at(1)": "? 121 121", "shift[1]": "10 11 12", "gravity": "10 11 12"}
