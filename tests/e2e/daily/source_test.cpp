@@ -324,7 +324,7 @@ class SourceWindowTest : public LaptopWindow {
             }
             return all.join(u';');
         };
-        SOON(valueOf(u"body"_s).startsWith(u"Square at 0x"));
+        SOON(valueOf(u"body"_s).startsWith(u"square at 0x"));
         view->expand(body());
         BECOMES(components(), u"side=3;marks=(1:2) {1, 30}"_s);
         click(u"Continue"_s);

@@ -36,7 +36,7 @@ class Tests(ValuesCase):
         self.assertEqual(self.visited(replies[f"values given at {before}"]), [[LAKE]])
         rows = {verb: {one["name"]: one["value"] for one in self.data(replies[verb])["ranks"][0]["variables"]}
                 for verb in ("locals", "parts given")}
-        self.assertRegex(rows["locals"]["given"], rf"^Wet at 0x\w+ {re.escape(LAKE)}$")
+        self.assertRegex(rows["locals"]["given"], rf"^wet at 0x\w+ {re.escape(LAKE)}$")
         self.assertEqual([rows["locals"][name] for name in ("text", "own")], ["'tide'", "'tide!'"])
         self.assertEqual(rows["parts given"], {"t": "1.5", "water": "0.25", "name": "'lake'"})
 
