@@ -481,10 +481,15 @@ void MainWindow::offerRank(RankId rank) {
 
 /// The answer says where the ranks stand, so it goes when the shown one has moved.
 void MainWindow::showAnswerOfPlace(const QString& text) {
-    const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
+    std::vector<Place> places;
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+        places.push_back(m_session.ranks().rank(RankId(rank)).place);
+    }
     m_bar->offer(text, {}, nullptr);
-    withdrawOnce(text, [this, rank = view.rank, place = view.place] {
-        return rank.value() >= m_session.ranks().rankCount() || m_session.ranks().rank(rank).place != place;
+    withdrawOnce(text, [this, places = std::move(places)] {
+        const RankApi& ranks = m_session.ranks();
+        return ranks.rankCount() != std::ssize(places) ||
+               ranks.rank(ranks.shownRank()).place != places.at(std::size_t(ranks.shownRank().value()));
     });
 }
 
