@@ -51,20 +51,21 @@ class Tests(Case):
         return [len(zlib.decompress(data[chunk.data.start:chunk.data.stop]))
                 for chunk in chunks_of(data) if chunk.kind == VALUES]
 
-    def expect_clock_readings(self, steps: int) -> None:
+    def expect_clock_readings(self, steps: int, kibibytes: int) -> None:
         """The last readings come from the data log, and the record of the abort from the value log."""
         output = self.record("100ms", *job(FIELD, f"steps={steps}", "clocks=20000", "abort=1"), code=7)
-        self.assertEqual([size // 1024 for size in self.value_logs()], [2048, 2048])
+        self.assertEqual([size // 1024 for size in self.value_logs()], [kibibytes] * 2)
         self.assertRegex(self.stopline("info", "run.stopline"), r"MPI_Abort with code 7")
         self.script(f"expect where 1 {line('ABORT')}; focus 1; rollback; expect print step rank 1 = {steps - 1}; "
                     f"break {line('ABORT')}; continue; wait; "
                     f"expect print ticks rank 1 = {figure('ticks', output):.0f}", *OPEN)
 
     def test_clock_readings(self) -> None:
-        self.expect_clock_readings(60)
+        self.expect_clock_readings(60, 2048)
 
     def test_30_million_clock_readings(self) -> None:
-        self.expect_clock_readings(1500)
+        """The samples of the sent data add 1 KiB to the limit for the readings."""
+        self.expect_clock_readings(1500, 2049)
 
     def test_reexecution_gets_the_readings_or_says_so(self) -> None:
         again = ("replay", "--data=all", "-o", "again.stopline", "run.stopline")
