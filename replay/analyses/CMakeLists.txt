@@ -10,11 +10,11 @@ stopline_component(stopline_analyses_api session/api QT core USES stopline_sessi
 stopline_component(stopline_analysis_system session GROUPED EXCEPT api QT core USES stopline_debugger stopline_analyses_api stopline_differences)
 
 stopline_component(stopline_explain_results explain/results QT core USES stopline_differences PRIVATE ZLIB::ZLIB)
-stopline_component(stopline_explain explain GROUPED APART "growth|inputs|reruns" "plans|comparison" EXCEPT results QT core
+stopline_component(stopline_explain explain GROUPED APART "plans|comparison" EXCEPT results QT core
     USES stopline_analyses_api stopline_explain_results stopline_report stopline_session_over_time)
 
 stopline_component(stopline_session assembly QT core USES stopline_analysis_system stopline_explain)
 
 stopline_join_units(stopline_findings)
 stopline_join_units(stopline_compare)
-stopline_join_units(stopline_differences stopline_report stopline_analyses_api)
+stopline_join_units(stopline_analysis_system stopline_differences stopline_report stopline_analyses_api stopline_session)
