@@ -42,6 +42,17 @@ class Tests(ExplainCase):
         self.fault("tag")
         self.expect_either("MPI_", "TAG")
 
+    def test_invalid_arguments(self):
+        program = self.build("arguments.c")
+        for wrong in ("COUNT", "PEER", "TAG"):
+            with self.subTest(wrong):
+                self.explain(*job(program, wrong))
+                self.expect("lead", "MPI_Recv", f"WRONG {wrong}")
+
+    def test_tag_beside_a_larger_buffer(self):
+        self.explain(*job(self.build("arguments.c"), "OTHER"))
+        self.expect_either("MPI_", "OTHER TAG")
+
     def test_wrong_type(self):
         reply = self.explain(*job(self.build("symptoms.c", ("Send(pair, 2, MPI_INT", "Send(pair, 2, MPI_FLOAT"))))
         self.assertEqual((reply["kind"], reply["result"]), ("misuse", "lead"))

@@ -2,6 +2,7 @@
 #include "replay/analyses/explain/plans/deciding_branch.h"
 #include "replay/analyses/explain/plans/plans.h"
 #include "replay/analyses/explain/plans/suspicions.h"
+#include "replay/analyses/explain/plans/wrong_arguments.h"
 
 namespace stopline::replay {
 
@@ -142,11 +143,14 @@ Task<> explainMisuse(Inquest& inquest) {
     }
 
     constexpr int kPeerArgument = 4;
+    constexpr int kMostInputs = 3;
     const bool comparesCalls = isDisagreement(*finding);
+    std::vector<CallRef> examined;
     std::vector<QVector<OriginChoice>> calls;
     for (const FindingSide& side : finding->sides) {
         if (side.call && !side.after && calls.size() < (comparesCalls ? 2U : 1U)) {
             const QVector<OriginChoice> arguments = co_await argumentsOf(inquest, *side.call);
+            examined.push_back(*side.call);
             calls.push_back(arguments);
         }
     }
@@ -157,23 +161,28 @@ Task<> explainMisuse(Inquest& inquest) {
     if (calls.empty() || (isCollective && finding->kind == FindingKind::NearMatch)) {
         co_return Unit{};
     }
-    const auto isNamed = [&finding](const OriginChoice& one) {
-        return (one.isNullHandle &&
-                (finding->kind == FindingKind::InvalidArgument || finding->kind == FindingKind::MpiError)) ||
-               finding->text.contains(QRegularExpression(
-                   uR"((?<![Rr]ank) %1\b)"_s.arg(QRegularExpression::escape(one.scalar.text()))));
-    };
-    QVector<OriginChoice> arguments = calls.front();
-    std::ranges::stable_partition(arguments, isNamed);
-    for (const OriginChoice& one : std::as_const(arguments)) {
+    if (calls.size() == 1) {
+        const bool isRefused =
+            finding->kind == FindingKind::InvalidArgument || finding->kind == FindingKind::MpiError;
+        const std::optional<OriginChoice> invalid =
+            isRefused ? invalidArgumentOf(inquest.timeline(), examined.front(), calls.front()) : std::nullopt;
+        if (invalid) {
+            const QVector<OriginChoice> wrong(1, *invalid);
+            co_await addInputs(inquest, verdict, wrong, kMostInputs);
+        }
+        co_return Unit{};
+    }
+    std::ranges::stable_partition(calls.front(),
+                                  std::bind_front(isUnmatchedTagOrRoot, std::cref(inquest.timeline()),
+                                                  examined.front(), examined.back()));
+    for (const OriginChoice& one : std::as_const(calls.front())) {
         const auto other =
             std::ranges::find(calls.back(), one.scalar.expression,
                               [](const OriginChoice& choice) { return choice.scalar.expression; });
-        if (calls.size() == 1 ? isNamed(one)
-                              : other != calls.back().end() && other->scalar.text() != one.scalar.text() &&
-                                    (isCollective || one.argument != kPeerArgument)) {
-            const QVector<OriginChoice> wrong = calls.size() == 1 ? QVector{one} : QVector{one, *other};
-            co_return co_await addInputs(inquest, verdict, wrong, 3);
+        if (other != calls.back().end() && other->scalar.text() != one.scalar.text() &&
+            (isCollective || one.argument != kPeerArgument)) {
+            const QVector<OriginChoice> wrong{one, *other};
+            co_return co_await addInputs(inquest, verdict, wrong, kMostInputs);
         }
     }
     co_return Unit{};

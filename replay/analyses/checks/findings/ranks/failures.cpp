@@ -19,8 +19,8 @@ namespace {
 QString rejectedArgument(const Evidence& evidence, CallRef call, trace::ErrorClass error) {
     const trace::EventDetails& arguments = evidence.arguments(call);
     const auto invalid = [&](std::int32_t peer) {
-        return peer != kNoPeer && peer != kProcNull &&
-               worldRank(evidence.timeline, call.rank, arguments.comm, peer) < 0;
+        const std::int32_t world = worldRank(evidence.timeline, call.rank, arguments.comm, peer);
+        return peer != kNoPeer && peer != kProcNull && (world < 0 || world >= evidence.timeline.rankCount());
     };
     switch (error) {
     case trace::ErrorClass::Rank:
