@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/rank_conditions.h"
 #include "replay/debugger/job/call_after.h"
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/link/agent_socket.h"
 
 #include <QPointer>
 
@@ -58,7 +59,9 @@ void RankPause::sendSignal() {
 
 void RankPause::watchForSilence(int request) {
     callAfter(kStopPatience - kAgentAnswer, this, [this, request] {
-        if (awaits(request)) {
+        if (awaits(request) && agent::AgentSocket::isInputDelayed()) {
+            watchForSilence(request);
+        } else if (awaits(request)) {
             askAgent(request);
         }
     });
@@ -90,7 +93,9 @@ void RankPause::askAgent(int request) {
         }
     });
     callAfter(kAgentAnswer, this, [this, request, question] {
-        if (awaits(request)) {
+        if (awaits(request) && agent::AgentSocket::isInputDelayed()) {
+            watchForSilence(request);
+        } else if (awaits(request)) {
             question->isOverdue = true;
             m_onSilence(question->isAnswered);
         }

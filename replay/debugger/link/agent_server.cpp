@@ -348,9 +348,7 @@ void AgentServer::Impl::admitHost(int descriptor, std::shared_ptr<TlsChannel> tl
         }
     };
     std::erase_if(hosts, [](const auto& host) { return host->isOver(); });
-    const auto host = std::make_shared<HostLink>(descriptor, std::move(tls), std::move(reader), greet);
-    hosts.push_back(host);
-    host->receive({});
+    hosts.push_back(std::make_shared<HostLink>(descriptor, std::move(tls), std::move(reader), greet));
 }
 
 void AgentServer::Impl::admitRelayed(HostLink& host, std::uint32_t number, const Frame& frame) {

@@ -1,9 +1,12 @@
 #include "replay/debugger/link/agent_socket.h"
 
+#include <QDeadlineTimer>
 #include <QSocketNotifier>
+#include <QTimer>
 
 #include <array>
 #include <cerrno>
+#include <deque>
 #include <span>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -15,10 +18,19 @@ namespace stopline::agent {
 
 class SocketPoller : public std::enable_shared_from_this<SocketPoller> {
   public:
-    SocketPoller() : m_notifier(new QSocketNotifier(m_epoll, QSocketNotifier::Read)) {
-        QObject::connect(m_notifier, &QSocketNotifier::activated, m_notifier, [this] { serve(); });
+    SocketPoller()
+        : m_notifier(new QSocketNotifier(m_epoll, QSocketNotifier::Read)),
+          m_nextTurn(new QTimer(m_notifier)) {
+        m_nextTurn->setSingleShot(true);
+        m_nextTurn->callOnTimeout([this] { serve(); });
+        QObject::connect(m_notifier, &QSocketNotifier::activated, m_notifier, [this] {
+            if (!m_nextTurn->isActive()) {
+                serve();
+            }
+        });
     }
     ~SocketPoller() {
+        m_nextTurn->stop();
         m_notifier->setEnabled(false);
         m_notifier->deleteLater(); // it may be emitting
         ::close(m_epoll);
@@ -44,36 +56,78 @@ class SocketPoller : public std::enable_shared_from_this<SocketPoller> {
         m_sockets.erase(socket.m_id);
         control(EPOLL_CTL_DEL, socket);
     }
+    void wake(const AgentSocket& socket) {
+        m_due.push_back({.socket = socket.m_id, .events = kWake});
+        m_nextTurn->start(0);
+    }
     [[nodiscard]] std::span<char> buffer() { return m_buffer; }
+    [[nodiscard]] bool isDelayed() const { return !m_delay.hasExpired(); }
 
   private:
+    struct Due {
+        std::uint64_t socket = 0;
+        std::uint32_t events = 0; ///< These are epoll's, or kWake.
+    };
+    static constexpr std::uint32_t kWake = 0;
+
     bool control(int operation, const AgentSocket& socket) const {
         epoll_event event{socket.m_awaitsRoom ? EPOLLIN | EPOLLOUT : EPOLLIN, {}};
         event.data.u64 = socket.m_id;
         return ::epoll_ctl(m_epoll, operation, socket.m_descriptor, &event) == 0;
     }
 
-    /// A few sockets at a time, so that the window stays responsive. epoll takes them in turn.
-    void serve() {
-        const auto self = shared_from_this();
+    /// epoll reports the ready sockets in turn.
+    void collect() {
         std::array<epoll_event, 64> events{};
         const int count = ::epoll_wait(m_epoll, events.data(), int(events.size()), 0);
         for (const epoll_event& event : std::span(events.data(), std::size_t(std::max(count, 0)))) {
-            const auto found = m_sockets.find(std::uint64_t(event.data.u64));
-            if (found == m_sockets.end()) {
-                continue; // an earlier receiver has closed it
-            }
-            if ((event.events & EPOLLOUT) != 0) {
-                found->second->flush();
-            }
-            if (event.events != EPOLLOUT) {
-                found->second->read();
-            }
+            m_due.push_back({.socket = event.data.u64, .events = event.events});
+        }
+    }
+
+    /// One read can hold the answers of a whole host, so the window gets a turn after a short time.
+    void serve() {
+        constexpr std::chrono::milliseconds kTurn{15};
+        constexpr std::chrono::milliseconds kDelayLasts{1000};
+        const auto self = shared_from_this();
+        if (m_due.empty()) {
+            collect();
+        }
+        for (const QDeadlineTimer end(kTurn, Qt::PreciseTimer); !m_due.empty() && !end.hasExpired();) {
+            const Due next = m_due.front();
+            m_due.pop_front();
+            serveOne(next);
+        }
+        if (m_due.empty()) {
+            m_nextTurn->stop();
+        } else {
+            m_delay.setRemainingTime(kDelayLasts);
+            m_nextTurn->start(0);
+        }
+    }
+
+    void serveOne(const Due& due) {
+        const auto found = m_sockets.find(due.socket);
+        if (found == m_sockets.end()) {
+            return; // an earlier receiver has closed it
+        }
+        AgentSocket& socket = *found->second;
+        if ((due.events & EPOLLOUT) != 0) {
+            socket.flush();
+        }
+        if (due.events == kWake) {
+            const auto received = socket.m_receiver.received; // it may destroy the socket
+            received({});
+        } else if (due.events != EPOLLOUT) {
+            socket.read();
         }
     }
 
     int m_epoll = ::epoll_create1(EPOLL_CLOEXEC);
     QSocketNotifier* m_notifier;
+    QTimer* m_nextTurn; ///< It is a child of the notifier.
+    std::deque<Due> m_due;
+    QDeadlineTimer m_delay{0};
     std::unordered_map<std::uint64_t, AgentSocket*> m_sockets;
     std::uint64_t m_lastId = 0;
     std::array<char, 256 << 10> m_buffer{};
@@ -93,6 +147,14 @@ void AgentSocket::write(std::string_view bytes) {
             flush();
         }
     }
+}
+
+void AgentSocket::wakeReceiver() {
+    m_poller->wake(*this);
+}
+
+bool AgentSocket::isInputDelayed() {
+    return SocketPoller::ofThisThread()->isDelayed();
 }
 
 void AgentSocket::flush() {

@@ -33,8 +33,13 @@ class AgentSocket {
     [[nodiscard]] bool wasReset() const { return m_wasReset; }
     /// Never blocks: what the kernel does not take is sent later.
     void write(std::string_view bytes);
+    /// The receiver gets a call without bytes when this socket has its turn.
+    void wakeReceiver();
     /// Drops what is unsent. The receiver hears nothing more.
     void close();
+
+    /// True if input has just had to wait for its turn. An answer that seems to be late may then be unread.
+    [[nodiscard]] static bool isInputDelayed();
 
   private:
     friend class SocketPoller;

@@ -13,6 +13,7 @@ HostLink::HostLink(int descriptor, std::shared_ptr<TlsChannel> tls, FrameReader 
       m_tls(std::move(tls)), m_reader(std::move(reader)), m_greeter(std::move(greeter)) {
     m_return.setSingleShot(true);
     m_return.callOnTimeout([this] { endAgents(0); });
+    m_socket.wakeReceiver();
 }
 
 void HostLink::receive(std::string_view bytes) {

@@ -17,10 +17,9 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
     /// Gets the frames of agents that have no RelayedAgent.
     using Greeter = std::function<void(HostLink&, std::uint32_t agent, const Frame&)>;
 
-    /// `reader` holds what has followed the relay's Hello; receive() handles it.
+    /// `reader` holds what has followed the relay's Hello. It is handled when the host has its turn.
     HostLink(int descriptor, std::shared_ptr<TlsChannel> tls, FrameReader reader, Greeter greeter);
 
-    void receive(std::string_view bytes);
     /// Closes the connection of one agent.
     void dismiss(std::uint32_t agent);
     /// The job is ending. From now on, frames leave at once, and the agents end with their relay.
@@ -31,6 +30,7 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
 
   private:
     friend class RelayedAgent;
+    void receive(std::string_view bytes);
     void send(std::uint32_t agent, Channel channel, std::string_view body);
     void takeStatus(std::span<const std::uint32_t> agents, std::span<const messages::Progress> progress);
     void flush();

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>
+#include <thread>
 
 namespace stopline::agent {
 namespace {
@@ -72,6 +73,34 @@ TEST(AgentSocket, AReceiverMayDestroyAllSocketsThatAreReady) {
     ASSERT_TRUE(turnLoopUntil([&] { return calls > 0; }));
     QCoreApplication::processEvents();
     EXPECT_EQ(calls, 1);
+}
+
+TEST(AgentSocket, ASlowReceiverLetsTheEventLoopRunBeforeTheNextOne) {
+    const auto pair = connectedPair();
+    SocketEnd one(pair[0]);
+    SocketEnd other(pair[1]);
+    std::string order;
+    one.onBytes = other.onBytes = [&](std::string_view) {
+        order += "receiver ";
+        std::this_thread::sleep_for(std::chrono::milliseconds(20)); // longer than a turn
+        QMetaObject::invokeMethod(
+            QCoreApplication::instance(), [&] { order += "loop "; }, Qt::QueuedConnection);
+    };
+    one.socket->write("a");
+    other.socket->write("b");
+    ASSERT_TRUE(turnLoopUntil([&] { return std::ranges::count(order, ' ') == 4; }));
+    EXPECT_EQ(order, "receiver loop receiver loop ");
+}
+
+TEST(AgentSocket, AWokenReceiverIsCalledBeforeTheEnd) {
+    const auto pair = connectedPair();
+    SocketEnd one(pair[0]);
+    one.onBytes = [&](std::string_view bytes) { one.received += "[" + std::string(bytes) + "]"; };
+    one.socket->wakeReceiver();
+    ::close(pair[1]);
+    EXPECT_EQ(one.received, "");
+    ASSERT_TRUE(turnLoopUntil([&] { return !one.errors.empty(); }));
+    EXPECT_EQ(one.received, "[]");
 }
 
 } // namespace
