@@ -3,6 +3,7 @@
 #include "gdbmi/base/process/proc_files.h"
 #include "replay/debugger/job/agent_tracer.h"
 #include "replay/debugger/job/launch/launch_plan.h"
+#include "replay/debugger/job/scattered_search.h"
 #include "replay/debugger/job/stored/lone_agents.h"
 #include "replay/debugger/job/stored/lone_ranks.h"
 #include "replay/model/describe/words.h"
@@ -26,6 +27,10 @@ constexpr int kTerminateMs = 10000;
 constexpr int kOverLookMs = 250; ///< between two looks for agents that have outlived their launcher
 constexpr int kOverLooks = 12;   ///< so many, and they are told to end
 constexpr qsizetype kKeptErrors = 16 * 1024;
+
+bool hasNoAgent(const RankProcess* rank) {
+    return rank == nullptr || !rank->link()->connected();
+}
 } // namespace
 
 Installation Installation::find() {
@@ -184,13 +189,10 @@ bool Job::all(const JobRanks& job, bool (*holds)(const RankProcess*)) const {
     if (m_spec.alone && m_connected < std::ssize(m_spec.alone->members())) {
         return false;
     }
-    for (int i = job.first + job.size - 1; i >= job.first; --i) { // the last ranks usually come and end last
-        const RankProcess* one = rank(RankId(i));
-        if (one == nullptr ? !m_spec.alone : !holds(one)) {
-            return false;
-        }
-    }
-    return true;
+    return allOfScattered(std::views::iota(job.first, job.first + job.size), [this, holds](int row) {
+        const RankProcess* one = rank(RankId(row));
+        return one == nullptr ? m_spec.alone != nullptr : holds(one);
+    });
 }
 
 bool Job::all(bool (*holds)(const RankProcess*)) const {
@@ -248,7 +250,11 @@ void Job::onAgent(agent::AgentLink* link) {
         connect(rank, &RankProcess::gdbReplaced, rank, passFilter);
     }
     connect(rank, &RankProcess::ended_, this, [this, row] { rankEnded(row); });
-    connect(link, &agent::AgentLink::closed, this, &Job::checkOver);
+    connect(link, &agent::AgentLink::closed, this, [this] {
+        if (allOfScattered(m_ranks, hasNoAgent)) { // else the launcher's end starts the checks
+            checkOver();
+        }
+    });
     connect(link, &agent::AgentLink::closed, this, &Job::checkGone);
     connect(link, &agent::AgentLink::closed, this, [this] {
         if (all([](const RankProcess* one) { return one->ended(); })) {
@@ -364,7 +370,7 @@ void Job::checkGone() {
     if (m_gone || !m_killed) {
         return;
     }
-    if (std::any_of(m_ranks.rbegin(), m_ranks.rend(), [](const RankProcess* rank) { return rank != nullptr && rank->link()->connected(); })) {
+    if (!allOfScattered(m_ranks, hasNoAgent)) {
         return;
     }
     m_gone = true;
@@ -387,20 +393,22 @@ void Job::checkOver() {
     if (m_over || !m_launcher.isOver()) {
         return;
     }
-    for (RankProcess* rank : m_ranks) {
-        if (rank != nullptr && rank->settling()) { // an agent that is told to finish answers no more
-            QTimer::singleShot(50, this, &Job::checkOver);
-            return;
-        }
-        if (rank != nullptr && rank->link()->connected()) {
-            // Agents end by themselves when their launcher has gone, and what their ranks did last is read then.
-            if ((m_killed && m_lastSteps == LastSteps::Leave) || ++m_overLooks > kOverLooks) {
+    // An agent that is told to finish answers no more.
+    if (std::ranges::any_of(m_ranks, [](const RankProcess* rank) { return rank != nullptr && rank->settling(); })) {
+        QTimer::singleShot(50, this, &Job::checkOver);
+        return;
+    }
+    if (!std::ranges::all_of(m_ranks, hasNoAgent)) {
+        // Agents end by themselves when their launcher has gone, and what their ranks did last is read then.
+        const bool endsAgents = (m_killed && m_lastSteps == LastSteps::Leave) || ++m_overLooks > kOverLooks;
+        for (RankProcess* rank : m_ranks) {
+            if (endsAgents && !hasNoAgent(rank)) {
                 rank->kill(LastSteps::Leave);
                 rank->link()->finish();
             }
-            QTimer::singleShot(kOverLookMs, this, &Job::checkOver);
-            return;
         }
+        QTimer::singleShot(kOverLookMs, this, &Job::checkOver);
+        return;
     }
     m_over = true;
     QString summary;

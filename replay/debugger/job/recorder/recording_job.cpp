@@ -15,6 +15,7 @@
 #include "replay/debugger/job/recorder/recording_files.h"
 #include "replay/debugger/job/recorder/recording_job_rank.h"
 #include "replay/debugger/job/recorder/recording_room.h"
+#include "replay/debugger/job/scattered_search.h"
 #include "replay/protocol/host/buffer_reuse.h"
 #include "replay/protocol/trace_piece.h"
 #include "replay/protocol/wire.h"
@@ -513,7 +514,7 @@ void RecordingJob::onEnded(Rank& rank) {
 /// Its agent has gone. When that was killed, the rank died with it, and what it has recorded is still in its
 /// mapping.
 void RecordingJob::onClosed(Rank& rank) {
-    if (m_launcherStopped && std::ranges::none_of(m_ranks, [](const auto& one) { return one && one->link && one->link->connected(); })) {
+    if (m_launcherStopped && allOfScattered(m_ranks, [](const auto& one) { return !one || !one->link || !one->link->connected(); })) {
         signalLauncher(SIGKILL);
     }
     if (rank.complete) {
@@ -572,7 +573,7 @@ void RecordingJob::complete(Rank& rank, int waitStatus) {
 
 void RecordingJob::watchLauncher() {
     if (!m_launcher.isOver() && !(m_flight && m_flight->holdsRanks()) &&
-        std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
+        allOfScattered(m_ranks, [](const auto& one) { return !one || one->complete; })) {
         m_launcherWatch.start(m_launcher.launcherPid());
     }
 }
@@ -607,10 +608,8 @@ void RecordingJob::checkComplete() {
     if (m_over || !m_launcher.isOver() || (m_flight && m_flight->saving())) {
         return;
     }
-    for (const auto& rank : m_ranks) {
-        if (rank != nullptr && !rank->complete) {
-            return;
-        }
+    if (!allOfScattered(m_ranks, [](const auto& one) { return !one || one->complete; })) {
+        return;
     }
     m_over = true;
     m_fetch.stop();
