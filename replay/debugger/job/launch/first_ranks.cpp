@@ -1,6 +1,7 @@
 #include "replay/debugger/job/launch/first_ranks.h"
 
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_turns.h"
 
 #include <utility>
 
@@ -89,11 +90,13 @@ void FirstRanks::onPatience() {
 void FirstRanks::letGo() {
     m_patience.stop();
     m_isHere.clear();
-    for (const QPointer<RankProcess>& rank : std::exchange(m_here, {})) {
-        if (rank && !rank->ended() && !rank->stopped()) {
-            rank->letGo();
+    const std::vector<RankProcess*> here(m_here.begin(), m_here.end());
+    m_here.clear();
+    visitInTurns(here, &m_patience, [](RankProcess& rank) {
+        if (rank.view().phase == RankPhase::Starting) { // else a pause or its end has come first
+            rank.letGo();
         }
-    }
+    });
 }
 
 } // namespace stopline::replay

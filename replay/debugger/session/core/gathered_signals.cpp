@@ -23,9 +23,13 @@ GatheredSignals::GatheredSignals(SessionEvents& events, const RankTable& ranks)
     m_timer.callOnTimeout([this] { flush(); });
 }
 
+bool GatheredSignals::isJobLarge() const {
+    return m_ranks.count() > kMostRanksToldSingly;
+}
+
 void GatheredSignals::send(Signal signal) {
     m_due |= signal;
-    if (m_ranks.count() <= kMostRanksToldSingly) {
+    if (!isJobLarge()) {
         flush();
     } else if (!m_timer.isActive()) {
         m_timer.start();

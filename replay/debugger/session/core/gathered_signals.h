@@ -15,6 +15,7 @@ class GatheredSignals {
 
     GatheredSignals(SessionEvents& events, const RankTable& ranks);
 
+    [[nodiscard]] bool isJobLarge() const;
     /// A small job gets the signal at once.
     void send(Signal signal);
     /// Sends what has been gathered. Call it before a signal whose receivers need to be up to date.

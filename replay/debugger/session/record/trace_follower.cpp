@@ -1,6 +1,7 @@
 #include "replay/debugger/session/record/trace_follower.h"
 
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/job/rank_turns.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
@@ -96,7 +97,9 @@ void TraceFollower::lookSoon() {
 }
 
 void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
-    if (const int number = rank->rank().value(); !m_pending.contains(number)) {
+    // The traces of a whole host arrive together, and would block the window.
+    const bool isTakenAtOnce = !m_gathered.isJobLarge() && !m_pending.contains(rank->rank().value());
+    if (isTakenAtOnce) {
         bool grown = false;
         const std::uint64_t generation = m_generation;
         const bool all = m_intake.take(rank, kEventsAtOnce, kTurn, grown);
@@ -110,6 +113,7 @@ void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
     }
     Pending& pending = m_pending[rank->rank().value()];
     pending.rank = rank;
+    pending.isAnnounced = pending.isAnnounced || isTakenAtOnce;
     pending.done.push_back(std::move(done));
     takeSoon();
 }
@@ -172,22 +176,23 @@ bool TraceFollower::fetch(const std::function<bool(RankProcess*)>& which) {
     if (m_rewind.moving()) {
         return false;
     }
-    for (RankProcess* rank : m_ranks.liveProcesses()) {
-        if (!which(rank)) {
-            continue;
-        }
-        ++m_fetching;
-        rank->fetch([this, generation = m_generation, guarded = QPointer<RankProcess>(rank)](bool ok) {
+    std::vector<RankProcess*> asked = m_ranks.liveProcesses();
+    std::erase_if(asked, std::not_fn(which));
+    m_fetching += int(asked.size());
+    visitInTurns(asked, this, [this, generation = m_generation](RankProcess& rank) {
+        rank.fetch([this, generation, guarded = QPointer<RankProcess>(&rank)](bool ok) {
             if (generation != m_generation) {
                 return;
             }
             --m_fetching;
             if (ok && guarded && m_ranks.live(guarded->rank()) == guarded && !m_ranks.alone()) {
-                m_pending[guarded->rank().value()].rank = guarded;
+                Pending& pending = m_pending[guarded->rank().value()];
+                pending.rank = guarded;
+                pending.isAnnounced = true;
             }
             takeSoon();
         });
-    }
+    });
     return m_fetching > 0;
 }
 
@@ -229,21 +234,19 @@ void TraceFollower::takeSome() {
         if (!all) {
             continue;
         }
-        const std::vector<std::function<void()>> done = std::move(m_pending[number].done);
-        m_pending.erase(number);
+        const Pending taken = std::move(m_pending.extract(number).mapped());
         m_lastTaken = -1;
-        if (!gone) {
+        if (!gone && taken.isAnnounced) {
             emit m_events.rankChanged(rank->rank());
         }
-        if (!done.empty()) {
+        if (!taken.done.empty()) {
             if (std::exchange(m_untold, false)) {
                 // Whoever hears of the stop is to see what was done up to there.
                 m_gathered.send(GatheredSignals::Signal::TimelineChanged);
             }
-            for (const auto& one : done) {
+            for (const auto& one : taken.done) {
                 one();
             }
-            break; // anything may be otherwise now
         }
     }
     if (m_untold && (m_pending.empty() || m_told.hasExpired(kTellMs))) {

@@ -46,7 +46,8 @@ class TraceFollower : public QObject {
     void lookAt(RankId rank);
     /// Updates the running ranks after a stop, once for stops that come together.
     void lookSoon();
-    /// Takes in what has been fetched of a rank, even during a rewind. `done` may be called at once.
+    /// Takes in what has been fetched of a rank, even during a rewind. In a small job, `done` may be called
+    /// at once.
     void takeIn(RankProcess* rank, std::function<void()> done);
     /// Calls `done` when nothing is left to take in.
     void whenTaken(std::function<void()> done);
@@ -63,6 +64,7 @@ class TraceFollower : public QObject {
     struct Pending {
         QPointer<RankProcess> rank;
         std::vector<std::function<void()>> done;
+        bool isAnnounced = false; ///< rankChanged() follows the last event.
     };
     void setTimer();
     void tick();
