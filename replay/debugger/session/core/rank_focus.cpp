@@ -28,10 +28,13 @@ void RankFocus::setShown(RankId rank) {
 }
 
 std::vector<RankProcess*> RankFocus::processes() const {
+    if (m_focus.all()) {
+        return m_ranks.processes();
+    }
     std::vector<RankProcess*> chosen;
-    for (RankProcess* rank : m_ranks.processes()) {
-        if (m_focus.contains(rank->rank())) {
-            chosen.push_back(rank);
+    for (const RankId rank : m_focus.rank ? QVector<RankId>{*m_focus.rank} : m_focus.group) {
+        if (RankProcess* process = m_ranks.current(rank)) {
+            chosen.push_back(process);
         }
     }
     return chosen;

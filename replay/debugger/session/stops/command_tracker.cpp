@@ -3,6 +3,7 @@
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/rewind/cuts.h"
+#include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/core/gathered_signals.h"
@@ -24,7 +25,16 @@ CommandTracker::CommandTracker(Core& core, RecordSystem& record, const Breakpoin
                                const StopLocator& locator, const RankViews& views, const CutPlanner& planner)
     : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_focus(core.focus),
       m_breakpoints(breakpoints), m_locator(locator), m_views(views), m_history(record.history),
-      m_planner(planner) {}
+      m_planner(planner) {
+    constexpr std::chrono::milliseconds kQuiet{100};
+    m_furtherStops.setSingleShot(true);
+    m_furtherStops.setInterval(kQuiet);
+    m_furtherStops.callOnTimeout([this, &rewind = core.rewind] {
+        if (!rewind.moving()) {
+            noteStop();
+        }
+    });
+}
 
 Command CommandTracker::describe(Verb verb) const {
     Command command;
@@ -37,6 +47,8 @@ Command CommandTracker::describe(Verb verb) const {
 }
 
 void CommandTracker::begin(Verb verb) {
+    m_isStopShown = false;
+    m_furtherStops.stop();
     if (m_ranks.isExternal()) {
         return; // there is nothing to undo
     }
@@ -56,7 +68,18 @@ std::shared_ptr<bool> CommandTracker::suspend() {
     return flag;
 }
 
+void CommandTracker::noteStopOf(const RankProcess& process) {
+    if (m_gathered.isJobLarge() && m_isStopShown &&
+        (process.ended() || !m_focus.get().contains(process.rank()))) {
+        m_furtherStops.start();
+    } else {
+        noteStop();
+    }
+}
+
 void CommandTracker::noteStop() {
+    m_isStopShown = false;
+    m_furtherStops.stop();
     if (const auto under = m_preparing.lock(); under && *under) {
         return;
     }
@@ -75,6 +98,7 @@ void CommandTracker::noteStop() {
     if (all.empty() || !m_ranks.complete() || (m_goesOn && m_goesOn())) {
         return;
     }
+    m_isStopShown = true;
     m_gathered.flush();
     m_history.finish(m_views.places());
     listStop();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QObject>
+#include <QTimer>
 
 #include "replay/debugger/job/rank_view.h"
 #include "replay/debugger/session/record/undo_stack.h"
@@ -15,6 +16,7 @@ class UndoStack;
 struct Core;
 class CutPlanner;
 class RankFocus;
+class RankProcess;
 class RankTable;
 class RankViews;
 class RecordSystem;
@@ -35,6 +37,9 @@ class CommandTracker : public QObject {
     std::shared_ptr<bool> suspend();
     /// Call when a rank has stopped or ended. Finishes the command if it was the last one of the focus.
     void noteStop();
+    /// The same for one process. A stop that has been shown can be followed by the ends of all ranks, or by
+    /// the stops of those outside the focus. A large job shows these together.
+    void noteStopOf(const RankProcess& process);
     /// The function is asked before a command finishes. It returns true if it lets the command go on.
     void setSequel(std::function<bool()> goesOn) { m_goesOn = std::move(goesOn); }
     /// Adds where all ranks stand to the list of stops.
@@ -58,6 +63,8 @@ class CommandTracker : public QObject {
     std::weak_ptr<bool> m_preparing;
     std::function<bool()> m_goesOn;
     RankId m_straggler{0};
+    bool m_isStopShown = false; ///< No rank of the focus has been seen moving since the last stop.
+    QTimer m_furtherStops;
 };
 
 } // namespace stopline::replay

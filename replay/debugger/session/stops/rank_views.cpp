@@ -14,17 +14,26 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// The view that the rank's process has, or has left behind.
+const RankView& plainViewOf(const RankTable& ranks, RankId rank) {
+    static const RankView notStarted;
+    if (const RankProcess* process = ranks.current(rank); process != nullptr) {
+        return process->view();
+    }
+    const auto index = std::size_t(rank.value());
+    return index < ranks.lastViews().size() ? ranks.lastViews()[index] : notStarted;
+}
+
+} // namespace
+
 RankViews::RankViews(Core& core, RecordSystem& record, const RankTargets& targets, const StopLocator& locator)
     : m_ranks(core.ranks), m_rewind(core.rewind), m_recording(record.recording), m_opener(record.opener),
       m_sources(record.sources), m_targets(targets), m_locator(locator) {}
 
 RankView RankViews::view(RankId rank) const {
-    RankView view;
-    if (const RankProcess* process = m_ranks.current(rank); process != nullptr) {
-        view = process->view();
-    } else if (rank.value() >= 0 && std::size_t(rank.value()) < m_ranks.lastViews().size()) {
-        view = m_ranks.lastViews()[std::size_t(rank.value())];
-    }
+    RankView view = plainViewOf(m_ranks, rank);
     view.rank = rank;
     view.untraced = view.untraced || m_ranks.isExternal();
     if (view.phase == RankPhase::Stopped && m_locator.pending(rank)) {
@@ -91,7 +100,7 @@ RankView RankViews::latest(RankId rank) const {
 Cut RankViews::places() const {
     Cut cut(std::size_t(m_ranks.count()));
     for (int i = 0; i < m_ranks.count(); ++i) {
-        cut[std::size_t(i)] = view(RankId(i)).place;
+        cut[std::size_t(i)] = plainViewOf(m_ranks, RankId(i)).place;
     }
     return cut;
 }

@@ -81,7 +81,7 @@ void StopHandler::onEnded(RankProcess* rank) {
     emit m_events.rankChanged(rank->rank());
     m_gathered.send(GatheredSignals::Signal::VerbsChanged);
     if (m_ranks.isExternal()) {
-        m_tracker.noteStop();
+        m_tracker.noteStopOf(*rank);
         return;
     }
     const RankView& view = rank->view();
@@ -99,7 +99,7 @@ void StopHandler::onEnded(RankProcess* rank) {
         return;
     }
     m_exits.onLeft(rank);
-    m_tracker.noteStop();
+    m_tracker.noteStopOf(*rank);
 }
 
 void StopHandler::showAgain(RankProcess* rank, const RankArrival& stop) {
@@ -144,7 +144,7 @@ void StopHandler::show(RankProcess* rank) {
         m_exits.onLeaving(rank);
     }
     m_follower.lookSoon();
-    m_tracker.noteStop();
+    m_tracker.noteStopOf(*rank);
 }
 
 } // namespace stopline::replay
