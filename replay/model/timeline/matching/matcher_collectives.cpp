@@ -142,16 +142,28 @@ void CollectiveTable::touch(std::uint32_t collective, std::uint32_t position) {
     if (m_data.digest.empty()) {
         return;
     }
-    const CollRules& rules = m_data.collRules[collective];
     const std::span<const RankId> members = m_data.collectives[collective].members;
     if (collective >= m_data.digestedCollectives) { // the others have been touched as they came
-        m_data.touch(members[position].value(), rules.arrived[position]);
+        m_data.touch(members[position].value(), m_data.collRules[collective].arrived[position]);
         return;
     }
-    for (std::size_t member = 0; member < members.size(); ++member) {
-        if (rules.arrived[member] != kNone) {
-            m_data.touch(members[member].value(), rules.arrived[member]);
+    const auto touchMembers = [this](std::uint32_t index) {
+        const CollRules& rules = m_data.collRules[index];
+        const Collective& one = m_data.collectives[index];
+        for (std::size_t member = 0; member < one.members.size(); ++member) {
+            if (rules.arrived[member] != kNone) {
+                m_data.touch(one.members[member].value(), rules.arrived[member]);
+            }
         }
+    };
+    constexpr std::size_t kFewMembers = 64;
+    if (members.size() <= kFewMembers) {
+        touchMembers(collective);
+        return;
+    }
+    // Each further member would touch all again. So this collective and the later ones count as new.
+    while (m_data.digestedCollectives > collective) {
+        touchMembers(--m_data.digestedCollectives);
     }
 }
 

@@ -1,9 +1,11 @@
 #include "replay/model/timeline/waits/timeline_reason.h"
 
+#include "replay/model/timeline/causality/causality_edges.h"
 #include "replay/model/timeline/matching/one_sided.h"
 #include "replay/model/timeline/waits/waits.h"
 
 #include <algorithm>
+#include <map>
 
 namespace stopline::replay {
 
@@ -27,11 +29,15 @@ namespace {
 
 enum class Need : std::uint8_t { Met, Unmet };
 
+/// By a collective and one of its members: all members from that one to just before this one have come. The ranks in a
+/// collective share it, so that each does not look at all others.
+using PresentMembers = std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t>;
+
 /// Collects what the parts of one call wait for; keeps the first that is not there.
 class Inquiry {
   public:
-    Inquiry(const TimelineData& data, CallRef call, const Positions& positions)
-        : m_data(data), m_call(call), m_rank(call.rank.value()), m_positions(positions) {}
+    Inquiry(const TimelineData& data, CallRef call, const Positions& positions, PresentMembers& present)
+        : m_data(data), m_call(call), m_rank(call.rank.value()), m_positions(positions), m_present(present) {}
 
     std::optional<Obstacle> run();
 
@@ -80,6 +86,7 @@ class Inquiry {
     CallRef m_call;
     std::int32_t m_rank;
     const Positions& m_positions;
+    PresentMembers& m_present;
     std::optional<Obstacle> m_first;
 };
 
@@ -136,7 +143,10 @@ Need Inquiry::sender(const RecvHalf& recv) {
 Need Inquiry::members(std::uint32_t part) {
     const CollPart where = m_data.parts[part];
     const Collective& c = m_data.collectives[where.collective];
-    for (const std::uint32_t member : membersNeeded(m_data, where.collective, where.position)) {
+    const Range needed = waitsFor(patternOf(m_data, where.collective, Relation::Needed), m_data.collRules[where.collective],
+                                  c.members.size(), where.position);
+    std::uint32_t& member = m_present.try_emplace({where.collective, needed.from}, needed.from).first->second;
+    for (; member < needed.to; ++member) {
         const std::int32_t rank = c.members[member].value();
         if (rank < 0 || rank >= m_data.rankCount()) {
             continue;
@@ -343,11 +353,13 @@ std::optional<Obstacle> Inquiry::run() {
 } // namespace
 
 std::optional<Obstacle> whyBlocked(const TimelineData& data, CallRef call, const Positions& positions) {
-    return Inquiry(data, call, positions).run();
+    PresentMembers present;
+    return Inquiry(data, call, positions, present).run();
 }
 
 std::vector<Obstacle> obstaclesOf(const TimelineData& data, const Positions& positions) {
     std::vector<Obstacle> obstacles;
+    PresentMembers present;
     for (std::int32_t rank = 0; rank < data.rankCount(); ++rank) {
         const Position position = positions[static_cast<std::size_t>(rank)];
         const std::uint32_t call = position % 2 == 1 ? data.rank(rank).events.callOf(position / 2) : kNone;
@@ -355,7 +367,7 @@ std::vector<Obstacle> obstaclesOf(const TimelineData& data, const Positions& pos
             continue;
         }
         const CallRef ref = data.ref(rank, call);
-        if (auto blocked = whyBlocked(data, ref, positions)) {
+        if (auto blocked = Inquiry(data, ref, positions, present).run()) {
             obstacles.push_back(std::move(*blocked));
             continue;
         }
