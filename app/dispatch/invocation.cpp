@@ -77,7 +77,19 @@ void Invocation::wakeOnChanges() {
           &SessionEvents::findingsChanged, &SessionEvents::findingsProgressed}) {
         m_context.wakeOn(events, signal);
     }
-    m_context.wakeOn(events, &SessionEvents::rankChanged);
+    // Many conditions look at all ranks, so the news of single ranks of a large job are taken together.
+    auto* gathering = new QTimer(this);
+    gathering->setSingleShot(true);
+    m_context.wakeOn(gathering, &QTimer::timeout);
+    connect(events, &SessionEvents::rankChanged, this, [this, gathering] {
+        constexpr int kRanksPerMs = 128;
+        const int delayMs = m_context.session.ranks().rankCount() / kRanksPerMs;
+        if (delayMs == 0) {
+            m_context.wake();
+        } else if (!gathering->isActive()) {
+            gathering->start(delayMs);
+        }
+    });
     m_context.wakeOn(events, &SessionEvents::operationFinished);
     m_context.wakeOn(events, &SessionEvents::jobEnded);
     m_context.wakeOn(&m_context.tracker(), &RunTracker::changed);

@@ -69,8 +69,8 @@ StateIcon rankIcon(const RankView& view) {
 }
 
 RankView withDeadlock(RankView view, const Finding* deadlock) {
-    view.deadlocked =
-        deadlock != nullptr && view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
+    view.deadlocked = deadlock != nullptr && view.phase == RankPhase::Running &&
+                      std::ranges::binary_search(deadlock->ranks, view.rank);
     return view;
 }
 

@@ -261,16 +261,17 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
     });
     bind(nextRace, "nextrace", Verb::Go);
 
+    const auto paced = std::make_shared<PacedUpdate>([this] { update(); });
+    const auto updateForJob = [this, paced] { paced->runForJobOf(m_session.ranks().rankCount()); };
     for (const auto signal :
          {&SessionEvents::verbsChanged, &SessionEvents::focusChanged, &SessionEvents::historyChanged, &SessionEvents::ranksChanged,
           &SessionEvents::stoplineChanged, &SessionEvents::operationChanged}) {
-        connect(session.events(), signal, this, &Actions::update);
+        connect(session.events(), signal, this, updateForJob);
     }
     // It follows each piece of a large job's traces.
-    connect(session.events(), &SessionEvents::racesChanged, this,
-            [paced = std::make_shared<PacedUpdate>([this] { update(); })] { paced->runSoon(); });
-    connect(session.events(), &SessionEvents::operationFinished, this, &Actions::update);
-    connect(m_commands, &CommandLauncher::replied, this, &Actions::update, Qt::QueuedConnection);
+    connect(session.events(), &SessionEvents::racesChanged, this, [paced] { paced->runSoon(); });
+    connect(session.events(), &SessionEvents::operationFinished, this, updateForJob);
+    connect(m_commands, &CommandLauncher::replied, this, updateForJob, Qt::QueuedConnection);
     update();
 }
 

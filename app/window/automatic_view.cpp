@@ -47,7 +47,8 @@ void AutomaticView::pauseAtDeadlock() {
     }
     const auto stillWorks = [&](RankId rank) {
         const RankView view = session.ranks().live(rank);
-        return view.phase == RankPhase::Running && !view.insideMpi && !deadlock->ranks.contains(rank);
+        return view.phase == RankPhase::Running && !view.insideMpi &&
+               !std::ranges::binary_search(deadlock->ranks, rank);
     };
     if (std::ranges::none_of(allRanks(session), stillWorks)) {
         m_window->actions()->commands()->start(QStringLiteral("pause"));

@@ -37,6 +37,8 @@ void LiveRanks::tick() {
     m_seen.resize(static_cast<std::size_t>(count));
     bool differs = false;
     bool anyMoves = false;
+    constexpr int kMostLooks = 256; // the other ranks wait for the next tick
+    int looks = 0;
     for (int i = 0; i < count; ++i) {
         const RankId rank{i};
         const RankView view = m_session.ranks().live(rank);
@@ -51,13 +53,14 @@ void LiveRanks::tick() {
             continue;
         }
         seen.named = named;
-        if (view.phase != RankPhase::Running || !view.place.inside || named || seen.asked) {
+        if (view.phase != RankPhase::Running || !view.place.inside || named || seen.asked || looks == kMostLooks) {
             continue;
         }
         const Timeline& timeline = m_session.recording().timeline();
         const quint64 known = i < timeline.rankCount() ? timeline.lastEvent(rank).value() : 0;
         if (view.place.event.value() > known && view.place.event.value() - known <= kMostToRead) {
             seen.asked = true;
+            ++looks;
             m_session.ranks().lookAt(rank);
         }
     }

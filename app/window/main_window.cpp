@@ -210,8 +210,9 @@ void MainWindow::connectSession() {
         }
     });
     auto* live = new LiveRanks(m_session, this);
-    connect(m_session.events(), &SessionEvents::findingsChanged, this, &MainWindow::updateStrip);
-    connect(live, &LiveRanks::changed, this, [this] { m_stripUpdate.runSoon(); });
+    const auto followStrip = [this] { m_stripUpdate.runForJobOf(m_session.ranks().rankCount()); };
+    connect(m_session.events(), &SessionEvents::findingsChanged, this, followStrip);
+    connect(live, &LiveRanks::changed, this, followStrip);
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
     connect(m_session.events(), &SessionEvents::message, this,
             [this](Severity severity, const QString& text, const QString& remedy) { m_bar->show(severity, text, remedy); });
@@ -255,13 +256,13 @@ void MainWindow::connectSession() {
                     m_inspection->open(QStringLiteral("origin"), {}, {}); // the new part has shown its summary
                 }
             });
-    connect(m_session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {
+    connect(m_session.events(), &SessionEvents::jobEnded, this, [this, followStrip](const QString& summary) {
         const ReplayComparison now = m_session.executions().comparison();
         const bool identical = now.again && now.equal && now.live.isEmpty();
         statusBar()->showMessage((identical ? tr("The job has ended: %1; identical to the recording")
                                             : tr("The job has ended: %1"))
                                      .arg(summary));
-        updateStrip();
+        followStrip();
     });
     connect(m_look, &Look::readingStarted, this, [this] {
         // The rank strip has too little room for two long numbers.

@@ -344,7 +344,7 @@ void DiagramPane::updateRows() {
 
 void DiagramPane::updateStops() {
     m_diagram->setStops(diagramStops(m_session));
-    m_rowUpdate.runNow();
+    m_rowUpdate.runForJobOf(m_session.ranks().rankCount());
 }
 
 } // namespace stopline::app

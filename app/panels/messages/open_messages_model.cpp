@@ -1,6 +1,7 @@
 #include "app/panels/messages/open_messages_model.h"
 
 #include "app/script/text.h"
+#include "app/widgets/paced_update.h"
 #include "replay/model/describe/words.h"
 
 #include <QGuiApplication>
@@ -16,25 +17,28 @@ using namespace replay;
 OpenMessagesModel::OpenMessagesModel(Access session, QObject* parent)
     : QAbstractTableModel(parent), m_session(session) {
     // What is open follows the recording, and where the ranks stand in it.
-    for (const auto signal : {&SessionEvents::timelineReplaced, &SessionEvents::stopped,
-                              &SessionEvents::historyChanged, &SessionEvents::ranksChanged}) {
-        connect(session.events(), signal, this, &OpenMessagesModel::reload);
+    connect(session.events(), &SessionEvents::timelineReplaced, this, &OpenMessagesModel::reload);
+    const auto follow = [this, paced = std::make_shared<PacedUpdate>([this] { reload(); })] {
+        paced->runForJobOf(m_session.ranks().rankCount());
+    };
+    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::historyChanged, &SessionEvents::ranksChanged}) {
+        connect(session.events(), signal, this, follow);
     }
     // While the traces arrive rank by rank, nearly every message looks open. Listing them after each piece would block
     // the window.
     m_deferred.setParent(this);
     m_deferred.setSingleShot(true);
     connect(&m_deferred, &QTimer::timeout, this, &OpenMessagesModel::reload);
-    connect(session.events(), &SessionEvents::timelineChanged, this, [this] {
+    connect(session.events(), &SessionEvents::timelineChanged, this, [this, follow] {
         constexpr qsizetype kManyRows = 200;
         if (m_rows.size() < kManyRows) {
-            reload();
+            follow();
         } else if (!m_deferred.isActive()) {
             m_deferred.start();
         }
     });
     connect(session.events(), &SessionEvents::operationFinished, this, &OpenMessagesModel::reload);
-    connect(session.events(), &SessionEvents::jobEnded, this, &OpenMessagesModel::reload);
+    connect(session.events(), &SessionEvents::jobEnded, this, follow);
     // That a rank has ended is said of what it has not sent or received; many may end at once.
     m_ended.setParent(this);
     m_ended.setSingleShot(true);

@@ -6,11 +6,9 @@
 #include "replay/model/describe/words.h"
 
 #include <QAction>
-#include <QElapsedTimer>
 #include <QLabel>
 #include <QLocale>
 #include <QStatusBar>
-#include <QTimer>
 #include <QToolButton>
 
 namespace stopline::app {
@@ -29,32 +27,12 @@ StatusLine::StatusLine(Access session, QStatusBar* bar, Actions* actions)
         label->setContentsMargins(6, 0, 6, 0);
         bar->addPermanentWidget(label);
     }
-    // An update looks at every rank, so the news of single ranks of a large job are taken together.
-    auto* soon = new QTimer(this);
-    soon->setSingleShot(true);
-    constexpr int kSoonMs = 100;
-    soon->setInterval(kSoonMs);
-    soon->callOnTimeout(this, [this, soon] {
-        constexpr int kRestPerWork = 10;
-        QElapsedTimer work;
-        work.start();
-        update();
-        soon->setInterval(kSoonMs + kRestPerWork * int(work.elapsed()));
-    });
-    const auto updateSoon = [this, soon] {
-        constexpr int kManyRanks = 32;
-        if (m_session.ranks().rankCount() <= kManyRanks) {
-            update();
-        } else if (!soon->isActive()) {
-            soon->start();
-        }
-    };
     for (const auto signal :
          {&SessionEvents::ranksChanged, &SessionEvents::focusChanged, &SessionEvents::stopped, &SessionEvents::timelineChanged,
           &SessionEvents::timelineReplaced, &SessionEvents::operationChanged, &SessionEvents::historyChanged}) {
-        connect(session.events(), signal, this, updateSoon);
+        connect(session.events(), signal, this, &StatusLine::update);
     }
-    connect(session.events(), &SessionEvents::rankChanged, this, updateSoon);
+    connect(session.events(), &SessionEvents::rankChanged, this, &StatusLine::update);
     connect(m_commands, &CommandLauncher::progressChanged, this, &StatusLine::update);
     update();
 }
@@ -75,6 +53,10 @@ void StatusLine::setShowsCounters(bool shows) {
 }
 
 void StatusLine::update() {
+    m_filling.runForJobOf(m_session.ranks().rankCount());
+}
+
+void StatusLine::fill() {
     const int count = m_session.ranks().rankCount();
     QString operation = m_session.control().operation();
     if (operation.isEmpty()) {

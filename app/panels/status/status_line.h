@@ -1,6 +1,7 @@
 // The status bar: where the shown rank is, which stop, how much is recorded, whether the gdbs are well.
 #pragma once
 
+#include "app/widgets/paced_update.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QObject>
@@ -29,6 +30,8 @@ class StatusLine : public QObject {
     void update(); ///< also to be called when running ranks have got further
 
   private:
+    void fill();
+
     Access m_session;
     const CommandLauncher* m_commands;
     QLabel* m_operation;
@@ -38,6 +41,7 @@ class StatusLine : public QObject {
     QLabel* m_events;
     QLabel* m_gdb;
     bool m_showsCounters = false;
+    PacedUpdate m_filling{[this] { fill(); }};
 };
 
 } // namespace stopline::app

@@ -2,6 +2,7 @@
 
 #include "app/widgets/look.h"
 #include "app/script/race_text.h"
+#include "app/widgets/paced_update.h"
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/model/describe/words.h"
 
@@ -73,9 +74,11 @@ ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
     connect(&m_soon, &QTimer::timeout, this, &ExecutionsDock::compare);
 
     connect(m_session.events(), &SessionEvents::executionsChanged, this, &ExecutionsDock::reload);
-    connect(m_session.events(), &SessionEvents::racesChanged, this, &ExecutionsDock::reload); // the one on show has grown
-    connect(m_session.events(), &SessionEvents::stopped, this, &ExecutionsDock::reload);
-    connect(m_session.events(), &SessionEvents::verbsChanged, this, &ExecutionsDock::reload); // it runs, it has ended
+    // The execution on show has grown, stopped or ended. Its outcome depends on all ranks.
+    const auto paced = std::make_shared<PacedUpdate>([this] { reload(); });
+    for (const auto signal : {&SessionEvents::racesChanged, &SessionEvents::stopped, &SessionEvents::verbsChanged}) {
+        connect(m_session.events(), signal, this, [this, paced] { paced->runForJobOf(m_session.recording().timeline().rankCount()); });
+    }
     connect(m_list, &QTreeWidget::currentItemChanged, this, [this] { m_soon.start(); });
     connect(m_show, &QAction::triggered, this, [this] { emit m_look->commandWanted(QStringLiteral("execution"), {QString::number(chosen())}); });
     connect(m_list, &QTreeWidget::itemActivated, m_show, &QAction::trigger);
