@@ -17,6 +17,21 @@ using namespace Qt::StringLiterals;
 
 namespace stopline::viewer {
 
+namespace {
+
+/// The widest label of a job's folded rows has a rank, a badge, a fold mark and the number of all ranks.
+int widthOfFoldLabel(QFont font, int ranks) {
+    constexpr int kGaps = 32; // those of paintLabels()
+    if (ranks <= kMostUnfoldedRanks) {
+        return 0;
+    }
+    font.setBold(true);
+    const QString text = rankText(RankId{ranks - 1}) + u"WW"_s + rankCountText(std::size_t(ranks));
+    return QFontMetrics(font).horizontalAdvance(text) + kGaps;
+}
+
+} // namespace
+
 std::vector<RulerTick> rulerTicks(const AxisView& view, Axis axis, const QFontMetrics& metrics) {
     const double widest = metrics.horizontalAdvance(u"000.000 ms"_s) + 24;
     const QString lastLabel = axis == Axis::Time ? timeLabel(view.end, niceStep(view.unitsPerPixel() * widest), view.end)
@@ -25,13 +40,13 @@ std::vector<RulerTick> rulerTicks(const AxisView& view, Axis axis, const QFontMe
     return axis == Axis::Time ? timeTicks(view, std::max(widest, longest)) : eventTicks(view, std::max(widest * 0.6, longest));
 }
 
-FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops, bool iterations) {
+FrameLayout FrameLayout::of(const QSize& size, const QFont& font, int ranks, bool stops, bool iterations) {
     const QFontMetrics metrics(font);
     const int line = metrics.height();
     const int width = std::max(1, size.width());
     const int height = std::max(1, size.height());
     FrameLayout frame;
-    const int wanted = metrics.horizontalAdvance(u"0000  X  MPI_Sendrecv_r"_s);
+    const int wanted = std::max(metrics.horizontalAdvance(u"0000  X  MPI_Sendrecv_r"_s), widthOfFoldLabel(font, ranks));
     const int slim = metrics.horizontalAdvance(u"000 X "_s) + 8;
     const int labels = width >= 4 * wanted ? wanted : width >= 3 * slim ? slim : 0;
     const bool isLow = height < 17 * line; // the lanes need the room

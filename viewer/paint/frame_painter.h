@@ -31,7 +31,7 @@ struct FrameLayout {
     friend bool operator==(const FrameLayout&, const FrameLayout&) = default;
 
     /// `stops`, `iterations`: whether the ruler has a line for their numbers.
-    [[nodiscard]] static FrameLayout of(const QSize& size, const QFont& font, bool stops, bool iterations = false);
+    [[nodiscard]] static FrameLayout of(const QSize& size, const QFont& font, int ranks, bool stops, bool iterations = false);
 };
 
 /// Ticks whose labels have room in this font.

@@ -9,7 +9,7 @@
 namespace stopline::viewer {
 
 StillPicture::StillPicture(const DiagramModel& model, const QSize& size, const QFont& font, bool stops)
-    : m_model(model), m_size(size), m_font(font), m_frame(FrameLayout::of(size, font, stops)) {
+    : m_model(model), m_size(size), m_font(font), m_frame(FrameLayout::of(size, font, model.ranks(), stops)) {
     m_frame.legendButton = QRect(size.width(), m_frame.corner.top(), 0, 0); // nothing could be clicked
 }
 

@@ -62,7 +62,7 @@ void DiagramWidget::Impl::themeChanged() {
 
 void DiagramWidget::Impl::relayout() {
     const FrameLayout before = frame;
-    frame = FrameLayout::of(q.size(), q.font(), showsDetails && !stops.empty(), iterations != nullptr);
+    frame = FrameLayout::of(q.size(), q.font(), model.ranks(), showsDetails && !stops.empty(), iterations != nullptr);
     if (frame == before && layout.rows == model.ranks()) {
         return;
     }
