@@ -11,7 +11,8 @@ import tempfile
 from pathlib import Path
 
 MOST_SECONDS = 0.2
-STAGES = {"start": "run\nwait events 1 12", "pause": "pause", "show": "show {last}",
+STAGES = {"start": "run\nwait events 1 12", "pause": "pause", "stacks": "stacks 1-{last}",
+          "show": "show {last}",
           "stopline": "point {last} call 6 after\nstopline nearest", "zoom": "zoom all\nzoom 4",
           "end": "kill"}
 # Each stage leaves the window some time for its deferred work, and then notes its own end.

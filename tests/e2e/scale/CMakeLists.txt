@@ -5,8 +5,9 @@ stopline_mpi_program(${folder}/crowd_fortran COMPILER ${STOPLINE_MPIFORT} SOURCE
 stopline_mpi_program(${folder}/probing COMPILER ${STOPLINE_MPICC} SOURCES programs/probing.c OPTIONS -O2)
 stopline_mpi_program(${folder}/new_tags COMPILER ${STOPLINE_MPICC} SOURCES programs/new_tags.c)
 stopline_mpi_program(${folder}/idle COMPILER ${STOPLINE_MPICC} SOURCES programs/idle.c)
+stopline_mpi_program(${folder}/sleepy_ring COMPILER ${STOPLINE_MPICC} SOURCES programs/sleepy_ring.c)
 add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/crowd ${folder}/crowd_optimised ${folder}/crowd_fortran
-    ${folder}/probing ${folder}/new_tags ${folder}/idle)
+    ${folder}/probing ${folder}/new_tags ${folder}/idle ${folder}/sleepy_ring)
 stopline_python_tests(on_demand TIMEOUT 300)
 
 add_library(stopline_simulated_hosts STATIC simulated/simulated_hosts.cpp)
@@ -16,3 +17,12 @@ add_executable(simulated_launcher simulated/simulated_launcher.cpp simulated/pat
 target_link_libraries(simulated_launcher PRIVATE stopline_simulated_hosts stopline_warnings stopline_sanitizers)
 set_target_properties(simulated_launcher PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${folder})
 stopline_python_tests(many_ranks TIMEOUT 300)
+
+stopline_window_test(folded_window_test folded_window_test.cpp ../daily/laptop_window.h)
+target_compile_definitions(folded_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs" PROGRAMS="${folder}")
+stopline_for_long_tests(folded_window_test)
+add_test(NAME e2e.many_ranks.window_goes_back COMMAND folded_window_test goesBackWithRealRanks)
+add_test(NAME e2e.many_ranks.window_finds_the_odd_rank COMMAND folded_window_test findsTheOddOneOfSimulatedRanks)
+set_tests_properties(e2e.many_ranks.window_goes_back e2e.many_ranks.window_finds_the_odd_rank PROPERTIES
+    LABELS "many_ranks;long" TIMEOUT 900 RUN_SERIAL ON
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=900000;FONTCONFIG_FILE=${PROJECT_SOURCE_DIR}/tests/gui/fonts.conf")

@@ -85,5 +85,14 @@ class Tests(Case):
         self.assertIn("odd: 1-255/2\n", output)
         self.assertIn("[1-253/2 (127 ranks)] main solver.c:38\n", output)
 
+    def test_hang_from_start_to_kill(self):
+        """Each command to all ranks takes several turns of the event loop."""
+        output = self.script("run; wait events 1023 12; pause; stacks; findings; kill; ranks",
+                             "--wait", 100, *simulated(1024, "polls", 2, "hang"))
+        self.assertIn("[0-1022] main solver.c:38\n", output)
+        self.assertIn("[1023] main solver.c:31\n", output)
+        self.assertIn("rank 1023 is the odd one out", output)
+        self.assertEqual(output.count("ended with the job"), 1024)
+
 
 unittest.main()
