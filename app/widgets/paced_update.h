@@ -72,7 +72,7 @@ class PacedUpdate {
         ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
         return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
     }
-
+    // NOLINTNEXTLINE(bugprone-throwing-static-initialization): its constructor is constexpr
     static inline Clock::time_point gapEnd; ///< It follows the latest slow update of any widget.
 
     std::function<void()> m_update;
