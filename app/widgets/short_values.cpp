@@ -17,18 +17,9 @@ QString shortValue(const QString& value) {
         kNoString +
         uR"(std::(?:tuple containing|(?:__cxx11::)?list|(?:unique|shared|weak)_ptr<[^={}]*) = (?=\{)|(?<=\{)get\(\) = )"_s);
     static const QRegularExpression kArray(kNoString + uR"(\{_M_elems = (\{[^{}]*\})\})"_s);
-    static const QString kContainer =
-        kNoString + uR"(\( _data = (0x\w+)[^,]*, _vptr = \w+ <\w*__vtab_%1[.\d]*>(?:, _len = \d+)? \))"_s;
-    static const QRegularExpression kClass(kContainer.arg(uR"([a-z\d_]+_([A-Z][a-z\d_]*))"));
-    static const QRegularExpression kNamelessClass(kContainer.arg(uR"(\w+)"));
     static const QRegularExpression kEmptyParent(kNoString + uR"(\b(\w+ = \( (?1)? ?\)), )"_s);
     QString text = value;
-    text.replace(kSize, uR"([\1])"_s)
-        .remove(kTitle)
-        .replace(kArray, uR"(\1)"_s)
-        .replace(kClass, uR"(\2 at \1)"_s)
-        .replace(kNamelessClass, uR"(object at \1)"_s)
-        .remove(kEmptyParent);
+    text.replace(kSize, uR"([\1])"_s).remove(kTitle).replace(kArray, uR"(\1)"_s).remove(kEmptyParent);
     return withShortNumbers(text);
 }
 

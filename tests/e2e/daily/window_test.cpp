@@ -209,10 +209,6 @@ class DailyWindowTest : public LaptopWindow {
                  u"{a = [2] {1, 2}, b = {3, 4}}"_s);
         QCOMPARE(shortValue(u"std::unique_ptr<int> = {get() = 0x10}"_s), u"{0x10}"_s);
         QCOMPARE(shortValue(u"( base = ( root = (  ) ), n = 1 )"_s), u"( n = 1 )"_s);
-        QCOMPARE(shortValue(u"( _data = 0x10, _vptr = 0x20 <__a_b_MOD___vtab_a_b_Cell_t> )"_s),
-                 u"Cell_t at 0x10"_s);
-        QCOMPARE(shortValue(u"( _data = 0x10, _vptr = 0x20 <__a_b_MOD___vtab_29BA6EC> )"_s),
-                 u"object at 0x10"_s);
         QCOMPARE(shortValue(uR"("std::map with 2 elements")"_s), uR"("std::map with 2 elements")"_s);
     }
 
