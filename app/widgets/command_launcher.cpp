@@ -2,6 +2,7 @@
 
 #include "app/verbs/verbs.h"
 #include "app/widgets/discard_guard.h"
+#include "app/widgets/failure_sentence.h"
 
 namespace stopline::app {
 
@@ -53,7 +54,7 @@ void CommandLauncher::invoke(const ScriptLine& line) {
     invocation->start();
     if (const auto& error = invocation->reply().error; invocation->isFinished() && error && !announced) {
         m_dispatcher.session().notices().say(replay::Severity::Warning,
-                                             tr("%1: %2.").arg(line.name, error->text));
+                                             failureSentence(line.name, error->text));
     }
 }
 

@@ -5,6 +5,7 @@
 #include "app/panels/frames/variables_model.h"
 #include "app/panels/status/message_bar.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/failure_sentence.h"
 #include "app/widgets/look.h"
 #include "app/widgets/theme.h"
 #include "app/window/main_window.h"
@@ -190,7 +191,7 @@ void CommandPalette::run(const QString& text) {
 }
 
 void CommandPalette::finish(const QString& name, const Reply& reply) {
-    const QString error = reply.error ? tr("%1: %2.").arg(name, reply.error->text) : QString();
+    const QString error = reply.error ? failureSentence(name, reply.error->text) : QString();
     if (reply.exitCode) {
         dismiss();
         QMetaObject::invokeMethod(m_window, &QWidget::close, Qt::QueuedConnection);

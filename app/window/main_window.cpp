@@ -28,6 +28,7 @@
 #include "app/widgets/banner_stack.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
+#include "app/widgets/failure_sentence.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/widgets/look.h"
@@ -248,7 +249,7 @@ void MainWindow::connectSession() {
             [this](const QString& verb, const Reply& reply) {
                 if (reply.error && (verb == u"keep-good" || verb == u"extract" || verb == u"time-steps" ||
                                     verb == u"goto-time-step" || verb == u"values" || verb == u"when")) {
-                    m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
+                    m_bar->show(Severity::Warning, failureSentence(verb, reply.error->text), {});
                 } else if (verb == u"when" && !reply.text.isEmpty()) {
                     showAnswerOfPlace(reply.text.first() + u'.');
                 } else if (verb == u"extract" && !m_session.origin().chain().links.isEmpty()) {
