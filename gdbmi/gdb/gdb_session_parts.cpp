@@ -39,6 +39,15 @@ bool isClassContainer(const QVector<ValueTree>& parts) {
     return parts.size() >= 2 && parts[0].name == u"_data" && parts[1].name == u"_vptr";
 }
 
+/// gfortran adds a hidden component for the length of each string of deferred length.
+bool hasDeferredStrings(const QVector<ValueTree>& parts) {
+    return std::ranges::any_of(parts, [&parts](const ValueTree& part) {
+        const bool isText = part.type.startsWith(u"PTR TO -> ( character") || part.type == u"Type ";
+        const QString length = QStringLiteral("_%1_length").arg(part.name);
+        return isText && std::ranges::contains(parts, length, &ValueTree::name);
+    });
+}
+
 /// A list whose access groups are replaced by what is in them, in the order in which they stand.
 struct Flattening {
     QVector<ValueTree> listed;
@@ -108,7 +117,7 @@ void GdbSession::Impl::pairUp(const QString& map, QVector<ValueTree>& parts, int
     parts = pairs;
 }
 
-/// The parts of a polymorphic object of Fortran become those of its present type. They are listed like a map's.
+/// The parts of a Fortran object become those of its present type, with strings as text. They are listed like a map's.
 void GdbSession::Impl::showAsObject(const QString& handle, Handler<Unit> handler) {
     const auto isInside = [inside = handle + u'.'](const auto& entry) { return entry.key().startsWith(inside); };
     printed.removeIf(isInside);
@@ -186,7 +195,7 @@ void GdbSession::valueParts(const QString& handle, int from, int to, Handler<QVe
         for (const Value& child : answer.value().record["children"].children()) {
             job->listed.append(m_impl->toTree(child));
         }
-        if (isClassContainer(job->listed)) {
+        if (isClassContainer(job->listed) || hasDeferredStrings(job->listed)) {
             m_impl->showAsObject(handle, [this, handle, to, handler](const Status& status) {
                 if (status) {
                     valueParts(handle, 0, to, handler);

@@ -134,6 +134,8 @@ class StoplineFunction(gdb.Function):  # type: ignore
 
 
 def _stopline_handle_printer(value: Any) -> Any:
+    if value.type.code == gdb.TYPE_CODE_STRUCT and (value.type.name or "").startswith("mpi_"):
+        return _stopline_module("expressions.fortran_handles").printer_for(value)
     is_alias = value.type.code == gdb.TYPE_CODE_TYPEDEF
     return _stopline_module("expressions.mpi_names").printer_for(value) if is_alias else None
 
@@ -153,11 +155,13 @@ StoplineFunction("_stopline_pointer", "expressions.pointers", "pointer")
 StoplineFunction("_stopline_dynamic", "expressions.classes", "dynamic")
 StoplineFunction("_stopline_each", "expressions.classes", "each")
 StoplineFunction("_stopline_text", "expressions.strings", "text_of")
+StoplineFunction("_stopline_has_texts", "expressions.strings", "has_texts")
 StoplineFunction("_stopline_mod", "expressions.remainders", "mod")
 StoplineFunction("_stopline_modulo", "expressions.remainders", "modulo")
 StoplineFunction("_stopline_reduce", "expressions.evaluation", "reduce")
 StoplineFunction("_stopline_reduce_c", "values.reduced", "reduce")
 StoplineFunction("_stopline_local", "expressions.evaluation", "local")
+StoplineFunction("_stopline_present", "expressions.evaluation", "present")
 StoplineFunction("_stopline_part", "expressions.evaluation", "part")
 StoplineFunction("_stopline_last_part", "expressions.evaluation", "last_part")
 StoplineFunction("_stopline_entry", "expressions.maps", "entry")

@@ -1,4 +1,4 @@
-"""Fortran's polymorphic objects, strings of deferred length and arrays of assumed rank, and MPI's names in C."""
+"""Fortran's polymorphic objects, strings of deferred length and arrays of assumed rank, and MPI's names."""
 import itertools
 import re
 import unittest
@@ -27,17 +27,18 @@ class Tests(ValuesCase):
         visit, before = place("VISIT"), place("BEFORE")
         replies = self.replies([f"log {visit} \"{{given}}\"", f"break {visit} if one%name == 'lake'", "run", "wait",
                                 *(f"print {text}" for text in OBJECTS), "across given", "locals", "logs",
-                                f"values given%name at {before}", f"values given at {before}", "parts given"],
+                                f"values given%name at {before}", f"values given at {before}", "parts given",
+                                "parts place"],
                                self.build("objects.f90", *options), 1)
         self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in OBJECTS}, OBJECTS)
         self.assertEqual(self.data(replies["across given"])["answers"][0]["value"], LAKE)
         self.assertEqual([one["text"] for one in self.data(replies["logs"])["messages"]], [LAKE])
         self.assertEqual(self.visited(replies[f"values given%name at {before}"]), [["'lake'"]])
         self.assertEqual(self.visited(replies[f"values given at {before}"]), [[LAKE]])
-        rows = {verb: {one["name"]: one["value"] for one in self.data(replies[verb])["ranks"][0]["variables"]}
-                for verb in ("locals", "parts given")}
+        rows = {verb: self.rows(replies[verb]) for verb in ("locals", "parts given")}
         self.assertRegex(rows["locals"]["given"], rf"^wet at 0x\w+ {re.escape(LAKE)}$")
         self.assertEqual([rows["locals"][name] for name in ("text", "own")], ["'tide'", "'tide!'"])
+        self.assertEqual(self.rows(replies["parts place"])["label"], "'north'")
         self.assertEqual(rows["parts given"], {"t": "1.5", "water": "0.25", "name": "'lake'"})
 
     def test_polymorphic_objects(self) -> None:
@@ -89,7 +90,7 @@ class Tests(ValuesCase):
 
     def test_handles(self) -> None:
         program, look = self.build("handles.c"), at("LOOK", "handles.c")
-        any_source, nobody = self.plain_output(program, 1).split()
+        any_source, nobody, *_ = self.plain_output(program, 1).split()
         expected = {"world": "MPI_COMM_WORLD", "none": "MPI_COMM_NULL", "types": "{MPI_DOUBLE, MPI_INT}",
                     "op": "MPI_MAX", "request": "MPI_REQUEST_NULL", "none == MPI_COMM_NULL": "1",
                     "pair == MPI_DOUBLE": "0", "MPI_ANY_SOURCE": any_source, "MPI_PROC_NULL": nobody, "i": "2"}
@@ -102,6 +103,90 @@ class Tests(ValuesCase):
         self.assertRegex(self.printed(replies["print pair"])[0], r"^(0x[0-9a-f]+|-?\d+)$")
         self.assertEqual(self.data(replies["across op"])["answers"], [{"ranks": [0, 1], "value": "MPI_MAX"}])
         self.assertEqual(self.visited(replies[f"values peers[i] == MPI_ANY_SOURCE at {look}"]), [["0", "1"]] * 2)
+
+    def test_handles_of_fortran(self) -> None:
+        program = self.build("handles.f90", "-O0")
+        types, integers = at("TYPES", "handles.f90"), at("INTEGERS", "handles.f90")
+        real, add, _, nobody = self.plain_output(program, 1).split()
+        modern = {"p": "( comm = MPI_COMM_WORLD, ops = (MPI_MIN, MPI_MAX) )", "p%comm": "MPI_COMM_WORLD",
+                  "number": "MPI_INTEGER", "request": "MPI_REQUEST_NULL", "op": "MPI_MAX", "i": "2",
+                  "pair == MPI_INTEGER": ".FALSE.", "MPI_MIN == p%ops(1) .and. op /= mpi_min": ".TRUE.",
+                  "op%mpi_val == MPI_MAX%mpi_val": ".TRUE."}
+        old = {"kind_of_x": real, "MPI_SUM": add, "MPI_PROC_NULL": nobody, "operation == MPI_SUM": ".TRUE.",
+               "peers(i)": nobody}
+        replies = self.replies([
+            f"break {types} if op == MPI_MAX", f"break {integers} if peers(i) == MPI_PROC_NULL", "run", "wait",
+            *(f"print {text}" for text in modern), "print pair", "across number", "continue", "wait",
+            *(f"print {text}" for text in old), "locals", f"values op at {types}",
+            f"values op == MPI_MIN at {types}"], program, 2)
+        expected = {**modern, **old}
+        self.assertEqual({text: self.printed(replies[f"print {text}"]) for text in expected},
+                         {text: [value] * 2 for text, value in expected.items()})
+        self.assertEqual(self.data(replies["print p%comm"])["values"][0]["communicator"]["name"], "MPI_COMM_WORLD")
+        self.assertRegex(self.printed(replies["print pair"])[0], r"^\( mpi_val = -?\d+ \)$")
+        self.assertEqual(self.data(replies["across number"])["answers"], [{"ranks": [0, 1], "value": "MPI_INTEGER"}])
+        self.assertEqual(self.visited(replies[f"values op at {types}"]), [["MPI_MIN", "MPI_MAX"]] * 2)
+        self.assertEqual(self.visited(replies[f"values op == MPI_MIN at {types}"]), [["1", "0"]] * 2)
+        rows = self.rows(replies["locals"])
+        self.assertEqual([rows[name] for name in ("kind_of_x", "operation", "three")],
+                         [f"{real} (MPI_REAL)", f"{add} (MPI_SUM)", add])
+
+    def test_optional_arguments(self) -> None:
+        visit, before = at("VISIT", "optional.f90"), at("BEFORE", "optional.f90")
+        names, program = ("n", "shaped", "sized", "object", "copy"), self.build("optional.f90")
+        for condition, answer, values, visits in ((".not. present(n)", ".FALSE.", ["<not present>"] * 3, ["0"]),
+                                                  ("present(n)", ".TRUE.", ["3", "(4, 5)", "9"], ["0", "1"])):
+            replies = self.replies([f"break {visit} if {condition}", "run", "wait", "locals", "print n",
+                                    *(f"print present({name})" for name in names), "-print present(e)",
+                                    f"values present(n) at {before}"], program, 1)
+            self.assertEqual([self.printed(replies[f"print present({name})"]) for name in names], [[answer]] * 5)
+            self.assertEqual([self.rows(replies["locals"])[name] for name in ("n", "shaped", "copy")], values)
+            self.assertEqual(self.printed(replies["print n"]), values[:1])
+            self.assertEqual(self.visited(replies[f"values present(n) at {before}"]), [visits])
+            self.assertIn("e is not an argument", str(replies["print present(e)"]))
+
+    def test_overflowing_division(self) -> None:
+        """The quotient wraps around in every evaluator, and neither gdb nor the rank ends."""
+        least = str(-2 ** 63)
+        for source, marker, remainder in ("handles.c", "LOOK", "least % minus"), (
+                "handles.f90", "TYPES", "mod(least, minus)"):
+            look = at(marker, source)
+            replies = self.replies([
+                f"break {look} if least / minus == least", "run", "wait",
+                "gdb 0 set var $first = 17", "print least / minus", f"print {remainder}", "continue", "wait",
+                f"values least / minus at {look}", "print $first"], self.build(source, "-O0"), 1)
+            self.assertEqual([self.printed(replies[f"print {text}"]) for text in ("least / minus", remainder, "$first")],
+                             [[least], ["0"], ["17"]])
+            self.assertEqual(set(self.visited(replies[f"values least / minus at {look}"])[0]), {least})
+
+    def test_arrays_of_strings(self) -> None:
+        visit, before = at("VISIT", "strings.f90"), at("BEFORE", "strings.f90")
+        names = "('north', 'south', 'east ')"
+        expected = {"names": names, "names(1)": "'south'", "names(1)(2:3)": "'ou'", "names(0:1)": "('north', 'south')",
+                    "given(1)": "'south'", "plain(1)": "'north'", "kept(8)": "'p8'", "odd(5)": "'east '",
+                    "own": "('abc', 'def')", "sheet(1,2)": "'b1'", "b%tags(2)": "'zw'", "size(names)": "3",
+                    "lbound(plain,1)": "1", "size(b%tags)": "2", "allocated(none)": ".FALSE.",
+                    "allocated(b%tags)": ".TRUE.", "b": "( tags = ('xy', 'zw'), spare = <not allocated> )"}
+        replies = self.replies([f"break {visit} if names(1) == 'south'", "run", "wait", "locals", "-print none(1)",
+                                *(f"print {text}" for text in expected), "-print names(3)", "-print sizeof(names)", "parts b",
+                                "modules words",
+                                f"values own(2) at {before}"], self.build("strings.f90"), 1)
+        self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in expected}, expected)
+        self.assertEqual([self.rows(replies["locals"])[name] for name in ("given", "own")], [names, expected["own"]])
+        self.assertEqual(list(self.rows(replies["parts b"])), ["tags", "spare"])
+        self.assertEqual(self.rows(replies["parts b"])["tags"], "[2]")
+        self.assertIn("{'north', 'south', 'east '}", str(self.data(replies["modules words"])))
+        self.assertIn("not allocated", str(replies["print none(1)"]))
+        self.assertIn("cannot tell the size", str(replies["print sizeof(names)"]))
+        self.assertIn("no such vector element", str(replies["print names(3)"]))
+        self.assertEqual(self.visited(replies[f"values own(2) at {before}"]), [["'def'"]])
+
+    def test_arrays_of_strings_at_o2(self) -> None:
+        replies = self.replies([f"break {at('VISIT', 'strings.f90')}", "run", "wait", "print names(1)",
+                                "print b%tags", "-print own"], self.build("strings.f90", "-O2", "-fno-inline"), 1)
+        self.assertEqual([self.printed(replies[f"print {text}"]) for text in ("names(1)", "b%tags")],
+                         [["'south'"], ["('xy', 'zw')"]])
+        self.assertIn("The array of strings is optimised out here.", str(replies["print own"]))
 
 
 if __name__ == "__main__":

@@ -51,6 +51,10 @@ class ValuesCase(Case):
         """The values of `print`, in the order of the ranks."""
         return [one.get("value", one) for one in self.data(reply)["values"]]
 
+    def rows(self, reply: Reply) -> dict[str, str]:
+        """The values of `locals` or `parts` on the first rank, by name."""
+        return {one["name"]: one["value"] for one in self.data(reply)["ranks"][0]["variables"]}
+
     def visited(self, reply: Reply) -> list[list[str]]:
         """The values of `values` at a line, for each rank."""
         return [[one.get("value", one) for one in rank["values"]] for rank in self.data(reply)["visits"]]

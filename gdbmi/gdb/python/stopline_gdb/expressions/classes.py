@@ -10,7 +10,8 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.extension import is_container, is_parent, parents_with
 from stopline_gdb.expressions.shapes import (DIMENSION, DIMENSIONS_OFFSET, REFERENCES, Dimension, Shape, element_type,
                                              value_at)
-from stopline_gdb.expressions.strings import Unallocated, is_deferred, length_component, string_type, text_of
+from stopline_gdb.expressions.strings import (Unallocated, declared_lower_bounds, is_deferred, is_string_array,
+                                              length_component, string_type, text_of)
 
 _MOST_COPIED = 20000  # elements
 
@@ -30,7 +31,8 @@ def components(value: Any) -> Iterator[Tuple[str, Any]]:
             yield from components(value[field])
         elif lengths[field.name] is not None:
             try:
-                yield field.name, text_of(value[field], value[lengths[field.name]])
+                length = [] if is_string_array(field.type) else [value[lengths[field.name]]]
+                yield field.name, text_of(value[field], *length)
             except Unallocated:
                 yield field.name, "<not allocated>"
         elif field.name not in lengths.values():
@@ -209,12 +211,16 @@ def component_text(designator: str, component: str, is_inquiry: bool) -> str:
         designator, record = f"{designator}%{parent}", record[parent].type
     length = None if is_inquiry else length_component(record, component)
     whole = f"{designator}%{component}"
+    if is_string_array(record[component].type):
+        return whole if is_inquiry else f"$_stopline_text({whole})"
     return f"$_stopline_text({whole}, {designator}%{length})" if length else whole
 
 
 def variable_text(name: str) -> str:
-    """Respells a variable that is a string of deferred length."""
+    """Respells a variable that is a string of deferred length, or an array of them."""
     symbol = gdb.lookup_symbol(name.lower())[0]
+    if symbol is not None and is_string_array(symbol.type):
+        return f"$_stopline_text({', '.join([name, *declared_lower_bounds(symbol)])})"
     return f"$_stopline_text({name})" if symbol is not None and is_deferred(symbol.type) else name
 
 
@@ -224,6 +230,11 @@ def inquiry_text(function: str, arguments: str) -> str:
     assert parts is not None
     with contextlib.suppress(gdb.error):
         value = gdb.parse_and_eval(parts[1])
+        if is_string_array(value.type) and function.lower() in ("allocated", "associated"):
+            return f"$_stopline_has_texts({parts[1]})"
+        if is_string_array(value.type):
+            texts = f"$_stopline_text({parts[1]})" if "%" in parts[1] else variable_text(parts[1])
+            return f"{function}({texts}{parts[2] or ''})"
         if is_deferred(value.type) and function.lower() == "allocated":
             return f"associated({parts[1]})"
         value = followed(value)
@@ -234,7 +245,10 @@ def inquiry_text(function: str, arguments: str) -> str:
 
 
 class ObjectPrinter:
-    """For a variable object. gdb keeps the names of its children, so a key before each shows a change of type."""
+    """For the variable object of a polymorphic object, or of a structure with strings of deferred length.
+
+    gdb keeps the names of its children, so a key before each shows a change of type.
+    """
 
     def __init__(self, container: Any) -> None:
         self._container = container
@@ -244,7 +258,8 @@ class ObjectPrinter:
 
     def children(self) -> Iterator[Tuple[str, Any]]:
         with contextlib.suppress(gdb.error, ValueError):  # it is not set yet
-            found = Polymorphic(followed(self._container))
-            for name, part in found.parts():
-                yield f"_type_{name}", found.type_identity()
+            whole = followed(self._container)
+            found = Polymorphic(whole) if is_container(whole.type) else None
+            for name, part in found.parts() if found else components(whole):
+                yield f"_type_{name}", found.type_identity() if found else 0
                 yield name, part

@@ -7,7 +7,9 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions import last_operands, reductions
 from stopline_gdb.expressions.effects import checked, checked_change
+from stopline_gdb.expressions.fortran_handles import with_handle_numbers
 from stopline_gdb.expressions.literals import with_default_reals
+from stopline_gdb.expressions.optionals import is_present, with_presence
 from stopline_gdb.expressions.pointers import with_plain_pointers
 from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
@@ -22,6 +24,8 @@ _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+
 _INQUIRIES = ("allocated", "associated", "lbound", "rank", "shape", "size", "ubound")
 _SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*(\w+))")
 _COMPONENT = re.compile(r"""'[^']*'|"[^"]*"|%\s*\w+|(?<![\w$:])([A-Za-z]\w*)\s*%\s*(\w+)""")
+# gdb takes the result of a helper for an integer where it needs only the type, and a string's length for its kind.
+_MISMEASURED = re.compile(r"(?i)\b(?:sizeof\s*\(?\s*\$_stopline_|kind\s*\(\s*\$_stopline_text)")
 _unwinders: List[bool] = []  # empty until they have been loaded
 _remembered: List[List[Any]] = []
 
@@ -137,6 +141,11 @@ def local(name: Any, _frame: Any, *subscripts: Any) -> Any:
     return array.shape().element([int(_followed(one)) for one in subscripts])
 
 
+def present(name: Any, _frame: Any) -> Any:
+    """$_stopline_present(NAME, $pc)."""
+    return gdb.parse_and_eval(".true." if is_present(frame_locals(), str(name).strip("'")) else ".false.")
+
+
 def reduce(call: Any, _frame: Any) -> Any:
     """$_stopline_reduce(CALL, $pc)."""
     view = Viewpoint.of_frame()
@@ -229,11 +238,14 @@ def _respelled(expression: str, fortran: bool) -> str:
         text = respelled(view, expand(reductions.with_c_reductions(view, expression), evaluate) if view else expression)
         return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
-    qualified = respelled(view, text)
+    qualified = respelled(view, with_handle_numbers(with_presence(text), evaluate))
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _check_components(qualified)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
-    return _through_classes(with_safe_remainders(qualified))
+    qualified = _through_classes(with_safe_remainders(qualified))
+    if _MISMEASURED.search(qualified):
+        raise ValueError("gdb cannot tell the size or kind of this value. Print the value, or use size() for an array.")
+    return qualified
 
 
 def evaluate(expression: str) -> Any:

@@ -2,7 +2,7 @@
 import contextlib
 import re
 import struct
-from typing import Any, Callable, Iterator, Tuple
+from typing import Any, Callable, Iterator, List, Tuple
 
 import gdb  # type: ignore
 
@@ -13,20 +13,27 @@ _COMPARISON = re.compile(r"(?i)[=/<>]=|[<>]|\.(?:eq|ne|[lg][te])\.")
 _LITERAL = re.compile(r"(?i)[-+(\s]*((?:\d+\.\d*|\.\d+|\d+(?=e))(?:e[-+]?\d+)?)[)\s]*")
 
 
-def compared_literals(text: str, offset: int = 0) -> Iterator[Tuple[int, int, float, str]]:
-    """For each inexact literal on one side of a comparison: its start, end and rounded value, and the other side."""
+def comparisons(text: str, offset: int = 0) -> Iterator[List[Tuple[int, int]]]:
+    """For each comparison, the start and the end of its two sides."""
     outer = masked(text)
     for group in re.finditer(r"\((_+)\)", outer):
-        yield from compared_literals(text[group.start(1):group.end(1)], offset + group.start(1))
+        yield from comparisons(text[group.start(1):group.end(1)], offset + group.start(1))
     for clause in _CLAUSE.finditer(outer):
         operator = _COMPARISON.search(outer, *clause.span(1))
-        sides = [(clause.start(1), operator.start()), (operator.end(), clause.end())] if operator else []
+        if operator:
+            yield [(offset + clause.start(1), offset + operator.start()),
+                   (offset + operator.end(), offset + clause.end())]
+
+
+def compared_literals(text: str) -> Iterator[Tuple[int, int, float, str]]:
+    """For each inexact literal on one side of a comparison: its start, end and rounded value, and the other side."""
+    for sides in comparisons(text):
         for own, (start, end) in zip(sides, reversed(sides)):
             literal = _LITERAL.fullmatch(text, *own)
             if literal and 1e-38 < float(literal[1]) < 3.4e38:
                 rounded, = struct.unpack("f", struct.pack("f", float(literal[1])))
                 if rounded != float(literal[1]):
-                    yield offset + literal.start(1), offset + literal.end(1), rounded, text[start:end]
+                    yield literal.start(1), literal.end(1), rounded, text[start:end]
 
 
 def with_default_reals(text: str, evaluate: Callable[[str], Any]) -> str:

@@ -12,8 +12,8 @@ import gdb  # type: ignore
 
 from stopline_gdb.frames.dwarf import text_address
 
-_HANDLES = ("MPI_Comm", "MPI_Datatype", "MPI_Op", "MPI_Request", "MPI_Group", "MPI_Info", "MPI_Win", "MPI_File",
-            "MPI_Errhandler", "MPI_Message", "MPI_Session")
+HANDLES = ("MPI_Comm", "MPI_Datatype", "MPI_Op", "MPI_Request", "MPI_Group", "MPI_Info", "MPI_Win", "MPI_File",
+           "MPI_Errhandler", "MPI_Message", "MPI_Session")
 _DEFINITION = re.compile(r"^[ \t]*#[ \t]*define[ \t]+(MPI_[A-Z0-9_]+)[ \t]+(.*?)[ \t]*(?:/[*/].*)?$", re.MULTILINE)
 _GLOBAL = re.compile(r"OMPI_PREDEFINED_GLOBAL\((\w+),(\w+)\)")
 _NUMBER = re.compile(r"\(*(?:(\w+\*?)\)\(?)?(-?(?:0x[0-9a-fA-F]+|0|[1-9]\d*))\)*")
@@ -108,7 +108,7 @@ def _name_of(handle: str, number: int) -> Optional[str]:
     return None
 
 
-class _Printer:
+class NamePrinter:
     def __init__(self, name: str) -> None:
         self._name = name
 
@@ -116,14 +116,14 @@ class _Printer:
         return self._name
 
 
-def printer_for(value: Any) -> Optional[_Printer]:
+def printer_for(value: Any) -> Optional[NamePrinter]:
     """For a value whose type is a typedef."""
     kind = value.type
-    while kind.code == gdb.TYPE_CODE_TYPEDEF and kind.name not in _HANDLES:
+    while kind.code == gdb.TYPE_CODE_TYPEDEF and kind.name not in HANDLES:
         kind = kind.target()
     with contextlib.suppress(gdb.error):
-        name = _name_of(kind.name, int(value)) if kind.name in _HANDLES else None
-        return _Printer(name) if name else None
+        name = _name_of(kind.name, int(value)) if kind.name in HANDLES else None
+        return NamePrinter(name) if name else None
     return None
 
 

@@ -5,7 +5,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions import mpi_names
+from stopline_gdb.expressions import fortran_handles, mpi_names
 from stopline_gdb.frames import dwarf
 from stopline_gdb.frames.activations import Activation
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, is_optimised
@@ -97,6 +97,8 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
         raise ValueError(f"{name} is ambiguous. Write {' or '.join(meaning.spellings)}.")
     if meaning.kind == "unknown" and name.startswith("MPI_"):
         return mpi_names.spelling(name)
+    if meaning.kind == "unknown" and view.fortran and name.startswith("mpi_"):
+        return fortran_handles.spelling(name)
     if meaning.kind in ("unknown", "other"):
         return None
     if view.fortran and meaning.kind == "local" and meaning.linkage.startswith("__result"):

@@ -19,7 +19,7 @@ _REMEDY = "Look at it in the caller, or compile with -O0."
 _ELEMENT_BYTES, _RANK = 16, 28  # offsets in a descriptor of gfortran
 DIMENSIONS_OFFSET = 40
 DIMENSION = struct.Struct("3q")  # stride in elements, lower bound, upper bound
-_HIGHEST_RANK = 15
+HIGHEST_RANK = 15
 _MOST_COPIED = 20000  # elements
 _seeking: Set[int] = set()  # the arrays whose declared bounds are being evaluated
 
@@ -95,7 +95,7 @@ class ArrayVariable:
     def _of_assumed_rank(self, whole: Storage, address: int) -> Shape:
         """Reads a descriptor of gfortran. Other compilers put the rank elsewhere."""
         rank = load(whole, 1, _RANK)[0]
-        if int.from_bytes(load(whole, 8, _ELEMENT_BYTES), "little") != self.kind.sizeof or rank > _HIGHEST_RANK:
+        if int.from_bytes(load(whole, 8, _ELEMENT_BYTES), "little") != self.kind.sizeof or rank > HIGHEST_RANK:
             raise Lost(f"The bounds of {self._name} are unknown here. {_REMEDY}")
         dimensions: List[Dimension] = []
         for stride, lower, upper in DIMENSION.iter_unpack(load(whole, rank * DIMENSION.size, DIMENSIONS_OFFSET)):
@@ -115,6 +115,11 @@ class ArrayVariable:
         if address is None:
             raise Lost()
         return whole, address
+
+    def is_present(self) -> bool:
+        """An allocatable or a pointer is present even without data."""
+        whole, address = self._memory()
+        return bool(whole.address != 0 and (address != 0 or self._array["allocatable"] or self._array["pointer"]))
 
     def is_lost(self) -> bool:
         """Flang loses the descriptors of arguments even without optimisation."""

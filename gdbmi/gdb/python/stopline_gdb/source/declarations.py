@@ -1,7 +1,7 @@
 """Finds array bounds and calls in the source of a Fortran procedure. It needs no gdb."""
 import functools
 import re
-from typing import List, Optional, Tuple
+from typing import List, Optional, Set, Tuple
 
 from stopline_gdb.source.files import SourceFile
 from stopline_gdb.source.statements import closing, masked
@@ -87,10 +87,19 @@ class Procedure:
             result.append(None if changed else (parts[-2] or "1", parts[-1]))
         return result
 
+    def keeps_bounds(self, name: str) -> bool:
+        """The array is allocatable or a pointer, so that it has the bounds of the actual argument."""
+        return any(re.search(rf"(?:^|,)(?:allocatable|pointer)(?:.*::|(?!.*::))(?:.*,)?{name}\b", masked(one))
+                   for one in self._own)
+
     def dummies(self, name: str) -> List[str]:
         """`name` is the procedure's own."""
         found = re.search(rf"(?:subroutine|function){name}\(([\w,*]*)\)", "".join(self._own[:1]))
         return found[1].split(",") if found else []
+
+    def called(self, prefix: str) -> Set[str]:
+        """The subroutines that it calls, if their names have the prefix."""
+        return {name for _, statement in self._statements for name in re.findall(rf"call({prefix}\w+)\(", statement)}
 
     @functools.lru_cache(maxsize=1024)
     def calls(self, name: str) -> List[Tuple[range, List[str]]]:

@@ -8,8 +8,10 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.accessors import may_expand
 from stopline_gdb.expressions.effects import checked_at
 from stopline_gdb.expressions.evaluation import evaluate, load_unwinders
+from stopline_gdb.expressions.fortran_handles import names_handle
 from stopline_gdb.expressions.literals import compared_literals
 from stopline_gdb.expressions.locals import may_be_misread, may_recover
+from stopline_gdb.expressions.optionals import asks_presence
 from stopline_gdb.expressions.reductions import with_reductions
 from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
@@ -48,7 +50,7 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
     if view.fortran:
         # A string may be compared with one of deferred length. gdb crashes at an array without subscripts.
         needs_python = ("$_stopline_" in with_safe_remainders(text) or re.search(r"[%']|\(\s*\)", text)
-                        or RESERVED & set(names) - {"abs", "mod"})
+                        or RESERVED & set(names) - {"abs", "mod"} or names_handle(condition) or asks_presence(condition))
         rounds = any(has_default_real(view, other) for *_, other in compared_literals(condition))
         return None if needs_python or rounds or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)

@@ -1,15 +1,21 @@
 """The variables of a Fortran frame and of modules, for the list of variables."""
 import contextlib
+import re
 from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.effects import reading_only
 from stopline_gdb.expressions.evaluation import frame_locals, remembering
+from stopline_gdb.expressions.fortran_handles import integer_kinds, integer_text
 from stopline_gdb.expressions.modules import modules
+from stopline_gdb.expressions.optionals import is_absent
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.values.objects import better_text, hides_value, text_of_row
 from stopline_gdb.values.summaries import fortran_bounds
+
+_ABSENT = "<not present>"
+_VARIABLE = re.compile(r"\s*(\w+)\s*|\$_stopline_local\('(\w+)', \$pc\)")
 
 
 def layout(module: str) -> List[List[str]]:
@@ -49,18 +55,26 @@ def text(qualified: str) -> Optional[str]:
     if "$_stopline_reduce" in qualified:  # it gives a number, and can take long
         return None
     with contextlib.suppress(gdb.error), reading_only(), remembering():
+        variable = _VARIABLE.fullmatch(qualified)
+        if variable and is_absent(frame_locals(), (variable[1] or variable[2]).lower()):
+            return _ABSENT
         return better_text(gdb.parse_and_eval(qualified))
     return None
 
 
 def texts() -> Dict[str, str]:
-    """The same for those variables of the selected frame that need it."""
+    """The same for those variables of the selected frame that need it, and the names of integers that are handles."""
     found = {}
     with remembering():
-        own = frame_locals()
-        for name, _ in own.names():
+        own, handles = frame_locals(), integer_kinds()
+        for name, is_argument in own.names():
+            if is_argument and is_absent(own, name):
+                found[name] = _ABSENT
+                continue
             with contextlib.suppress(RuntimeError, ValueError, OverflowError, AttributeError):
                 better = text_of_row(own.value(name)) if hides_value(gdb.lookup_symbol(name)[0].type) else None
+                if name in handles and not gdb.lookup_symbol(name)[0].is_constant:
+                    better = integer_text(own.value(name), handles[name])
                 found.update({name: better} if better is not None else {})
     return found
 

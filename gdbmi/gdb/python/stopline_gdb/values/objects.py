@@ -11,7 +11,7 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.classes import Polymorphic, components, elements
 from stopline_gdb.expressions.extension import is_container
 from stopline_gdb.expressions.shapes import REFERENCES
-from stopline_gdb.expressions.strings import Unallocated, is_deferred, text_of
+from stopline_gdb.expressions.strings import Unallocated, is_deferred, is_string_array, text_of
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.lost_records import is_lost
 
@@ -23,7 +23,7 @@ _MOST_LEVELS = 20
 def hides_value(kind: Any, around: FrozenSet[str] = frozenset()) -> bool:
     """`around` has the types that contain this one."""
     kind = kind.strip_typedefs()
-    if is_container(kind) or is_deferred(kind):
+    if is_container(kind) or is_deferred(kind) or is_string_array(kind):
         return True
     if kind.code in (gdb.TYPE_CODE_ARRAY, *REFERENCES):
         return hides_value(kind.target(), around)
@@ -70,7 +70,7 @@ class _Writer:
             return str(value)
         if is_container(kind):
             return self._object(value, level)
-        if is_deferred(kind):
+        if is_deferred(kind) or is_string_array(kind):
             with contextlib.suppress(Unallocated):
                 return str(text_of(value))
             return "<not allocated>"

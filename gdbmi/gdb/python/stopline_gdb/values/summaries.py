@@ -11,6 +11,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.classes import ObjectPrinter, Polymorphic, components, elements, ranges
 from stopline_gdb.expressions.extension import is_container
+from stopline_gdb.expressions.strings import Unallocated, is_string_array, text_of
 from stopline_gdb.frames.language import in_fortran
 
 _MOST_PARTS = 4
@@ -91,6 +92,10 @@ def summary(value: Any, level: int = 0) -> str:
     kind = value.type.strip_typedefs()
     if kind.code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
         return summary(value.referenced_value(), level)
+    if is_string_array(kind) and in_fortran():
+        with contextlib.suppress(Unallocated):
+            return _braced((summary(one, level + 1) for one in elements(text_of(value))), level)
+        return "<not allocated>"
     printer = gdb.default_visualizer(value)
     if hasattr(printer, "children"):
         return _of_container(printer, level)
