@@ -23,6 +23,9 @@ _CALLED = {
 _READING = {"fortran": 8, "evaluation": 8, "arrays": 8, "scopes": 8, "statement_order": 8, "optimised": 1,
             "line_values": 1, "bad_operands": 1, ("fortran", "variables"): 1, ("evaluation", "corrected_variables"): 1,
             "scalars": 1, "summaries": 1, ("fortran", "bounds"): 1, ("fortran", "texts"): 1, ("fortran", "text"): 1}
+_MATRIX_CLASSES = ("Eigen::Matrix<", "Eigen::Array<", "Eigen::Map<", "Eigen::Ref<", "Eigen::Block<",
+                   "Eigen::MatrixBase<", "Eigen::ArrayBase<", "Eigen::DenseBase<", "Kokkos::View<",
+                   "Teuchos::SerialDenseMatrix<", "Teuchos::SerialDenseVector<", "std::mdspan<")
 _LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 
@@ -140,6 +143,13 @@ def _stopline_handle_printer(value: Any) -> Any:
     return _stopline_module("expressions.mpi_names").printer_for(value) if is_alias else None
 
 
+def _stopline_matrix_printer(value: Any) -> Any:
+    kind = value.type.strip_typedefs()
+    kind = kind.target().strip_typedefs() if kind.code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF) else kind
+    is_matrix = (kind.tag or "").startswith(_MATRIX_CLASSES) and kind.tag.endswith(">")
+    return _stopline_module("values.matrices").printer_for(value) if is_matrix else None
+
+
 _stopline_module("values.stl_printers")
 _stopline_module("stops.detours")
 gdb.pretty_printers.append(_stopline_module("frames.lost_records").printer_for)
@@ -184,3 +194,4 @@ _INIT_FILES = ([os.environ["STOPLINE_GDBINIT"]] if "STOPLINE_GDBINIT" in os.envi
 for _path in filter(os.path.isfile, _INIT_FILES):
     _stopline_module("values.user_printers").load(_path)
     break
+gdb.pretty_printers.append(_stopline_matrix_printer)  # The user's own printers for these classes come first.

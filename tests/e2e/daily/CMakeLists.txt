@@ -9,7 +9,8 @@ foreach(part window source)
     target_compile_definitions(daily_${part}_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
         DEMO="${CMAKE_BINARY_DIR}/demo/rows")
 endforeach()
-add_test(NAME e2e.daily.source COMMAND daily_source_test showsTheCall:c outlinesPython)
+add_test(NAME e2e.daily.source COMMAND daily_source_test showsTheCall:c outlinesPython
+    aMatrixShowsItsElementsAndOpensAsAPicture)
 add_test(NAME e2e.daily.source_in_full COMMAND daily_source_test)
 add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
 add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMouseNamesElementsAndCallsNothing coloursFreeFormByItsText

@@ -331,6 +331,29 @@ class SourceWindowTest : public LaptopWindow {
         BECOMES(components(), u"side=4;marks=(1:2) {3, 40};height=7"_s);
     }
 
+    void aMatrixShowsItsElementsAndOpensAsAPicture() {
+        runTo(u"plate.cpp"_s, u"mpicxx -std=c++23 -DOMPI_SKIP_MPICXX"_s, 15, u"argc > 0"_s);
+        BECOMES(valueOf(u"grid"_s), u"[2][3] = {1, 3, 5, 2, 4, 6}"_s);
+        QCOMPARE(valueOf(u"plate"_s), u"{heat = [3][2] = {1, 2, 3, 4, 5, 6}}"_s);
+        expectHover(pointOf(13, u"grid"_s), u"grid = [2][3] = {1, 3, 5, 2, 4, 6}<"_s);
+        click(u"Picture"_s);
+        SOON(arraySays(u"6 values, min 1 at [0][0], max 6 at [1][2]"_s));
+        QCOMPARE(in<QLineEdit>(u"array"_s)->text(), u"grid"_s);
+        QVERIFY(std::ranges::contains(named(u"array"_s)->findChildren<QComboBox*>(), u"Heat map"_s,
+                                      &QComboBox::currentText));
+    }
+
+    void aRefusalEndsInOneFullStop() {
+        runTo(u"sums.c"_s, u"mpicc"_s, 30, u"1 > 0"_s);
+        m_window->actions()->palette->trigger();
+        auto* entry = qobject_cast<QLineEdit*>(QApplication::focusWidget());
+        QVERIFY(entry != nullptr);
+        QTest::keyClicks(entry, u"print missing rank 0"_s);
+        QTest::keyClick(entry, Qt::Key_Return);
+        BECOMES(entry->parentWidget()->findChild<QPlainTextEdit*>()->toPlainText(),
+                u"print: rank 0: No symbol \"missing\" in current context."_s);
+    }
+
     void copiesAValueAndDatesAnExplanation() {
         runTo(u"sums.c"_s, u"mpicc"_s, 15, u"step == 2"_s);
         auto* view = in<QTreeView>(u"variables"_s);

@@ -22,13 +22,22 @@ class Row(NamedTuple):
     is_stored: bool = True  # `origin` and `writes` can follow it.
     has_length: bool = True  # The object knows all its extents, so that it can be reduced.
 
+    @property
+    def is_vector(self) -> bool:
+        return bool(self.matrix) and "4 * i + j" in self.element
+
+    @property
+    def shows_elements(self) -> bool:
+        """A library's class is printed as its elements. The user's own classes keep their members."""
+        return bool(self.matrix) and self.has_length and self.matrix != "all.grid"
+
 
 OWN = [Row("all.a(i, j)", "all.a", has_length=False), Row("all.v(i, j)", "all.v", has_length=False),
        Row("all.rows[i][j]", "all.rows", has_length=False), Row("all.grid[i, j]", "all.grid"),
        Row("all.right[i, j]", "all.right"), Row("all.left[i, j]", "all.left"), Row("all.strided[i, j]", "all.strided"),
        Row("all.numbered[12]"), Row('all.named["12"]'), Row("all.grid.wrapped(-2, j)", is_stored=False)]
 LIBRARIES = [*(Row(f"all.{name}(i, j)", f"all.{name}") for name in (
-                 "dynamic", "fixed", "mapped", "block", "ref", "right", "left", "strided", "padded", "dense")),
+                 "dynamic", "fixed", "mapped", "block", "ref", "base", "right", "left", "strided", "padded", "dense")),
              Row("all.vector[4 * i + j]", "all.vector"), Row("all.column(4 * i + j)", "all.column"),
              Row("all.dense[j][i]"), Row("all.vector.y()")]
 LIBRARY_OPTIONS = ("-std=c++17", "-I/usr/include/eigen3", "-I/usr/include/trilinos", "-ltrilinos_kokkoscore",
@@ -71,6 +80,13 @@ class Tests(ValuesCase):
         if row.matrix:
             arrays = self.data(replies[f"array {row.matrix}"])["arrays"]
             self.assertEqual([list(map(float, one["values"])) for one in arrays], [cells(rank) for rank in RANKS])
+        if row.is_vector:
+            folded = self.data(replies[f"array {row.matrix}[0:3][1:3 of 4]"])["arrays"][0]["values"]
+            self.assertEqual(list(map(float, folded)), [cells(0)[index] for index in (1, 2, 5, 6, 9, 10)])
+        if row.shows_elements:
+            extents = "[12]" if row.is_vector else "[3][4]"
+            self.assertEqual(self.printed(replies[f"print {row.matrix}"]),
+                             [f"{extents} = {{{', '.join(map(str, cells(rank)))}}}" for rank in RANKS])
         if row.matrix and row.has_length:
             sums = [f"{sum(cells(rank)):g}" for rank in RANKS]
             self.assertEqual(self.printed(replies[f"print sum({row.matrix})"]), sums)
@@ -109,7 +125,8 @@ class Tests(ValuesCase):
             text, passes = row.element, truth[row.element][1]
             asked = [f"print {text}", f"across {text}", f"values {text} at {look}",
                      f"values pass at {look} if {text} == {passes[1]} rank 1"]
-            asked += [f"array {row.matrix}"] if row.matrix else []
+            asked += [f"array {row.matrix}", f"print {row.matrix}"] if row.matrix else []
+            asked += [f"array {row.matrix}[0:3][1:3 of 4]"] if row.is_vector else []
             asked += [f"print sum({row.matrix})", f"values sum({row.matrix}) at {look}"] * bool(
                 row.matrix and row.has_length)
             asked += [f"writes {text} rank 1", f"origin {text} rank 1", "present"] if row.is_stored else []
@@ -151,6 +168,13 @@ class Tests(ValuesCase):
         self.assertEqual(self.printed(replies["print sizeof(all.v(1,2))"]), ["8", "8"])
         self.assertEqual(self.data(replies["array all.right[1][1:3]"])["arrays"][0]["values"], ["1011.5", "1012.5"])
         self.assertEqual(self.data(replies["origin all.v(1,2) rank 1"])["links"][-1]["value"], "1112.5")
+
+    def test_lost_matrix(self) -> None:
+        """The optimiser has dropped the pointer of this view."""
+        replies = self.replies([f"break {at('LOST', 'own.cpp')}", "run", "wait", "print view", "-array view"],
+                               self.build("own.cpp", "-std=c++23", "-O2"), 1)
+        self.assertEqual(self.printed(replies["print view"]), ["<optimized out>"])
+        self.assertIn("optimized out", str(replies["array view"]["error"]))
 
     def test_refusals(self) -> None:
         """Looking changes nothing, and gives no value where the program would have none."""

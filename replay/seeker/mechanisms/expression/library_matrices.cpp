@@ -146,8 +146,23 @@ StridedLayout eigenMap(const Object& object, bool isRef) {
     return layout;
 }
 
+/// A generic function takes an empty base class. Its template argument is the class of the whole object,
+/// which has the same address.
+std::optional<Object> eigenDerived(const Object& base) {
+    const std::string_view wanted = templateArgument(nameOf(base.type), 0);
+    const std::string_view stem = wanted.substr(0, wanted.find('<'));
+    const auto type = findInProgram(base.type, [&](Dwarf_Die one) {
+        return names::isClass(one) && isClassNamed(one, stem) && names::qualifiedNameOf(one) == wanted;
+    });
+    return type && base.storage.pieces.empty() ? std::optional(Object{*type, base.storage}) : std::nullopt;
+}
+
 std::optional<StridedLayout> eigenLayout(const Object& object, const CodePoint& point) {
     const auto is = std::bind_front(isClassNamed, object.type);
+    if (is("Eigen::MatrixBase") || is("Eigen::ArrayBase") || is("Eigen::DenseBase")) {
+        const std::optional<Object> whole = eigenDerived(object);
+        return whole ? eigenLayout(*whole, point) : std::nullopt;
+    }
     if (is("Eigen::Matrix") || is("Eigen::Array")) {
         return eigenPlain(object, point);
     }

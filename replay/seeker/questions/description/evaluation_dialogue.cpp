@@ -8,7 +8,9 @@
 #include <array>
 #include <cstdio>
 #include <dwarf.h>
+#include <iterator>
 #include <poll.h>
+#include <set>
 #include <sstream>
 #include <unistd.h>
 
@@ -104,6 +106,39 @@ void requireSupplied(const Term& term) {
     std::ranges::for_each(term->operands, requireSupplied);
 }
 
+/// gdb and the compiler order the words of a type differently, as in `unsigned long` and `long unsigned int`.
+/// So the words between two punctuation marks are sorted, and those that no layout depends on are dropped.
+std::string comparableTypeName(std::string_view name) {
+    std::string result;
+    while (!name.empty()) {
+        const std::size_t end = std::min(name.find_first_of("<>,*&[]()"), name.size());
+        std::istringstream piece{std::string(name.substr(0, end))};
+        std::multiset<std::string> words{std::istream_iterator<std::string>(piece), {}};
+        words.erase("const");
+        if (words.size() > 1) {
+            words.erase("int");
+        }
+        for (const std::string& word : words) {
+            result += word + ' ';
+        }
+        result += name.substr(end, 1);
+        name.remove_prefix(std::min(end + 1, name.size()));
+    }
+    return result;
+}
+
+/// Finds the instance of a class template that gdb calls `name`.
+Dwarf_Die classCalledByGdb(const std::string& name, const expression::Scope& scope) {
+    const std::string wanted = comparableTypeName(name);
+    const std::string_view stem = std::string_view(name).substr(0, name.find('<'));
+    const auto found = expression::findInProgram(scope.unit, [&](Dwarf_Die one) {
+        return names::isClass(one) && !debuginfo::attributeOf(one, DW_AT_declaration) &&
+               expression::isClassNamed(one, stem) &&
+               comparableTypeName(names::qualifiedNameOf(one)) == wanted;
+    });
+    return found ? *found : throw Unsupported("no class has that name");
+}
+
 /// A compiled request. Its result is a list of numbers, whose meaning `form` tells.
 struct SuppliedExpression {
     std::vector<std::string> variables = {}; ///< The arguments come first.
@@ -173,6 +208,14 @@ class Dialogue {
         expression::Scope scope = m_scope;
         scope.readsAccessors = true;
         scope.supplied = &compiled.variables;
+        if (question == "class") {
+            compiled.variables = {"the object"};
+            const expression::Object object{classCalledByGdb(text, scope),
+                                            {Term::leaf(Term::Kind::Counter, 0)}};
+            compiled.takeMatrix(expression::libraryMatrixOf(object, scope, false));
+            std::ranges::for_each(compiled.results, requireSupplied);
+            return compiled;
+        }
         std::istringstream list(types);
         char kind = 0;
         for (unsigned bytes = 0; list >> kind >> bytes;) {

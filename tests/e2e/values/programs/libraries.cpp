@@ -17,6 +17,8 @@ struct All {
     Eigen::MatrixXd wide{5, 9};
     Eigen::Ref<Eigen::MatrixXd> ref = wide.block(2, 1, kRows, kColumns);
     Eigen::VectorXd vector{kRows * kColumns};
+    Eigen::MatrixXd derived{kRows, kColumns};
+    Eigen::MatrixBase<Eigen::MatrixXd>& base = derived;
     Kokkos::View<double**> right{"right", kRows, kColumns};
     Kokkos::View<double* [kColumns], Kokkos::LayoutLeft> left { "left", kRows };
     Kokkos::View<double***> cube{"cube", 5, 6, 2};
@@ -37,6 +39,7 @@ struct All {
     TELL(all.mapped(i, j));
     TELL(all.block(i, j));
     TELL(all.ref(i, j));
+    TELL(all.base(i, j));
     TELL(all.vector[4 * i + j]);
     TELL(all.right(i, j));
     TELL(all.left(i, j));
@@ -53,7 +56,8 @@ struct All {
     double* const cells[] = {&all.dynamic(i, j), &all.fixed(i, j), &all.mapped(i, j),
                              &all.block(i, j),   &all.ref(i, j),   &all.vector[4 * i + j],
                              &all.right(i, j),   &all.left(i, j),  &all.strided(i, j),
-                             &all.padded(i, j),  &all.dense(i, j), &all.column(4 * i + j)};
+                             &all.padded(i, j),  &all.dense(i, j), &all.column(4 * i + j),
+                             &all.base(i, j)};
     for (double* cell : cells) {
         *static_cast<volatile double*>(cell) = x; // FILL
     }

@@ -110,6 +110,13 @@ struct All {
     TELL(copy(i, j));
 }
 
+[[gnu::noinline]] void loseView(All& all) {
+    const std::mdspan<double, Sizes> view(*static_cast<double* volatile*>(&all.v.data), kRows, kColumns);
+    MPI_Barrier(MPI_COMM_SELF);
+    MPI_Barrier(MPI_COMM_SELF); // LOST
+    TELL(view.extent(1));
+}
+
 [[gnu::noinline]] void fill(All& all, int i, int j, double x) {
     const int key = 10 * i + j;
     double* const cells[] = {&all.a(i, j),       &all.v(i, j),       &all.rows[i][j],
@@ -125,6 +132,7 @@ int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape): the subs
     static All all;
     run([](int i, int j, double x) { fill(all, i, j, x); },
         [argc] {
+            loseView(all);
             lookAtCopy(all.v, argc, argc + 1);
             look(all, argc, argc + 1);
         });

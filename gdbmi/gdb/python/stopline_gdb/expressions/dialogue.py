@@ -132,8 +132,9 @@ def _ask_and_keep(view: Viewpoint, seeker: _Seeker, request: str, supply: _Suppl
     return reply
 
 
-def _ask(question: str, text: str, arguments: Sequence[Argument], supply: _Supply) -> Reply:
-    view = Viewpoint.of_frame()
+def _ask(question: str, text: str, arguments: Sequence[Argument], supply: _Supply,
+         view: Optional[Viewpoint] = None) -> Reply:
+    view = view or Viewpoint.of_frame()
     if view is None:
         return {"unsupported": ""}
     request = "\t".join([question, " ".join(one.kind for one in arguments), " ".join(text.split())])
@@ -187,7 +188,16 @@ def value_of(text: str, arguments: Sequence[Argument], evaluate: Callable[[str],
 def matrix_of(text: str, arguments: Sequence[Argument], evaluate: Callable[[str], Any],
               prefers_brackets: bool) -> Optional[Shape]:
     """The dimensions are in the order of the subscripts. None if the object is no matrix."""
-    reply = _ask("brackets" if prefers_brackets else "matrix", text, arguments, _Supply(evaluate, arguments))
+    question = "brackets" if prefers_brackets else "matrix"
+    return _shape_in(_ask(question, text, arguments, _Supply(evaluate, arguments)), text)
+
+
+def matrix_in(view: Viewpoint, value: Any, name: str) -> Optional[Shape]:
+    """As matrix_of(), for a value that has no expression. `name` is that of its class, which a library defines."""
+    return _shape_in(_ask("class", name, [], _Supply(lambda _: value, []), view), "the matrix")
+
+
+def _shape_in(reply: Reply, text: str) -> Optional[Shape]:
     if "error" in reply:
         raise ValueError(f"The object is not an array: {reply['error']}.")
     if "numbers" not in reply:

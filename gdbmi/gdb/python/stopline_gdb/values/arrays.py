@@ -115,6 +115,9 @@ def elements_outside(text: str, value: Any) -> Optional[shapes.Shape]:
 def _matrix_slice(matrix: shapes.Shape, subscripts: List[str]) -> Shape:
     """Further subscripts apply to the elements."""
     rank = len(matrix.dimensions)
+    lower, upper, stride = matrix.dimensions[0]
+    if rank == 1 < len(subscripts) and lower == 0 and upper is not None and upper >= 0 and stride == matrix.kind.sizeof:
+        return _c_slice(matrix.whole(False), subscripts)  # The storage of a vector can be given a shape.
     given = (subscripts + [":"] * rank)[:rank]
     try:
         axes = [select(READER, subscript, lower, upper, stride, False)

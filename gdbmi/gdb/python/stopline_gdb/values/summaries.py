@@ -70,7 +70,8 @@ def _of_container(printer: Any, level: int) -> str:
     parts: Iterator[str] = (summary(part, level + 1) for _, part in printer.children())
     if hasattr(printer, "display_hint") and printer.display_hint() == "map":
         parts = (f"{key}: {part}" for key, part in zip(parts, parts))
-    return (f"[{size[1]}] " if size else "") + _braced(parts, level)
+    extents = f"[{size[1]}] " if size else f"{title} " if hasattr(printer, "extents") else ""
+    return extents + _braced(parts, level)
 
 
 def _members(value: Any, level: int) -> Iterator[str]:
