@@ -155,8 +155,8 @@ class Tests(ValuesCase):
                 f"break {look} if least / minus == least", "run", "wait",
                 "gdb 0 set var $first = 17", "print least / minus", f"print {remainder}", "continue", "wait",
                 f"values least / minus at {look}", "print $first"], self.build(source, "-O0"), 1)
-            self.assertEqual([self.printed(replies[f"print {text}"]) for text in ("least / minus", remainder, "$first")],
-                             [[least], ["0"], ["17"]])
+            texts = "least / minus", remainder, "$first"
+            self.assertEqual([self.printed(replies[f"print {text}"]) for text in texts], [[least], ["0"], ["17"]])
             self.assertEqual(set(self.visited(replies[f"values least / minus at {look}"])[0]), {least})
 
     def test_arrays_of_strings(self) -> None:
@@ -168,8 +168,8 @@ class Tests(ValuesCase):
                     "lbound(plain,1)": "1", "size(b%tags)": "2", "allocated(none)": ".FALSE.",
                     "allocated(b%tags)": ".TRUE.", "b": "( tags = ('xy', 'zw'), spare = <not allocated> )"}
         replies = self.replies([f"break {visit} if names(1) == 'south'", "run", "wait", "locals", "-print none(1)",
-                                *(f"print {text}" for text in expected), "-print names(3)", "-print sizeof(names)", "parts b",
-                                "modules words",
+                                *(f"print {text}" for text in expected), "-print names(3)",
+                                "-print sizeof(names)", "parts b", "modules words",
                                 f"values own(2) at {before}"], self.build("strings.f90"), 1)
         self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in expected}, expected)
         self.assertEqual([self.rows(replies["locals"])[name] for name in ("given", "own")], [names, expected["own"]])

@@ -30,8 +30,8 @@ def is_present(own: Any, name: str) -> bool:
         raise ValueError(f"{name} is not an argument of this procedure.")
     with contextlib.suppress(Lost, gdb.error):
         # gfortran adds a flag to an argument that is passed by value.
-        for flag in filter(None, (gdb.lookup_symbol(prefix + name)[0] for prefix in "_.")):
-            if flag.type.strip_typedefs().code == gdb.TYPE_CODE_BOOL:
+        for flag in (gdb.lookup_symbol(prefix + name)[0] for prefix in "_."):
+            if flag is not None and flag.type.strip_typedefs().code == gdb.TYPE_CODE_BOOL:
                 return bool(flag.value(gdb.selected_frame()))
         array = own.array(name)
         if array is not None:

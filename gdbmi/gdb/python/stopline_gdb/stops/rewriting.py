@@ -50,7 +50,8 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
     if view.fortran:
         # A string may be compared with one of deferred length. gdb crashes at an array without subscripts.
         needs_python = ("$_stopline_" in with_safe_remainders(text) or re.search(r"[%']|\(\s*\)", text)
-                        or RESERVED & set(names) - {"abs", "mod"} or names_handle(condition) or asks_presence(condition))
+                        or RESERVED & set(names) - {"abs", "mod"} or names_handle(condition)
+                        or asks_presence(condition))
         rounds = any(has_default_real(view, other) for *_, other in compared_literals(condition))
         return None if needs_python or rounds or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)
