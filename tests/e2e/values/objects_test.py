@@ -181,6 +181,14 @@ class Tests(ValuesCase):
         self.assertIn("no such vector element", str(replies["print names(3)"]))
         self.assertEqual(self.visited(replies[f"values own(2) at {before}"]), [["'def'"]])
 
+    def test_modules_leave_other_units_unread(self) -> None:
+        (self.gates / "other.c").write_text("int other = 1;\n")
+        ask = "gdb 0 maint info symtabs other[.]c"
+        replies = self.replies([f"break {at('VISIT', 'strings.f90')}", "run", "wait", "modules words", ask,
+                                "gdb 0 list other.c:1", f"{ask}$"], self.build("strings.f90", "other.c"), 1)
+        self.assertIn("{'north', 'south', 'east '}", str(self.data(replies["modules words"])))
+        self.assertEqual(["other.c" in "".join(replies[one]["text"]) for one in (ask, f"{ask}$")], [False, True])
+
     def test_arrays_of_strings_at_o2(self) -> None:
         replies = self.replies([f"break {at('VISIT', 'strings.f90')}", "run", "wait", "print names(1)",
                                 "print b%tags", "-print own"], self.build("strings.f90", "-O2", "-fno-inline"), 1)

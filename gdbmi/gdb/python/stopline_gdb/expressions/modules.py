@@ -13,7 +13,9 @@ _LIBRARY_MODULE = re.compile(r"(p?mpi(_f08\w*|_constants|_base)?|omp_lib\w*|iso_
 @functools.lru_cache(maxsize=1)
 def _names(_objfile_count: int) -> Dict[str, List[str]]:
     found: Dict[str, List[str]] = {}
-    listing = gdb.execute("info module variables -q", to_string=True)
+    # Without a pattern, gdb would read all units of every library that has debug information, which takes seconds.
+    known = "\\|".join(sorted(set(re.findall(r"\t[\w.]*?(\w+)$", gdb.execute("info modules", to_string=True), re.M))))
+    listing = gdb.execute(f"info module variables -q \\({known}\\)::", to_string=True) if known else ""
     for module, name in sorted(set(re.findall(r"(\w+)::([A-Za-z]\w*)(?:\(.*\))?;$", listing, re.MULTILINE))):
         if not _LIBRARY_MODULE.match(module) and not name.startswith(("mpi_", "ompi_")):
             found.setdefault(module, []).append(name)
