@@ -5,10 +5,9 @@
 #include <cstddef>
 #include <dlfcn.h>
 
-// Under its own name, the compiler would assume that the argument is not null.
-extern "C" [[gnu::visibility("default")]] std::size_t lengthOrZero(const char* text) asm("strlen");
-
-std::size_t lengthOrZero(const char* text) {
-    static const auto next = reinterpret_cast<decltype(&lengthOrZero)>(::dlsym(RTLD_NEXT, "strlen"));
-    return text != nullptr ? next(text) : 0;
+extern "C" [[gnu::visibility("default")]] std::size_t strlen(const char* text) noexcept {
+    using Length = std::size_t(const char*);
+    static const auto next = reinterpret_cast<Length*>(::dlsym(RTLD_NEXT, "strlen"));
+    const char* const volatile given = text; // Otherwise the compiler assumes that it is not null.
+    return given != nullptr ? next(text) : 0;
 }
