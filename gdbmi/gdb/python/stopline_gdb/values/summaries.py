@@ -11,6 +11,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.classes import ObjectPrinter, Polymorphic, components, elements, ranges
 from stopline_gdb.expressions.extension import is_container
+from stopline_gdb.expressions.strings import Unallocated, is_string_array, text_of
 from stopline_gdb.frames.language import in_fortran
 
 _MOST_PARTS = 4
@@ -69,7 +70,8 @@ def _of_container(printer: Any, level: int) -> str:
     parts: Iterator[str] = (summary(part, level + 1) for _, part in printer.children())
     if hasattr(printer, "display_hint") and printer.display_hint() == "map":
         parts = (f"{key}: {part}" for key, part in zip(parts, parts))
-    return (f"[{size[1]}] " if size else "") + _braced(parts, level)
+    extents = f"[{size[1]}] " if size else f"{title} " if hasattr(printer, "extents") else ""
+    return extents + _braced(parts, level)
 
 
 def _members(value: Any, level: int) -> Iterator[str]:
@@ -91,6 +93,10 @@ def summary(value: Any, level: int = 0) -> str:
     kind = value.type.strip_typedefs()
     if kind.code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
         return summary(value.referenced_value(), level)
+    if is_string_array(kind) and in_fortran():
+        with contextlib.suppress(Unallocated):
+            return _braced((summary(one, level + 1) for one in elements(text_of(value))), level)
+        return "<not allocated>"
     printer = gdb.default_visualizer(value)
     if hasattr(printer, "children"):
         return _of_container(printer, level)
