@@ -63,6 +63,12 @@ FunctionText::Tokens parameterNames(Words list) {
     return names;
 }
 
+std::string_view withoutTemplateArguments(std::string_view name) {
+    const bool mayHaveAngle =
+        name.starts_with("operator") && !name.starts_with("operator()") && !name.starts_with("operator[]");
+    return mayHaveAngle ? name : name.substr(0, name.find('<'));
+}
+
 bool isAssertion(Words statement) {
     const std::string& first = statement.front();
     return statement.size() > 2 && statement[1] == "(" && closingOf(statement, 1) + 1 == statement.size() &&
@@ -183,19 +189,41 @@ std::optional<std::size_t> FunctionSource::findHead(int line, int column, std::s
     return heads.size() == 1 ? std::optional(heads.front()) : std::nullopt;
 }
 
+FunctionText::Tokens FunctionSource::tokensFrom(std::size_t head) const {
+    FunctionText::Tokens own;
+    for (std::size_t i = head;
+         i < m_tokens.size() && own.size() < kMostFunctionTokens && m_tokens[i].text != "#"; ++i) {
+        own.push_back(m_tokens[i].text);
+    }
+    return own;
+}
+
+std::vector<FunctionText::Tokens> FunctionSource::defaultsAt(int line, int column,
+                                                             std::string_view name) const {
+    const auto head = findHead(line, column, withoutTemplateArguments(name));
+    const FunctionText::Tokens own = head ? tokensFrom(*head) : FunctionText::Tokens();
+    const std::size_t end = closingOf(own, 0);
+    std::vector<FunctionText::Tokens> defaults;
+    bool inDefault = false;
+    for (std::size_t i = 1; end < own.size() && i < end; i = closingOf(own, i) + 1) {
+        inDefault = inDefault && own[i] != ",";
+        if (inDefault) {
+            defaults.back().append_range(Words(own).subspan(i, closingOf(own, i) + 1 - i));
+        } else if (own[i] == "=") {
+            defaults.emplace_back();
+            inDefault = true;
+        }
+    }
+    return defaults;
+}
+
 std::optional<FunctionText> FunctionSource::functionAt(int line, int column, std::string_view name) const {
-    const bool mayHaveAngle =
-        name.starts_with("operator") && !name.starts_with("operator()") && !name.starts_with("operator[]");
-    name = mayHaveAngle ? name : name.substr(0, name.find('<'));
+    name = withoutTemplateArguments(name);
     const auto head = findHead(line, column, name);
     if (!head) {
         return std::nullopt;
     }
-    FunctionText::Tokens own;
-    for (std::size_t i = *head;
-         i < m_tokens.size() && own.size() < kMostFunctionTokens && m_tokens[i].text != "#"; ++i) {
-        own.push_back(m_tokens[i].text);
-    }
+    const FunctionText::Tokens own = tokensFrom(*head);
     const Words words(own);
     FunctionText function{std::string(name), line};
     bool inList = false;

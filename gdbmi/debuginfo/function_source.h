@@ -38,6 +38,9 @@ class FunctionSource {
     /// `name` is as in the debug information. The column counts from 1, and is 0 if it is unknown. There is
     /// no result for a mere declaration, a long function, or one that depends on the preprocessor.
     [[nodiscard]] std::optional<FunctionText> functionAt(int line, int column, std::string_view name) const;
+    /// The default arguments of the last parameters of a declaration or a definition.
+    [[nodiscard]] std::vector<FunctionText::Tokens> defaultsAt(int line, int column,
+                                                               std::string_view name) const;
 
   private:
     struct Token {
@@ -47,6 +50,8 @@ class FunctionSource {
     };
     /// The position of the parenthesis that opens the parameters.
     [[nodiscard]] std::optional<std::size_t> findHead(int line, int column, std::string_view name) const;
+    /// The tokens from that parenthesis on. They end early at a directive.
+    [[nodiscard]] FunctionText::Tokens tokensFrom(std::size_t head) const;
 
     std::vector<Token> m_tokens;
 };

@@ -169,6 +169,17 @@ class Tests(ValuesCase):
         self.assertEqual(self.data(replies["array all.right[1][1:3]"])["arrays"][0]["values"], ["1011.5", "1012.5"])
         self.assertEqual(self.data(replies["origin all.v(1,2) rank 1"])["links"][-1]["value"], "1112.5")
 
+    def test_default_arguments(self) -> None:
+        program, look = self.build("defaults.cpp", "-O2"), at("LOOK", "defaults.cpp")
+        texts = ("field(1)", "field(1, 1)", "field(1, 1, 0)", "field.scaled(2)")
+        truth = self.plain_output(program, 1).split()
+        replies = self.replies([f"break {at('STOP', 'defaults.cpp')} if field(0) > 0 && field(1) > 0", "run", "wait",
+                                *(f"print {text}" for text in texts), f"values field(1) at {look}",
+                                "-print field()"], program, 1)
+        self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
+        self.assertEqual(self.visited(replies[f"values field(1) at {look}"]), [truth[:1]])
+        self.assertIn("error", replies["print field()"])
+
     def test_lost_matrix(self) -> None:
         """The optimiser has dropped the pointer of this view."""
         replies = self.replies([f"break {at('LOST', 'own.cpp')}", "run", "wait", "print view", "-array view"],

@@ -3,7 +3,7 @@ import itertools
 import re
 import unittest
 
-from values_case import ValuesCase, at
+from values_case import PROGRAMS, ValuesCase, at
 
 LAKE, SEA = "( t = 1.5, water = 0.25, name = 'lake' )", "( t = 2.5, water = 0.5, name = 'sea' )"
 OBJECTS = {"one": LAKE, "given": LAKE, "one%name": "'lake'", "given%name(2:3)": "'ak'", "many": f"({SEA}, {SEA})",
@@ -144,6 +144,27 @@ class Tests(ValuesCase):
             self.assertEqual(self.printed(replies["print n"]), values[:1])
             self.assertEqual(self.visited(replies[f"values present(n) at {before}"]), [visits])
             self.assertIn("e is not an argument", str(replies["print present(e)"]))
+
+    def test_strings_are_padded(self) -> None:
+        """The truth is what the program prints for the same expressions."""
+        program, visit, before = self.build("names.f90"), at("VISIT", "names.f90"), at("BEFORE", "names.f90")
+        texts = re.findall(r"print \*, (.*)", (PROGRAMS / "names.f90").read_text())
+        truth = [{"T": ".TRUE.", "F": ".FALSE."}.get(word, word) for word in self.plain_output(program, 1).split()]
+        for condition in ("name == 'sea'", "name == short"):
+            search = f"values i at {before} if {condition}"
+            replies = self.replies([f"break {visit} if {condition}", "run", "wait", "print i",
+                                    *(f"print {text}" for text in texts), search], program, 1)
+            self.assertEqual(self.printed(replies["print i"]), ["3"])
+            self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
+            self.assertEqual(self.visited(replies[search]), [["3"]])
+
+    def test_components_in_logical_operands(self) -> None:
+        expected = {"i": "2", "i == 2 .and. one%water < 1": ".TRUE.", "i == 1 .or. one%water > 1": ".FALSE.",
+                    "(i > 0 .and. one%water > 0) .and. (i < 0 .or. one%water == 0.25)": ".TRUE.",
+                    "i == 1 .and. mod(i, i - 2) == 0": ".FALSE."}
+        replies = self.replies([f"break {at('VISIT', 'names.f90')} if i >= 2 .and. one%water > 0", "run", "wait",
+                                *(f"print {text}" for text in expected)], self.build("names.f90"), 1)
+        self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in expected}, expected)
 
     def test_overflowing_division(self) -> None:
         """The quotient wraps around in every evaluator, and neither gdb nor the rank ends."""

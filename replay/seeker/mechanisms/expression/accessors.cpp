@@ -125,6 +125,11 @@ void requireUnchanged(const std::string& file, const Scope& scope) {
     }
 }
 
+debuginfo::FunctionSources& functionSources() {
+    thread_local debuginfo::FunctionSources sources;
+    return sources;
+}
+
 /// One of the functions that a call may mean.
 class Overload {
   public:
@@ -151,7 +156,9 @@ class Overload {
         for (std::size_t i = 0; i < std::min(arguments.size(), m_parameters.size()); ++i) {
             worst = std::min(worst, fitOf(m_parameters[i], arguments[i], scope));
         }
-        return arguments.size() == m_parameters.size() ? worst : Fit::None;
+        const bool lacksSome = arguments.size() < m_parameters.size();
+        const std::size_t most = arguments.size() + (lacksSome ? defaults().size() : 0);
+        return arguments.size() <= m_parameters.size() && most >= m_parameters.size() ? worst : Fit::None;
     }
 
     /// They are instances of one template that differ only in types.
@@ -174,7 +181,7 @@ class Overload {
         }
         const auto [function, text] = definition(caller);
         AccessorCall call{.self = self, .depth = caller.call != nullptr ? caller.call->depth + 1 : 1};
-        if (call.depth > kDeepestAccessor || text.parameters.size() != arguments.size()) {
+        if (call.depth > kDeepestAccessor || text.parameters.size() != m_parameters.size()) {
             throw Unsupported(call.depth > kDeepestAccessor ? "it is recursive"
                                                             : "its parameters are unclear");
         }
@@ -190,12 +197,35 @@ class Overload {
         body.callers.clear();
         body.point.asGdb = false;
         body.call = &call;
+        for (std::size_t i = arguments.size(); i < m_parameters.size(); ++i) {
+            call.parameters.emplace(text.parameters[i], argument(i, defaultArgument(i, body), body));
+        }
         const Operand result = compileOperand(returnedExpression(text.body), body);
         return {.object = initialised(typeOf(function), result, body)};
     }
 
   private:
     [[nodiscard]] bool isTemplate() const { return nameOf(m_entry).ends_with('>'); }
+
+    [[nodiscard]] std::string declaringFile() const {
+        Dwarf_Die unit = names::unitOf(m_entry);
+        return debuginfo::definingFile(m_entry, &unit);
+    }
+
+    /// The debug information lacks the default arguments, so they come from the declaration's text.
+    [[nodiscard]] std::vector<debuginfo::FunctionText::Tokens> defaults() const {
+        const auto column = static_cast<int>(constantOf(m_entry, DW_AT_decl_column).value_or(0));
+        return functionSources().of(declaringFile()).defaultsAt(names::lineOf(m_entry), column, nameOf(m_entry));
+    }
+
+    [[nodiscard]] Operand defaultArgument(std::size_t index, const Scope& body) const {
+        requireUnchanged(declaringFile(), body);
+        const auto texts = defaults();
+        debuginfo::FunctionText::Tokens statement{"return"};
+        statement.append_range(texts.at(index + texts.size() - m_parameters.size()));
+        statement.emplace_back(";");
+        return compileOperand(returnedExpression(statement), body);
+    }
 
     [[nodiscard]] Fit fitOf(Dwarf_Die parameter, const Operand& argument, const Scope& scope) const {
         const Dwarf_Die type = isReference(parameter) ? typeOf(parameter) : parameter;
@@ -232,11 +262,10 @@ class Overload {
 
     /// The definition can follow its declaration, or lie in another file. It also tells the type of `auto`.
     [[nodiscard]] std::pair<Dwarf_Die, debuginfo::FunctionText> definition(const Scope& scope) const {
-        thread_local debuginfo::FunctionSources sources;
         const auto textAt = [&scope](Dwarf_Die function) {
             Dwarf_Die unit = names::unitOf(function);
             requireUnchanged(debuginfo::definingFile(function, &unit), scope);
-            return debuginfo::textOf(function, unit, sources);
+            return debuginfo::textOf(function, unit, functionSources());
         };
         Dwarf_Die result = typeOf(m_entry);
         if (isReference(result) || tagOf(result) == DW_TAG_pointer_type) {

@@ -49,6 +49,13 @@ TEST(FunctionSource, GivesParametersAndTheReturnedExpression) {
     EXPECT_EQ(function->lastLine, 3);
 }
 
+TEST(FunctionSource, GivesTheDefaultArgumentsOfADeclaration) {
+    const FunctionSource source("T at(Pair<int, int> p, int j = f(1, 2), int k = 0) const = delete;");
+    EXPECT_EQ(source.defaultsAt(1, 0, "at"),
+              (std::vector<FunctionText::Tokens>{{"f", "(", "1", ",", "2", ")"}, {"0"}}));
+    EXPECT_TRUE(FunctionSource("T at(int j = 1").defaultsAt(1, 0, "at").empty());
+}
+
 TEST(FunctionSource, RefusesWhatIsUncertain) {
     EXPECT_FALSE(definitionOf("int f(); int g() { return 1; }", "f"));
     EXPECT_FALSE(definitionOf("int f() {\n#ifdef A\n return 1;\n#endif\n}", "f"));
@@ -67,6 +74,7 @@ TEST(FunctionSource, SurvivesMutations) {
             text[chance() % text.size()] = kNoise[chance() % kNoise.size()];
         }
         text.resize(text.size() - (round % 4 == 0 ? chance() % text.size() : 0));
+        EXPECT_LE(std::ssize(FunctionSource(text).defaultsAt(1, 0, "P")), std::ranges::count(text, '='));
         if (const auto function = definitionOf(text, "P"); function && function->isAccessor()) {
             EXPECT_LE(function->lastLine, 1 + std::ranges::count(text, '\n'));
             EXPECT_LT(function->returned().size(), text.size());

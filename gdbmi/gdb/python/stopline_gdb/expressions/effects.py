@@ -6,7 +6,7 @@ from typing import Iterator
 import gdb  # type: ignore
 
 from stopline_gdb.source.keywords import positional
-from stopline_gdb.source.statements import assigns, closing, masked, tokens
+from stopline_gdb.source.statements import assigns, closing, masked, tokens, without_literals
 
 _DEFINITION = re.compile(r"^#define (\w+)(.*)", re.MULTILINE)
 
@@ -48,7 +48,7 @@ def checked_change(text: str, fortran: bool) -> str:
     if not fortran:
         return text
     plain = positional(text)
-    bare = re.sub(r"""'[^']*'|"[^"]*\"""", lambda literal: " " * len(literal[0]), plain)
+    bare = without_literals(plain, True)
     for opening in re.finditer(r"\w*\s*\(", masked(bare)):
         if assigns(plain[opening.start():closing(bare, opening.end() - 1)], True):
             raise ValueError(f"gdb would take the keyword in {text} for a variable, and assign to it. "

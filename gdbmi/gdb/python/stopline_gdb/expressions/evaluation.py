@@ -9,11 +9,13 @@ from stopline_gdb.expressions import last_operands, reductions
 from stopline_gdb.expressions.effects import checked, checked_change
 from stopline_gdb.expressions.fortran_handles import with_handle_numbers
 from stopline_gdb.expressions.literals import with_default_reals
+from stopline_gdb.expressions.logical_operands import with_hidden_operands
 from stopline_gdb.expressions.optionals import is_present, with_presence
 from stopline_gdb.expressions.pointers import with_plain_pointers
 from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
 from stopline_gdb.expressions.slices import Reader
+from stopline_gdb.expressions.string_operations import with_string_operations
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.lost_records import is_lost, is_readable
 from stopline_gdb.frames.viewpoint import Viewpoint
@@ -236,7 +238,8 @@ def _respelled(expression: str, fortran: bool) -> str:
         from stopline_gdb.expressions.accessors import expand
 
         text = respelled(view, expand(reductions.with_c_reductions(view, expression), evaluate) if view else expression)
-        return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
+        text = _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
+        return with_hidden_operands(text, False)
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
     qualified = respelled(view, with_handle_numbers(with_presence(text), evaluate))
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
@@ -245,7 +248,7 @@ def _respelled(expression: str, fortran: bool) -> str:
     qualified = _through_classes(with_safe_remainders(qualified))
     if _MISMEASURED.search(qualified):
         raise ValueError("gdb cannot tell the size or kind of this value. Print the value, or use size() for an array.")
-    return qualified
+    return with_hidden_operands(with_string_operations(qualified), True)
 
 
 def evaluate(expression: str) -> Any:

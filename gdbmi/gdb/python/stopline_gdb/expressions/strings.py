@@ -29,6 +29,8 @@ def string_type(length: int) -> Any:
     """Python cannot make such a type, but a literal has it."""
     if not 0 <= length <= _LONGEST:
         raise ValueError(f"A string of length {length} cannot be shown.")
+    if length == 0:  # gdb has no empty literal.
+        return string_type(1).target().array(1, 0)
     return gdb.parse_and_eval(f"'{'x' * length}'").type
 
 

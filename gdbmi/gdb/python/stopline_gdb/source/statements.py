@@ -31,6 +31,12 @@ def masked(text: str) -> str:
     return "".join(result)
 
 
+def without_literals(text: str, fortran: bool) -> str:
+    """The text with the contents of its strings and characters blanked out. Its length stays the same."""
+    literal = r"""'[^']*'|"[^"]*\"""" if fortran else r"""'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*\""""
+    return re.sub(literal, lambda match: match[0][0] + " " * (len(match[0]) - 2) + match[0][-1], text)
+
+
 def tokens(text: str) -> List[str]:
     """Of C or C++. A name includes its scopes."""
     return [token if token[0] in "'\"" else "".join(token.split()) for token in _C_TOKEN.findall(text)]

@@ -16,6 +16,7 @@ from stopline_gdb.expressions.reductions import with_reductions
 from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
                                              with_fetched_pieces)
+from stopline_gdb.expressions.string_operations import names_string
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, in_shown_frame
 
 _conditions: List[str] = []
@@ -48,10 +49,10 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
     _check_names(view, text)
     names = [name for name, _ in names_in(view, text)]
     if view.fortran:
-        # A string may be compared with one of deferred length. gdb crashes at an array without subscripts.
-        needs_python = ("$_stopline_" in with_safe_remainders(text) or re.search(r"[%']|\(\s*\)", text)
+        # gdb compares strings wrongly, and crashes at an array without subscripts.
+        needs_python = ("$_stopline_" in with_safe_remainders(text) or re.search(r"[%'\"]|\(\s*\)", text)
                         or RESERVED & set(names) - {"abs", "mod"} or names_handle(condition)
-                        or asks_presence(condition))
+                        or asks_presence(condition) or names_string(view.block, text))
         rounds = any(has_default_real(view, other) for *_, other in compared_literals(condition))
         return None if needs_python or rounds or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)
