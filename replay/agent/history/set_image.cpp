@@ -14,10 +14,12 @@ namespace stopline::agent {
 
 namespace {
 
-std::uint64_t lentBytesOf(const CheckpointImage& image, const LentMemory& lent) {
+/// Only lent memory with a source is stored once for the host. Each rank stores its smaller mappings itself.
+std::uint64_t sharedBytesOf(const CheckpointImage& image, const LentMemory& lent) {
     std::uint64_t bytes = 0;
     for (const ImageRange& run : image.runs) {
-        bytes += lent.partAt(run.begin) != nullptr ? run.bytes() : 0;
+        const LentMemory::Part* part = lent.partAt(run.begin);
+        bytes += part != nullptr && !part->source.empty() ? run.bytes() : 0;
     }
     return bytes;
 }
@@ -64,7 +66,8 @@ void SetImage::write(const Source& source) {
     if (m_shared->imageBytes > m_order.mostImageBytes) {
         return;
     }
-    history::StoredSetImage stored{.pieces = writeData(settings, writer, lentBytesOf(writer.image(), lent))};
+    const std::uint64_t sharedBytes = sharedBytesOf(writer.image(), lent);
+    history::StoredSetImage stored{.pieces = writeData(settings, writer, sharedBytes)};
     stored.description = positional::encode(writer.image());
     const history::SetFile states{
         .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
@@ -84,9 +87,9 @@ void SetImage::write(const Source& source) {
 }
 
 std::vector<ImageRange> SetImage::writeData(const history::RankSettings& settings, ImageWriter& writer,
-                                            std::uint64_t lentBytes) {
+                                            std::uint64_t sharedBytes) {
     PieceFile file(settings, m_order.set,
-                   {.privateBytes = writer.image().dataBytes() - lentBytes, .sharedBytes = lentBytes});
+                   {.privateBytes = writer.image().dataBytes() - sharedBytes, .sharedBytes = sharedBytes});
     const auto append = [&](std::string_view bytes) {
         m_shared->storedBytes += bytes.size();
         return writer.sourceOfPiece().empty() ? file.addPrivate(bytes) : file.addShared(bytes);

@@ -48,7 +48,7 @@ class SetImage {
     void write(const Source& source);
     /// Returns the places of the pieces.
     std::vector<ImageRange> writeData(const history::RankSettings& settings, ImageWriter& writer,
-                                      std::uint64_t lentBytes);
+                                      std::uint64_t sharedBytes);
 
     history::Order m_order;
     process::SharedBlock<Shared> m_shared{"stopline-image"};

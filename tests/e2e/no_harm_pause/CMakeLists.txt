@@ -11,6 +11,6 @@ endforeach()
 stopline_program_targets(no_harm_pause_programs "^mpich/" ${built})
 
 stopline_case_tests(history pause_memory openmpi ${MPIRUN_OPENMPI} .
-    "forks_are_gone_after_an_early_end|shared_window|writing_thread|final_state_keeps_holes|set_without_commit_room")
+    "forks_are_gone_after_an_early_end|shared_window|writing_thread|final_state_keeps_holes|small_shared_window|set_without_commit_room")
 stopline_case_tests(history pause_time openmpi ${MPIRUN_OPENMPI} .
     "set_is_skipped_before_an_alarm|sigwait|semaphore_under_history|signal_62_under_last")

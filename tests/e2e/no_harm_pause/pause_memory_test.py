@@ -36,6 +36,15 @@ class Tests(PauseCase):
                               for rank in range(4)), "open", "part.stopline")
         self.assertIn("from set 3", output)
 
+    def test_small_shared_window(self):
+        """Each rank stores such a window in its own image."""
+        with self.running(*HISTORY, *job(MEMORY, "window=1")):
+            self.await_text("Set 3 is (complete|given up)")
+        self.assertNotIn("given up", self.printed())
+        self.extract("--at", "set:3", "--last", "0", "--save", "all")
+        self.script("; ".join(f"expect print *(long*)(table + (1 << 19) + 8) rank {rank} = {1 << 19}"
+                              for rank in range(2)), "open", "part.stopline")
+
     def test_window_changes_while_it_is_read(self):
         """Rank 0's image can have rank 1's passing values, which the log does not know."""
         with self.running("--history", "8G", "--checkpoint-interval", "150ms",
