@@ -30,6 +30,7 @@ class LoopAgreement:
         for kernel, assignment in self._logged:
             own = [one for one in messages if one["text"].split()[0] == str(kernel.seed)]
             warnings = re.findall(rf"{self.program.file}:{assignment.line} can miss stops: (.*?)\. ", output)
+            warnings += re.findall(rf"Line {assignment.line} has no code, so breakpoint \d+ stops at line \d+", output)
             counters = " ".join(one["text"].split()[1][:4] + "?" * ("doubts" in one) for one in own)
             self._count("log", self._log(own, assignment.visits, kernel.count, warnings), kernel, assignment,
                         f"{len(own)} messages {warnings} {counters}")
