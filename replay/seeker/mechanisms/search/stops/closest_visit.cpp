@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kStateWordBytes = 4;
 constexpr std::uint64_t kStopsOfLookAhead = 20'000;
 constexpr std::uint64_t kSkipsPerStop = 1000;
+/// A library call leaves other values in the scratch registers when it is replayed. Some match by chance.
+constexpr std::int64_t kWeightOfSmallVariable = 16;
 
 std::vector<std::uint32_t> wordsOf(const std::vector<std::uint64_t>& registers) {
     STOPLINE_ASSERT(registers.size() >= processor::kGeneralCount, "a state has all general registers");
@@ -58,7 +60,14 @@ ClosestVisit::State ClosestVisit::stateOf(const std::vector<std::uint64_t>& regi
 }
 
 std::int64_t ClosestVisit::weightOf(std::size_t word) const {
-    return word + m_counters >= m_wanted.size() ? std::ssize(m_wanted) : 1;
+    if (word + m_counters >= m_wanted.size()) {
+        return weightOfCounter();
+    }
+    return m_smallVariables.contains(word) ? kWeightOfSmallVariable : 1;
+}
+
+std::int64_t ClosestVisit::weightOfCounter() const {
+    return std::ssize(m_wanted) + std::ssize(m_smallVariables) * kWeightOfSmallVariable;
 }
 
 bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const process::ProcessMemory& memory) {

@@ -13,7 +13,7 @@ namespace stopline::seek {
 /// to visit. resolveStop() uses one for each such stop, and adds the visits in their order.
 class ClosestVisit {
   public:
-    /// Each counter outweighs all other words.
+    /// Each counter outweighs all other words, and a small variable of the frame the scratch registers.
     explicit ClosestVisit(const StopState& wanted);
 
     /// True if this visit is the closest so far. The registers are in DWARF's order.
@@ -28,7 +28,7 @@ class ClosestVisit {
     /// Returns the distance of the closest visit, which is 0 if its state is that of the stop.
     [[nodiscard]] std::int64_t distance() const { return m_distance; }
     /// The closest visit has the stop's counters.
-    [[nodiscard]] bool matchesCounters() const { return m_distance < std::ssize(m_wanted); }
+    [[nodiscard]] bool matchesCounters() const { return m_distance < weightOfCounter(); }
     /// At the closest visit, a small variable of the frame is not as at the stop, and later visits differ
     /// too.
     [[nodiscard]] bool missesVariable() const;
@@ -41,6 +41,7 @@ class ClosestVisit {
     [[nodiscard]] State stateOf(const std::vector<std::uint64_t>& registers,
                                 const process::ProcessMemory& memory) const;
     [[nodiscard]] std::int64_t weightOf(std::size_t word) const;
+    [[nodiscard]] std::int64_t weightOfCounter() const;
     /// 1 if a word of the probe's state is not as in `state`.
     [[nodiscard]] expression::Term differs(std::size_t word, const State& state) const;
 
