@@ -215,7 +215,9 @@ class Overload {
     /// The debug information lacks the default arguments, so they come from the declaration's text.
     [[nodiscard]] std::vector<debuginfo::FunctionText::Tokens> defaults() const {
         const auto column = static_cast<int>(constantOf(m_entry, DW_AT_decl_column).value_or(0));
-        return functionSources().of(declaringFile()).defaultsAt(names::lineOf(m_entry), column, nameOf(m_entry));
+        return functionSources()
+            .of(declaringFile())
+            .defaultsAt(names::lineOf(m_entry), column, nameOf(m_entry));
     }
 
     [[nodiscard]] Operand defaultArgument(std::size_t index, const Scope& body) const {
