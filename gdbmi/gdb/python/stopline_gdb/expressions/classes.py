@@ -8,12 +8,14 @@ from typing import Any, Iterator, List, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.extension import is_container, is_parent, parents_with
+from stopline_gdb.expressions.scopes import RESERVED
 from stopline_gdb.expressions.shapes import (DIMENSION, DIMENSIONS_OFFSET, REFERENCES, Dimension, Shape, element_type,
                                              value_at)
 from stopline_gdb.expressions.strings import (Unallocated, declared_lower_bounds, is_deferred, is_string_array,
                                               length_component, string_type, text_of)
 
 _MOST_COPIED = 20000  # elements
+_TYPE_WORD = re.compile(r"character|(?:complex|integer|logical|real)(?:_\d+)?")
 
 
 def followed(value: Any) -> Any:
@@ -179,6 +181,17 @@ def each(array: Any, path: Any) -> Any:
     return gdb.Value(bytes(data), kind)
 
 
+def component_of(whole: Any, name: Any) -> Any:
+    """$_stopline_component(OBJECT, NAME)."""
+    return followed(whole)[str(name).strip("'")]
+
+
+def _selected(designator: str, name: str) -> str:
+    """gdb's parser takes names such as size and rank for its own words, even after a percent sign."""
+    is_word = name in RESERVED or _TYPE_WORD.fullmatch(name)
+    return f"$_stopline_component({designator}, '{name}')" if is_word else f"{designator}%{name}"
+
+
 def _owner(designator: str, component: str) -> Tuple[str, Any]:
     """The designator and its type, past the container of a polymorphic object."""
     value = followed(gdb.parse_and_eval(designator))
@@ -204,13 +217,13 @@ def component_text(designator: str, component: str, is_inquiry: bool) -> str:
     designator, kind = _owner(designator, component)
     record, parents = element_type(kind), parents_with(element_type(kind), component)
     if parents is None:
-        return f"{designator}%{component}"
+        return _selected(designator, component)
     if kind.code == gdb.TYPE_CODE_ARRAY:
         return f"$_stopline_each({designator}, '{'%'.join([*parents, component])}')"
     for parent in parents:
-        designator, record = f"{designator}%{parent}", record[parent].type
+        designator, record = _selected(designator, parent), record[parent].type
     length = None if is_inquiry else length_component(record, component)
-    whole = f"{designator}%{component}"
+    whole = _selected(designator, component)
     if is_string_array(record[component].type):
         return whole if is_inquiry else f"$_stopline_text({whole})"
     return f"$_stopline_text({whole}, {designator}%{length})" if length else whole

@@ -50,6 +50,6 @@ def _rewritten(command: str) -> str:
         head[1] in ("print", "p") and assigns(expression, in_fortran()))
     text = qualify_change(expression) if changes else qualify(expression)
     if head[1] in ("whatis", "ptype") and "$_stopline_" in text:  # gdb takes such a function's result for an int
-        gdb.set_convenience_variable("_stopline_typed", gdb.Value(0).cast(evaluate(text).type.pointer()))
+        gdb.set_convenience_variable("_stopline_typed", gdb.Value(0).cast(evaluate(expression).type.pointer()))
         text = "*$_stopline_typed"
     return head[0] + text
