@@ -96,13 +96,16 @@ class Tests(ValuesCase):
                     "pair == MPI_DOUBLE": "0", "MPI_ANY_SOURCE": any_source, "MPI_PROC_NULL": nobody, "i": "2"}
         replies = self.replies([f"break {look} if peers[i] == MPI_PROC_NULL && op == MPI_MAX", "run", "wait",
                                 *(f"print {text}" for text in expected), "print pair", "across op",
-                                f"values peers[i] == MPI_ANY_SOURCE at {look}"], program, 2)
+                                f"values peers[i] == MPI_ANY_SOURCE at {look}", f"values op at {look}",
+                                f"values types[i % 2] at {look}"], program, 2)
         self.assertEqual({text: self.printed(replies[f"print {text}"]) for text in expected},
                          {text: [value] * 2 for text, value in expected.items()})
         self.assertEqual(self.data(replies["print world"])["values"][0]["communicator"]["name"], "MPI_COMM_WORLD")
         self.assertRegex(self.printed(replies["print pair"])[0], r"^(0x[0-9a-f]+|-?\d+)$")
         self.assertEqual(self.data(replies["across op"])["answers"], [{"ranks": [0, 1], "value": "MPI_MAX"}])
         self.assertEqual(self.visited(replies[f"values peers[i] == MPI_ANY_SOURCE at {look}"]), [["0", "1"]] * 2)
+        self.assertEqual(self.visited(replies[f"values op at {look}"]), [["MPI_MAX"] * 2] * 2)
+        self.assertEqual(self.visited(replies[f"values types[i % 2] at {look}"]), [["MPI_DOUBLE", "MPI_INT"]] * 2)
 
     def test_handles_of_fortran(self) -> None:
         program = self.build("handles.f90", "-O0")
@@ -157,6 +160,23 @@ class Tests(ValuesCase):
             self.assertEqual(self.printed(replies["print i"]), ["3"])
             self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
             self.assertEqual(self.visited(replies[search]), [["3"]])
+
+    def test_components_named_like_intrinsics(self) -> None:
+        """The truth is what the program prints for the same expressions."""
+        program, visit, before = self.build("words.f90"), at("VISIT", "words.f90"), at("BEFORE", "words.f90")
+        texts = re.findall(r"print \*, (.*)", (PROGRAMS / "words.f90").read_text())
+        truth = [{"T": ".TRUE.", "F": ".FALSE."}.get(word, word) for word in self.plain_output(program, 1).split()]
+        replies = self.replies([f"break {visit} if world%rank == 3 .and. one%size > 0", "run", "wait",
+                                *(f"print {text}" for text in texts), "array world%size", "across world%rank",
+                                f"values world%rank at {before}", "whatis title", "origin world%rank", "present",
+                                "set var world%rank = 9", "print world%rank + 0"], program, 1)
+        self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
+        self.assertEqual(self.data(replies["array world%size"])["arrays"][0]["values"], ["5", "6"])
+        self.assertEqual(self.data(replies["across world%rank"])["answers"][0]["value"], "3")
+        self.assertEqual(self.visited(replies[f"values world%rank at {before}"]), [["1", "2", "3"]])
+        self.assertIn("character (4)", str(replies["whatis title"]))
+        self.assertEqual(self.data(replies["origin world%rank"])["links"][-1]["value"], "3")
+        self.assertEqual(self.printed(replies["print world%rank + 0"]), ["9"])
 
     def test_components_in_logical_operands(self) -> None:
         expected = {"i": "2", "i == 2 .and. one%water < 1": ".TRUE.", "i == 1 .or. one%water > 1": ".FALSE.",

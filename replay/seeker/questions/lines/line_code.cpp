@@ -3,6 +3,7 @@
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/derived_counters.h"
 #include "replay/seeker/mechanisms/expression/loop_counters.h"
+#include "replay/seeker/mechanisms/expression/mpi_handles.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 
 #include <algorithm>
@@ -105,6 +106,9 @@ LineCode::LineCode(const ResolvedLine& resolved, const std::string& text,
         try {
             evaluators[address] = lacking.contains(address) ? expression::Term::optimisedOut()
                                                             : expression::compile(text, scope);
+            if (!lacking.contains(address) && expression::namesMpiHandle(text, scope)) {
+                whyGdb = "it is a handle of MPI";
+            }
         } catch (const expression::Unsupported& reason) {
             whyGdb = reason.what();
         }

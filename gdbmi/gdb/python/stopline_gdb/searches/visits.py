@@ -5,7 +5,7 @@ from typing import List, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions import evaluation
+from stopline_gdb.expressions import evaluation, mpi_names
 from stopline_gdb.frames.viewpoint import select_frame_of
 from stopline_gdb.machine.processor import thread_pointer
 from stopline_gdb.searches.libraries import load_described_libraries
@@ -31,14 +31,15 @@ def _text(text: str) -> bytes:
     return _word(len(encoded)) + encoded
 
 
-def _evaluate(expression: str) -> Tuple[int, int, str]:
+def _evaluate(expression: str, is_condition: bool) -> Tuple[int, int, str]:
     value = evaluation.evaluate(expression)
     kind = value.type.strip_typedefs()
     if value.is_optimized_out:
         return _MISSING, 0, "optimised out"
     if kind.code == gdb.TYPE_CODE_FLT:
         return _FLOAT if kind.sizeof == 4 else _DOUBLE, struct.unpack("<Q", struct.pack("<d", float(value)))[0], ""
-    if kind.code in _INTEGERS and -2 ** 63 <= int(value) < 2 ** 64:
+    has_name = not is_condition and mpi_names.printer_for(value) is not None
+    if kind.code in _INTEGERS and not has_name and -2 ** 63 <= int(value) < 2 ** 64:
         return _SIGNED if int(value) < 2 ** 63 else _UNSIGNED, int(value), ""
     return _TEXT, 0, " ".join(shown(value).split())[:_LONGEST_TEXT]
 
@@ -55,7 +56,7 @@ class _Visits:
         place = _word(thread_pointer()) + _word(gdb.newest_frame().pc())
         select_frame_of(self.line)
         try:
-            kind, bits, text = _evaluate(self.expression)
+            kind, bits, text = _evaluate(self.expression, self.until_true)
         except (gdb.error, ValueError) as error:
             kind, bits, text = _MISSING, 0, str(error).split("\n", 1)[0].rstrip(".").replace("optimized", "optimised")
             self.error = text if _FATAL.search(text) else ""
