@@ -376,6 +376,9 @@ std::optional<Operand> callStandardMethod(const Object& self, std::string_view n
     if ((name == "at" || name == "operator[]") && arguments.size() == 1) {
         return Operand{.object = elementOf({.object = self}, operandValue(arguments[0]), scope)};
     }
+    if (name == "data" && arguments.empty()) {
+        return Operand{.object = self.element(Term::word(0), scope.point), .isAddress = true};
+    }
     if (name == "size" && arguments.empty()) {
         return Operand{.number = self.length(scope.point).convertedTo({NumberType::Kind::Unsigned})};
     }

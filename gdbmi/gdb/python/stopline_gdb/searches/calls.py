@@ -9,6 +9,7 @@ import gdb  # type: ignore
 from stopline_gdb.expressions import evaluation
 from stopline_gdb.expressions.accessors import refusal
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.searches.allocations import evaluate_and_tell_creation
 from stopline_gdb.searches.origin import cell_of, try_read
 from stopline_gdb.source.statements import references
 
@@ -55,7 +56,9 @@ def _evaluate(text: str) -> Dict[str, Any]:
     qualified = evaluation.qualify(text)
     literals = iter(_LITERAL.findall(qualified))  # they include the patterns of accessors
     called = _LITERAL.sub(lambda _: str(next(literals)), _with_call_operators(_LITERAL.sub('""', qualified)))
-    value = evaluation.evaluate(called)
+    value, is_created = evaluate_and_tell_creation(lambda: evaluation.evaluate(called))
+    if is_created:
+        return {"value": str(value), "noCell": f"{text} does not exist yet. The call would create it."}
     try:
         return {"value": str(value), **cell_of(text, value)}
     except ValueError as error:
