@@ -102,7 +102,9 @@ void RankStepper::stepInUserFrame(mi::Resume how) {
             }
         };
         if (how == mi::Resume::Next) {
-            m_byBreakpoints.begin(*user, false, resumeAndGoOn, stepByGdb);
+            m_byBreakpoints.begin(*user, BreakpointStep::Kind::Over, resumeAndGoOn, stepByGdb);
+        } else if (user->level == 0) {
+            m_byBreakpoints.begin(*user, BreakpointStep::Kind::Into, resumeAndGoOn, stepByGdb);
         } else {
             stepByGdb();
         }
@@ -121,8 +123,8 @@ void RankStepper::stepOut() {
         }
         const int level = user != nullptr ? user->level : 0;
         m_begin.depth = depthOfLevel(frames, level);
-        m_byBreakpoints.begin(user != nullptr ? *user : mi::Frame(), true, m_driver.resume,
-                              [this, level] { resume(mi::Resume::Finish, level); });
+        m_byBreakpoints.begin(user != nullptr ? *user : mi::Frame(), BreakpointStep::Kind::Out,
+                              m_driver.resume, [this, level] { resume(mi::Resume::Finish, level); });
     });
 }
 
@@ -177,7 +179,8 @@ void RankStepper::finishStepOf(const RankStepper& other, Verb how) {
                 m_afterCall = mi::Resume::Next;
             }
             m_byBreakpoints.begin(
-                frames.value().value(level), leaves, m_driver.resume,
+                frames.value().value(level), leaves ? BreakpointStep::Kind::Out : BreakpointStep::Kind::Over,
+                m_driver.resume,
                 [this, finished = leaves ? level : level - 1] { resume(mi::Resume::Finish, finished); });
         }
     });

@@ -6,15 +6,15 @@
 
 namespace stopline::replay {
 
-void BreakpointStep::begin(const mi::Frame& frame, bool leaves, const Resume& resume,
+void BreakpointStep::begin(const mi::Frame& frame, Kind kind, const Resume& resume,
                            const std::function<void()>& otherwise) {
     if (m_abandoned || frame.line == 0) {
         otherwise();
         return;
     }
     mi::callHelper(
-        *m_process.gdb(), {m_process.thread(), frame.level}, "steps.begin", {frame.line, leaves},
-        [=, this](const Result<QJsonValue>& reply) {
+        *m_process.gdb(), {m_process.thread(), frame.level}, "steps.begin",
+        {frame.line, kind == Kind::Out, kind == Kind::Into}, [=, this](const Result<QJsonValue>& reply) {
             if (m_process.ended()) {
                 return;
             }

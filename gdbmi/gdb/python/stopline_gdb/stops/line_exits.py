@@ -1,16 +1,22 @@
 """Follows the code of a line from a stop, to tell whether it loops and where it ends."""
+import contextlib
+import re
 from typing import Callable, Dict, List, NamedTuple, Set
+
+import gdb  # type: ignore
 
 from stopline_gdb.stops.detours import instructions
 
 _MOST_INSTRUCTIONS = 5000
+_DIRECT_CALL = re.compile(r"[a-z ]+\s(0x[0-9a-f]+) <(.*?)(@plt)?>")
 
 
 class Way(NamedTuple):
     loops: bool
-    calls: bool  # An exception or a longjmp can then lead elsewhere.
+    calls: List[int]  # These are addresses. An exception or a longjmp can lead elsewhere from there.
     is_known: bool  # It has no return and no indirect jump, and all of it was followed.
     exits: Set[int]
+    code: List[int]  # These are the addresses of its instructions.
 
 
 def _has_cycle(successors: Dict[int, List[int]], start: int) -> bool:
@@ -36,7 +42,8 @@ def way_from(start: int, is_exit: Callable[[int], bool]) -> Way:
     """Follows all branches up to the first addresses at which `is_exit` holds."""
     successors: Dict[int, List[int]] = {}
     exits: Set[int] = set()
-    calls, is_known = False, True
+    calls: List[int] = []
+    is_known = True
     waiting = [start]
     while waiting and len(successors) < _MOST_INSTRUCTIONS:
         address = waiting.pop()
@@ -51,8 +58,21 @@ def way_from(start: int, is_exit: Callable[[int], bool]) -> Way:
             following.append(one.target)
         if one.repeats:
             following.append(address)
-        calls = calls or bool(one.may_leave and one.falls_through and not one.target)
+        if one.may_leave and one.falls_through and not one.target:
+            calls.append(address)
         is_known = is_known and bool(following)
         successors[address] = following
         waiting += following
-    return Way(_has_cycle(successors, start), calls, is_known and not waiting, exits)
+    return Way(_has_cycle(successors, start), calls, is_known and not waiting, exits, list(successors))
+
+
+def may_enter_source(call: int) -> bool:
+    """False if the instruction surely calls a function without lines, which Step Into passes over."""
+    direct = _DIRECT_CALL.fullmatch(gdb.selected_frame().architecture().disassemble(call)[0]["asm"].strip())
+    if direct is None:
+        return True
+    if not direct[3]:
+        return gdb.find_pc_line(int(direct[1], 16)).symtab is not None
+    with contextlib.suppress(gdb.error):  # the symbols of its library have not been read
+        return any(one.symtab is not None for one in gdb.decode_line(f"'{direct[2]}'")[1] or ())
+    return False

@@ -1,4 +1,4 @@
-"""Ends Step Over and Step Out by breakpoints where calls are inlined, or where a line loops.
+"""Ends a line step by breakpoints where calls are inlined, or where a line loops.
 
 See resources/docs/internals/languages.md.
 """
@@ -9,6 +9,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.frames import dwarf
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.viewpoint import function_block
 from stopline_gdb.stops import line_exits
 
 _MOST_TARGETS = 600
@@ -65,9 +66,7 @@ def _is_unoptimised(frame: Any) -> bool:
 
 def _statements(frame: Any, line: int) -> dwarf.Description:
     depth = _real_frame(frame).level() - frame.level()
-    block = frame.block()
-    while block.function is None:
-        block = block.superblock
+    block = function_block(frame.block())
     found = dwarf.step_targets(_asked.setdefault((block.start, block.end, depth), dwarf.code_of(frame)), depth)
     is_listed = found and [line, False] in (one[1:] for one in found["statements"])
     if found and found["inlines"] and not is_listed:  # it may be a line of another call
@@ -85,7 +84,12 @@ def _is_closed(way: line_exits.Way) -> bool:
     return way.is_known and (not way.calls or in_fortran())
 
 
-def _ends_in_plain_code(frame: Any, line: int) -> Optional[Dict[int, int]]:
+def _is_slow(way: line_exits.Way, enters: bool) -> bool:
+    """gdb would pass a loop by single instructions. Only its own step can enter a function."""
+    return way.loops and not (enters and (not way.is_known or any(map(line_exits.may_enter_source, way.calls))))
+
+
+def _ends_in_plain_code(frame: Any, line: int, enters: bool) -> Optional[Dict[int, int]]:
     """Each row of the line table begins a statement, so a line that does not loop needs no further question."""
     file = frame.find_sal().symtab.filename
 
@@ -94,7 +98,7 @@ def _ends_in_plain_code(frame: Any, line: int) -> Optional[Dict[int, int]]:
         return bool(row.line != line or row.symtab is None or row.symtab.filename != file)
 
     way = line_exits.way_from(frame.pc(), is_exit)
-    if not way.loops:
+    if not _is_slow(way, enters):
         return None
     rows = {address: gdb.find_pc_line(address) for address in way.exits}
     if _is_closed(way) and all(row.line and row.pc == address for address, row in rows.items()):
@@ -102,30 +106,36 @@ def _ends_in_plain_code(frame: Any, line: int) -> Optional[Dict[int, int]]:
     return _other_statements(_statements(frame, line), line, False) or None
 
 
-def _ends_of_step(frame: Any, line: int, leaves: bool) -> Optional[Dict[int, int]]:
+def _has_inlined_code(frame: Any, way: line_exits.Way) -> bool:
+    own = function_block(frame.block())
+    blocks = (function_block(gdb.block_for_pc(address)) for address in way.code)
+    return any(block is None or (block.start, block.end) != (own.start, own.end) for block in blocks)
+
+
+def _ends_of_step(frame: Any, line: int, leaves: bool, enters: bool) -> Optional[Dict[int, int]]:
     """The lines at which the step ends, by their addresses. None if gdb's own step is right and fast."""
     if _is_unoptimised(frame):
-        return None if leaves else _ends_in_plain_code(frame, line)
+        return None if leaves else _ends_in_plain_code(frame, line, enters)
     found = _statements(frame, line)
     ends = _other_statements(found, line, leaves)
     if not found["statements"]:
         return None
     if leaves:
         return ends if found["inlines"] and (ends or _real_frame(frame) != frame) else None
-    if found["inlines"] and len(ends) <= _MOST_TARGETS:
+    if found["inlines"] and len(ends) <= _MOST_TARGETS and not enters:
         return ends
     way = line_exits.way_from(frame.pc(), ends.__contains__)
-    if not way.loops:
+    if not _is_slow(way, enters) or (enters and found["inlines"] and _has_inlined_code(frame, way)):
         return None
     return {address: ends[address] for address in way.exits} if _is_closed(way) else ends
 
 
-def begin(line: int, leaves: bool) -> Optional[int]:
+def begin(line: int, leaves: bool, enters: bool) -> Optional[int]:
     """Returns the level of the frame to finish, -1 to continue, or None if gdb's own step is to be used."""
     global _step
     end()
     frame = gdb.selected_frame()
-    ends = _ends_of_step(frame, line, leaves)
+    ends = _ends_of_step(frame, line, leaves, enters)
     if ends is None or len(ends) > _MOST_TARGETS:
         return None
     real = _real_frame(frame)
