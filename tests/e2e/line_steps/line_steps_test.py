@@ -1,4 +1,4 @@
-"""Step Over on lines that loop. By single instructions, each of the large loops would take hours."""
+"""Steps on lines that loop. By single instructions, each of the large loops would take hours."""
 import json
 import re
 import subprocess
@@ -45,6 +45,24 @@ class Tests(ClaimsCase):
     def test_array_statements(self):
         self.build("array.f90")
         self.assertEqual(len(self.expect_stops_of_gdb(2000)), 4)
+
+    def test_step_into_array_statements(self):
+        """The statements call only the maths library."""
+        for options in ((), ("-O2",)):
+            self.build("array.f90", *options)
+            lines = self.lines_after(["step into"] * 4, 2000)
+            self.assertEqual(lines, list(range(self.line("FIRST") + 1, self.line("LAST") + 1)))
+
+    def test_step_into_enters_a_call_in_a_loop(self):
+        self.build("loops.cpp")
+        lines = self.lines_after(["step into"] * 3, 5_000_000)
+        self.assertEqual(lines, [self.line("FIRST") + 1, self.line("CALLS"), self.line("if (value == limit)")])
+
+    def test_array_statement_counts_once(self):
+        self.build("array.f90")
+        output = self.script(f"break {self.at('LAST')}; run; wait; counts array.f90", *job("./app", 30, ranks=1))
+        counts = {int(line): int(count) for count, line in re.findall(r"(?m)^ +(\d+) +(\d+)  ", output)}
+        self.assertEqual([counts[self.line("FIRST") + i] for i in range(4)], [1] * 4)
 
     def test_optimised_array_statements(self):
         self.build("array.f90", "-O2")

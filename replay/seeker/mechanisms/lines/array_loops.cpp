@@ -18,11 +18,17 @@ bool isUnoptimised(ProgramImage& image, const Function& function) try {
     return false;
 }
 
-/// The statement is a loop of the source, or can be the whole body of one without a head.
+/// The statement is a loop of the source, or can be the whole body of one without a head. But the loop in a
+/// test such as `if (any(a < 0)) exit` is that of the reduction.
 bool mayRepeatItself(const source::Statement& statement) {
     const std::set<std::string> words = expression::namesIn(statement);
-    return std::ranges::any_of(std::array{"do", "dowhile", "enddo", "exit", "return", "go", "goto", "stop"},
-                               [&words](const char* word) { return words.contains(word); });
+    const auto hasOneOf = [&words](std::initializer_list<const char*> wanted) {
+        return std::ranges::any_of(wanted, [&words](const char* word) { return words.contains(word); });
+    };
+    const bool reduces = hasOneOf({"all", "any", "count", "dot_product", "findloc", "maxloc", "maxval",
+                                   "minloc", "minval", "norm2", "product", "sum"});
+    return hasOneOf({"do", "dowhile", "enddo"}) ||
+           (!reduces && hasOneOf({"exit", "return", "go", "goto", "stop"}));
 }
 
 } // namespace
