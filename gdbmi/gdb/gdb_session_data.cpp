@@ -8,7 +8,7 @@
 namespace stopline::mi {
 
 void GdbSession::variables(int threadId, int frame, Handler<QVector<Variable>> handler) {
-    m_impl->loadPrinters();
+    m_impl->loadPrintersForCxx();
     const QByteArray text = "-stack-list-variables" + Impl::context(threadId, frame);
     Command types{.text = text + " --simple-values", .kind = Command::Kind::Refresh, .needsStopped = true};
     types.handler = [this, text, handler = std::move(handler),
@@ -84,7 +84,7 @@ void GdbSession::scalars(int threadId, int frame, Handler<std::map<QString, QStr
 }
 
 void GdbSession::evaluate(const QString& expression, int threadId, int frame, Handler<QString> handler) {
-    m_impl->loadPrinters();
+    m_impl->loadPrintersForCxx();
     Command command{.text = "-data-evaluate-expression" + Impl::context(threadId, frame) + ' ' +
                             quoted(expression),
                     .needsStopped = true,

@@ -105,6 +105,12 @@ struct GdbSession::Impl {
     void continueUnseen(const StopEvent& event);
     /// Before values are asked for: gdb's printers for C++'s library, once.
     void loadPrinters();
+    /// As loadPrinters(), unless all stacks so far were of C, Fortran or Python. MPI's plug-ins often load that
+    /// library, and reading its symbols can take longer than all else in a first `print`.
+    void loadPrintersForCxx();
+    enum class SourcesSeen : std::uint8_t { None, OnlyOthers, MaybeCxx };
+    SourcesSeen sourcesSeen = SourcesSeen::None;
+    void noteSourceOf(const Frame& frame);
 
     // --- gdb_session_parts.cpp
     /// Remembers of what gdb says of a value whether a printer shows it, and how.

@@ -129,7 +129,7 @@ void GdbSession::Impl::showAsObject(const QString& handle, Handler<Unit> handler
 }
 
 void GdbSession::openValue(const QString& expression, int threadId, int frame, Handler<ValueTree> handler) {
-    m_impl->loadPrinters();
+    m_impl->loadPrintersForCxx();
     Command command{.text = "-var-create" + Impl::context(threadId, frame) + " - * " + quoted(expression),
                     .kind = Command::Kind::Refresh,
                     .needsStopped = true,

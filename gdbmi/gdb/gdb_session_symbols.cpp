@@ -6,6 +6,7 @@
 
 #include <QFileInfo>
 #include <QLoggingCategory>
+#include <QRegularExpression>
 #include <QSet>
 
 #include <algorithm>
@@ -113,6 +114,7 @@ void GdbSession::Impl::stackAnswered(const std::shared_ptr<StackJob>& job, const
     for (const Value& value : record["stack"].children()) {
         frames.append(toFrame(value));
         libraries.nameRuntime(frames.last());
+        noteSourceOf(frames.last());
     }
     const auto blind = std::find_if(frames.begin(), frames.end(), [&](const Frame& frame) {
         // During MPI_Init gdb is not told of new libraries. Asking for one with an empty path updates its list.
@@ -249,6 +251,19 @@ void GdbSession::Impl::interruptedBetween(const StopEvent& event) {
     setState(GdbState::Stopped);
     if (alive) {
         emit q->stopped(event);
+    }
+}
+
+void GdbSession::Impl::noteSourceOf(const Frame& frame) {
+    static const QRegularExpression kOther(QStringLiteral(R"(\.(c|py|[fF](or|OR|\d\d)?)$)"));
+    if (frame.line > 0 && frame.from.isEmpty() && sourcesSeen != SourcesSeen::MaybeCxx) {
+        sourcesSeen = frame.file.contains(kOther) ? SourcesSeen::OnlyOthers : SourcesSeen::MaybeCxx;
+    }
+}
+
+void GdbSession::Impl::loadPrintersForCxx() {
+    if (sourcesSeen != SourcesSeen::OnlyOthers) {
+        loadPrinters();
     }
 }
 
