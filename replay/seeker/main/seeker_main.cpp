@@ -290,7 +290,7 @@ constexpr Tool kTools[] = {
     {"--line", 3, SIZE_MAX,
      [](Arguments words) { return printText(description::describeLine(copied(words)) + '\n'); }},
     // compileCondition() has the arguments.
-    {"--condition", 5, SIZE_MAX,
+    {"--condition", 7, SIZE_MAX,
      [](Arguments words) { return printText(condition::compileCondition(words)); }},
     // NAME
     {"--function", 1, 1, [](Arguments words) { return printText(debuginfo::functionLabel(words[0])); }},

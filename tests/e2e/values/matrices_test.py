@@ -180,6 +180,32 @@ class Tests(ValuesCase):
         self.assertEqual(self.visited(replies[f"values field(1) at {look}"]), [truth[:1]])
         self.assertIn("error", replies["print field()"])
 
+    def test_stencil_that_begins_in_an_accessor(self) -> None:
+        """The first instruction of the line belongs to an inlined call, in which i is larger by one."""
+        program, line = self.build("stencil.cpp", "-O2"), at("STENCIL", "stencil.cpp")
+        total = sum(100 * i + j for i in range(40) for j in range(40))
+        expected = {"i": "30", "from(i + 1, 2)": "3102", "*from.cells.data(i, 2)": "3002",
+                    "sum(from.cells)": str(total)}
+        replies = self.replies([
+            f'log {line} "{{i}} {{from(i, 1)}}" if i == 2', f"break {line} if i == 30", "run", "wait", "where",
+            *(f"print {text}" for text in expected), "logs", "delete all", f"break {line} if i == 28",
+            "reverse-continue", "print from(i, 3)"], program, 1)
+        place = self.data(replies["where"])["ranks"][0]["location"]
+        self.assertEqual((place["function"], place["line"]), ("relax", line_of("STENCIL", "stencil.cpp")))
+        self.assertEqual({text: self.printed(replies[f"print {text}"])[0] for text in expected}, expected)
+        self.assertEqual([one["text"] for one in self.data(replies["logs"])["messages"]], ["2 201"] * 38)
+        self.assertEqual(self.printed(replies["print from(i, 3)"]), ["2803"])
+
+    def test_missing_key_behind_an_accessor(self) -> None:
+        """The call would insert the key, so the element has no history."""
+        replies = self.replies([f"break {at('END', 'stencil.cpp')}", "run", "wait", "-writes table(5)",
+                                "-origin table(5)", "writes table(4)", "print table.entries.size()"],
+                               self.build("stencil.cpp", "-O0"), 1)
+        for verb in ("writes", "origin"):
+            self.assertIn("table(5) does not exist yet", str(replies[f"{verb} table(5)"]["error"]))
+        self.assertEqual(self.data(replies["writes table(4)"])["writes"][0]["rows"][-1]["value"], "101")
+        self.assertEqual(self.printed(replies["print table.entries.size()"]), ["1"])
+
     def test_lost_matrix(self) -> None:
         """The optimiser has dropped the pointer of this view."""
         replies = self.replies([f"break {at('LOST', 'own.cpp')}", "run", "wait", "print view", "-array view"],

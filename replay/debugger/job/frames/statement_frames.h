@@ -30,6 +30,8 @@ class StatementFrames : public QObject {
     void setLookup(Lookup lookup) { m_lookup = std::move(lookup); }
     /// Learns the lines of this gdb's breakpoints.
     void follow(mi::GdbSession& gdb);
+    /// gdb's breakpoint was set at an address, but stands for this line.
+    void setBreakpointLine(int number, int line) { m_breakpointLines[number] = line; }
     /// The process is on its way to this address, where it has been shown at this line.
     void expect(quint64 address, int line) { m_expected = {address, line}; }
 

@@ -8,6 +8,7 @@
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/job/frames/python_frames.h"
 #include "replay/debugger/job/frames/python_lines.h"
+#include "replay/debugger/job/frames/statement_frames.h"
 #include "replay/debugger/job/frames/user_frames.h"
 #include "replay/debugger/session/language/language.h"
 #include "replay/model/symbols/code_owner.h"
@@ -36,7 +37,8 @@ constexpr MpiPrototype kMpiPrototypes[] = {
 bool needsHelper(const InsertRequest& request) {
     const BreakpointSpec& spec = request.spec;
     if (spec.kind == BreakpointKind::Line) { // gdb counts the hits of each breakpoint by itself
-        return spec.ignore > 0 && !request.copies.isEmpty();
+        return (spec.ignore > 0 && !request.copies.isEmpty()) ||
+               (!spec.condition.isEmpty() && !request.lineOfFrame.isEmpty());
     }
     return spec.kind == BreakpointKind::Log || !spec.condition.isEmpty() || spec.ignore > 0 ||
            spec.peer >= 0 || spec.tag >= 0;
@@ -238,12 +240,10 @@ void insertByKind(RankProcess* process, const InsertRequest& request, const Resu
     }
 }
 
-QJsonObject ruleOf(const BreakpointSpec& spec) {
-    return {{u"condition"_s, spec.condition},
-            {u"message"_s, spec.message},
-            {u"ignore"_s, spec.ignore},
-            {u"peer"_s, spec.peer},
-            {u"tag"_s, spec.tag}};
+QJsonObject ruleOf(const InsertRequest& request) {
+    const BreakpointSpec& spec = request.spec;
+    return {{u"frame"_s, request.lineOfFrame}, {u"condition"_s, spec.condition}, {u"message"_s, spec.message},
+            {u"ignore"_s, spec.ignore},        {u"peer"_s, spec.peer},           {u"tag"_s, spec.tag}};
 }
 
 void insertInCompiledCode(RankProcess* process, const InsertRequest& request,
@@ -259,7 +259,7 @@ void insertInCompiledCode(RankProcess* process, const InsertRequest& request,
     if (spec.kind == BreakpointKind::Mpi && !spec.condition.isEmpty()) {
         process->gdb()->loadSymbols(u"libmpi"_s, {}); // to unwind through the Fortran layer
     }
-    mi::callHelper(*process->gdb(), {}, "breakpoints.define", {request.id, ruleOf(spec)},
+    mi::callHelper(*process->gdb(), {}, "breakpoints.define", {request.id, ruleOf(request)},
                    [process, request, done](const Result<QJsonValue>& defined) {
                        if (defined) {
                            insertByKind(process, request, done);
@@ -277,7 +277,7 @@ void insertInAnyLanguage(RankProcess* process, const InsertRequest& request,
             done(compiled);
             return;
         }
-        insertLateFunction(*process, request.id, request.spec.location, ruleOf(request.spec),
+        insertLateFunction(*process, request.id, request.spec.location, ruleOf(request),
                            [compiled, done](const Result<mi::Breakpoint>& made) {
                                if (!made) {
                                    done(compiled);
@@ -288,6 +288,17 @@ void insertInAnyLanguage(RankProcess* process, const InsertRequest& request,
                                done(both);
                            });
     });
+}
+
+/// An address can also belong to the calls that are inlined into its line. A stop there shows the line's
+/// frame.
+void nameAddresses(RankProcess& process, const InsertRequest& request, const Insertion& made) {
+    if (request.address == 0 && request.copies.isEmpty()) {
+        return;
+    }
+    for (const int number : made.numbers) {
+        process.statements().setBreakpointLine(number, made.first.line);
+    }
 }
 
 /// A line that gdb does not know yet has no copies.
@@ -303,12 +314,14 @@ void insertWithCopies(RankProcess* process, const InsertRequest& request,
                            whole.copies << quint64(address.toInteger());
                        }
                        whole.address = places[u"instead"].toBool() ? whole.copies.takeFirst() : 0;
+                       whole.lineOfFrame = places[u"frame"].toArray();
                        const QStringList doubt = places[u"doubt"].toVariant().toStringList();
                        const int line = places[u"line"].toInt();
-                       insertInAnyLanguage(process, whole, [done, doubt, line](Result<Insertion> made) {
+                       insertInAnyLanguage(process, whole, [=](Result<Insertion> made) {
                            if (made) {
                                made.value().doubt = doubt;
                                made.value().first.line = line != 0 ? line : made.value().first.line;
+                               nameAddresses(*process, whole, made.value());
                            }
                            done(made);
                        });
@@ -362,7 +375,7 @@ void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
         return;
     }
     insertPythonBreakpoint(
-        *process, request.id, spec.location, ruleOf(spec),
+        *process, request.id, spec.location, ruleOf(request),
         [done](const Result<mi::Breakpoint>& made) {
             done(made ? Result<Insertion>(Insertion{{made.value().number}, made.value(), {}}) : made.error());
         },

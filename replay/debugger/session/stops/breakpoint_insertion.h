@@ -5,6 +5,8 @@
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/session/api/session_types.h"
 
+#include <QJsonArray>
+
 namespace stopline::replay {
 
 /// An MPI function, with one bit for each argument that is a peer or a tag.
@@ -36,6 +38,8 @@ struct InsertRequest {
     /// These are the line's addresses in the versions of its loop that gdb leaves out.
     QVector<quint64> copies = {};
     quint64 address = 0; ///< It stands for a line that gdb has lost.
+    /// The file and the line, if one of these addresses lies in a call that is inlined into that line.
+    QJsonArray lineOfFrame = {};
 };
 
 struct Insertion {

@@ -81,6 +81,22 @@ void printStub(std::ostream& out, const Stub& stub) {
     }
 }
 
+expression::Scope scopeOfSite(debuginfo::ProcessImage& image, Address site, const std::string& file,
+                              int line) {
+    expression::Scope innermost = expression::Scope::ofCondition(image, site);
+    if (line == 0) {
+        return innermost;
+    }
+    std::optional<expression::Scope> scope =
+        expression::Scope::at(innermost.point, innermost.unit, file, line);
+    if (!scope) {
+        throw Unsupported("the line's function was not found");
+    }
+    scope->readsAccessors = true;
+    scope->files = innermost.files;
+    return *scope;
+}
+
 } // namespace
 
 std::string compileCondition(std::span<char*> words) {
@@ -90,7 +106,7 @@ std::string compileCondition(std::span<char*> words) {
     debuginfo::ProcessImage image;
     image.map(static_cast<int>(numberAt(0)));
     std::ostringstream out;
-    for (std::size_t at = 3; at + 2 <= words.size(); at += 2) {
+    for (std::size_t at = 5; at + 2 <= words.size(); at += 2) {
         try {
             expression::Term term;
             Site site;
@@ -98,8 +114,8 @@ std::string compileCondition(std::span<char*> words) {
                 term = expression::compileArgumentFilter(words[2]);
                 site = siteAt(image, numberAt(at), read);
             } else {
-                const expression::Scope scope =
-                    expression::withDerivedCounters(expression::Scope::ofCondition(image, numberAt(at)));
+                const expression::Scope scope = expression::withDerivedCounters(
+                    scopeOfSite(image, numberAt(at), words[3], static_cast<int>(numberAt(4))));
                 term = expression::compile(words[2], scope);
                 site = siteOf(scope.point, read);
             }

@@ -10,7 +10,8 @@
 
 namespace stopline::condition {
 
-/// `words` are PID COUNTER CONDITION, and then SITE ORIGIN for each address of the breakpoint.
+/// `words` are PID COUNTER CONDITION FILE LINE, and then SITE ORIGIN for each address of the breakpoint.
+/// Unless LINE is 0, it chooses among the functions that are inlined at a site.
 /// The process must be stopped, without breakpoints in its code.
 ///
 /// The answer has a paragraph for each site. Each line is a key and its values.

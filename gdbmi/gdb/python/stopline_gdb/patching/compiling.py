@@ -30,8 +30,12 @@ def _load(paragraph: str, site: int, origin: int, counter: int) -> Stub:
     return stub
 
 
-def compile_stubs(condition: str, sites: List[int], counter: int) -> List[Union[Stub, Refusal]]:
-    """Loads a stub for each site into the rank. The selected thread stands in the program's code."""
+def compile_stubs(condition: str, sites: List[int], counter: int, file: str = "",
+                  line: int = 0) -> List[Union[Stub, Refusal]]:
+    """Loads a stub for each site into the rank. The selected thread stands in the program's code.
+
+    A file and a line choose among the functions that are inlined at the sites.
+    """
     process = gdb.selected_inferior().pid
     with open(f"/proc/{process}/status", errors="replace") as status:
         if machine.has_shadow_stack(status.read()):
@@ -43,7 +47,7 @@ def compile_stubs(condition: str, sites: List[int], counter: int) -> List[Union[
     if expanded is None or expanded[1].split() != condition.split():
         raise Refusal("it uses a macro")
     origins: List[int] = []
-    command = [SEEKER, "--condition", str(process), str(counter), condition]
+    command = [SEEKER, "--condition", str(process), str(counter), condition, file, str(line)]
     for site in sites:
         origins.append(next((place for place in free_places(site) if place not in origins), 0))
         command += [str(site), str(origins[-1])]

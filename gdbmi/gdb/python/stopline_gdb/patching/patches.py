@@ -128,7 +128,7 @@ class _Meter(gdb.Breakpoint):  # type: ignore
             place = next(stubs.free_places(sites[0]), 0)
             stubs.map_memory(place, stubs.STUB_BYTES, mmap.PROT_READ | mmap.PROT_WRITE)
             self.counter = place
-        return compile_stubs(text, sites, self.counter)
+        return compile_stubs(text, sites, self.counter, *(self.rule or {}).get("frame", []))
 
     def sites(self) -> Dict[int, Union[Stub, Refusal]]:
         from stopline_gdb.frames.dwarf import objfile_at

@@ -108,6 +108,8 @@ def sites(number: int) -> Dict[str, Any]:
     listing = gdb.execute(f"info breakpoints {number}", to_string=True)
     masks = re.search(r"_stopline_hit\(\d+, (\d+), (\d+)\)", listing)
     lines = sorted({int(text) for text in re.findall(r"^\d.* at .*:(\d+)", listing, re.MULTILINE)})
+    rule = next((breakpoints.rule_of(one) for one in gdb.breakpoints() if one.number == number), None)
+    lines = (rule or {}).get("frame", [])[1:] or lines
     return {"addresses": [int(text, 16) for text in re.findall(r"^\d.*? y +(0x[0-9a-f]+)", listing, re.MULTILINE)],
             "filter": breakpoints.argument_filter(masks[0]) if masks else "",
             "masks": ([int(masks[1]), int(masks[2])] if masks else [0, 0]) + lines}

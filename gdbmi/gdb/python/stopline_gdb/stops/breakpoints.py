@@ -1,7 +1,8 @@
 """Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
+import contextlib
 import json
 import re
-from typing import Any, Dict, List, NamedTuple, Optional, Set, Tuple
+from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
@@ -146,24 +147,37 @@ def _message(pattern: str) -> Message:
         return Message(field.sub(_field, pattern), notes)
 
 
+@contextlib.contextmanager
+def _in_frame_of(lines: Tuple[int, ...]) -> Iterator[None]:
+    """Without lines, it takes the frame that the user would see."""
+    selected = gdb.selected_frame()
+    if lines and gdb.newest_frame().type() == gdb.INLINE_FRAME:
+        select_frame_of(*lines)
+    try:
+        with in_shown_frame():
+            yield
+    finally:
+        if selected.is_valid():
+            selected.select()
+
+
 def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[Message]:
     """None if the rule does not hold, and otherwise its message."""
     for wanted, indices in _filters(rule, peers, tags):
         if all(argument(index) & 0xFFFFFFFF != wanted for index in indices):
             return None
+    lines = lines or tuple(rule.get("frame", [])[1:])
     if rule["condition"]:
         try:
             _select_program_frame()
-            if lines and gdb.newest_frame().type() == gdb.INLINE_FRAME:
-                select_frame_of(*lines)
-            with in_shown_frame():
+            with _in_frame_of(lines):
                 if not evaluate(rule["condition"]):
                     return None
         except (gdb.error, ValueError) as error:
             raise gdb.GdbError(str(error)) from error
         finally:
             gdb.newest_frame().select()
-    with in_shown_frame():
+    with _in_frame_of(lines):
         return NO_MESSAGE if rule["ignore"] > 0 else _message(rule["message"])
 
 

@@ -10,7 +10,7 @@ from typing import Any, Dict, List
 import gdb  # type: ignore
 from stopline_gdb.frames.dwarf import Description, resolved_line
 from stopline_gdb.frames.statement_order import doubt_at
-from stopline_gdb.frames.viewpoint import may_be_optimised
+from stopline_gdb.frames.viewpoint import function_block, may_be_optimised
 from stopline_gdb.source.files import source_file
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
@@ -25,6 +25,11 @@ def _shows(address: int, found: Description) -> bool:
     shown = gdb.find_pc_line(address)
     return bool(shown.line == found["line"]
                 and os.path.basename(shown.symtab.filename) == os.path.basename(found["file"]))
+
+
+def _is_inlined(address: int) -> bool:
+    block = function_block(gdb.block_for_pc(address))
+    return block is not None and function_block(block.superblock) is not None
 
 
 def _address_for(stop: Description, own: List[int], found: Description) -> int:
@@ -77,7 +82,8 @@ def _needs_seeker(place: Any) -> bool:
 
 def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str, Any]:
     """An address in each further copy of a line. `instead`: they replace gdb's own places. `counts`: the number of
-    stops matters. `line`: gdb names another one for the addresses."""
+    stops matters. `line`: gdb names another one for the addresses. `frame`: the file and the line, if an address
+    lies in a call that is inlined into the line."""
     name, _, number = location.rpartition(":")
     try:
         places = [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
@@ -95,5 +101,8 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
     keeps_blocks = not found["optimised"] and not further and not _FORTRAN_FILE.search(found["file"])
     instead = not own or not (keeps_blocks or set(own) <= set(stops))
     doubt = _doubt(places, found["in_do_loop"]) or _doubt_about(condition, found, stops)
-    return {"addresses": stops if instead else further, "instead": instead, "line": found["line"] * instead,
+    addresses = stops if instead else further
+    is_inside_call = any(_is_inlined(one) and not _shows(one, found) for one in addresses)
+    return {"addresses": addresses, "instead": instead, "line": found["line"] * instead,
+            "frame": [found["file"], found["line"]] if is_inside_call else [],
             "doubt": doubt or (_doubt_about_count(found) if counts or condition else [])}

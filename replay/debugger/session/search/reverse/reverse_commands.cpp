@@ -39,6 +39,17 @@ std::string plainCondition(const BreakpointSpec& spec, const QJsonValue& filter)
                : (isCall ? filter.toString() : spec.condition).toStdString();
 }
 
+/// It is 0 unless the user has set the breakpoint by a line.
+int lineOfBreakpoint(const BreakpointTable& table, const RankProcess* process, int id) {
+    for (const BreakpointTable::Inserted& one : table.insertedIn(process)) {
+        const bool namesLine = one.spec.location.section(u':', -1).toInt() > 0;
+        if (one.spec.id == id && one.spec.kind == BreakpointKind::Line && namesLine) {
+            return one.spec.line;
+        }
+    }
+    return 0;
+}
+
 } // namespace
 
 ReverseCommands::ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control,
@@ -100,13 +111,17 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
         query = {seek::StepRequest{verb == Verb::ReverseNext ? Way::Over : Way::Out}, from};
     }
     const seek::Answer answer = co_await requireInWholeRun(m_search, rank, query);
-    const seek::LastHit found = query.is<seek::LastHitRequest>()
-                                    ? answer.resultOf<seek::LastHitRequest>()
-                                    : seek::LastHit{.spot = answer.resultOf<seek::StepRequest>()};
+    seek::LastHit found = query.is<seek::LastHitRequest>()
+                              ? answer.resultOf<seek::LastHitRequest>()
+                              : seek::LastHit{.spot = answer.resultOf<seek::StepRequest>()};
     const auto site = std::ranges::find(hit.sites, found.site, &seek::Site::id);
     StopWhy why = StopWhy::Step;
     if (site != hit.sites.end()) {
         why = site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint;
+        // The address can also belong to a call that is inlined into the breakpoint's line.
+        if (const int line = lineOfBreakpoint(m_breakpoints, process, site->id); line > 0) {
+            found.spot.line = line;
+        }
     }
     co_return Found{m_search.targetOf(found.spot, why), answer.doubts};
 }
