@@ -208,7 +208,7 @@ int main(int argc, char* argv[]) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return app::kScriptWrong;
     }
-    for (const QString& note : line.mode == app::RunMode::Check ? QStringList() : line.notes) { // `check` has them in its report
+    for (const QString& note : line.notes) {
         app::say(note + u'.');
     }
     if (line.consents) {

@@ -1,5 +1,5 @@
 # These three need only Qt Gui. With the window, they share its precompiled headers.
-stopline_component(stopline_viewer_model model QT ${STOPLINE_PAINT_HEADERS} USES stopline_words ${STOPLINE_PAINT_LIBRARY})
+stopline_component(stopline_viewer_model model QT ${STOPLINE_PAINT_HEADERS} USES stopline_quantities stopline_words ${STOPLINE_PAINT_LIBRARY})
 stopline_component(stopline_viewer_geometry geometry QT ${STOPLINE_PAINT_HEADERS} USES stopline_viewer_model)
 stopline_component(stopline_viewer_paint paint QT ${STOPLINE_PAINT_HEADERS} USES stopline_viewer_geometry)
 if(NOT STOPLINE_GUI)

@@ -1,7 +1,7 @@
 #include "app/batch/script_files.h"
 
 #include "app/batch/transcript_kind.h"
-#include "gdbmi/base/native/native_text.h"
+#include "app/dispatch/script_text.h"
 #include "replay/model/output/output_file.h"
 
 namespace stopline::app {
@@ -14,9 +14,7 @@ std::optional<QString> readScript(const QString& path, QString& error) {
         error = QStringLiteral("The script %1 cannot be read: %2.").arg(path, file.errorString());
         return std::nullopt;
     }
-    const QByteArray bytes = file.readAll();
-    constexpr QByteArrayView kByteOrderMark = "\xef\xbb\xbf";
-    return fromNative(bytes.mid(bytes.startsWith(kByteOrderMark) ? kByteOrderMark.size() : 0).toStdString());
+    return decodeScript(file.readAll());
 }
 
 QString TextSink::openTranscript(const QString& path) {

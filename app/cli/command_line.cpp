@@ -10,6 +10,7 @@
 #include "app/cli/explain_options.h"
 #include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
+#include "app/cli/quantity_variables.h"
 #include "app/cli/serve_command_line.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/usage_errors.h"
@@ -50,27 +51,31 @@ bool isExternalCommand(const QString& word) {
 Result<replay::ExternalRanks> readExternal(const QStringList& words) {
     if (words.first() == u"cores") {
         return words.size() > 2 ? replay::findCoreRanks(words.at(1), words.mid(2))
-                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline cores PROGRAM CORE…\nName the program first, then its core files.")};
+                                : Error{ErrorCode::Unavailable, operandErrorText(words.mid(1), u"PROGRAM CORE", QStringLiteral("Name the program first, then its core files: stopline cores PROGRAM CORE…"))};
     }
     if (const QString step = words.size() == 2 ? replay::slurmStepOf(words.last()) : QString(); !step.isEmpty()) {
         return replay::findStepRanks(step);
     }
+    const auto refusal = [](const QString& fault) {
+        return Error{ErrorCode::Unavailable, fault + QStringLiteral("; usage: stopline attach PID… | JOB.STEP\nGive the pid of mpirun or mpiexec, or a step that `squeue -s` lists.")};
+    };
     QList<qint64> pids;
     for (const QString& word : words.mid(1)) {
-        pids << std::max(0, word.toInt());
+        if (word.toInt() < 1) {
+            return refusal(QStringLiteral("`%1` is not a pid").arg(word));
+        }
+        pids << word.toInt();
     }
-    return !pids.isEmpty() && !pids.contains(0) ? replay::findRunningRanks(pids)
-                                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline attach PID… | JOB.STEP\nGive the pid of mpirun or mpiexec, or a step that `squeue -s` lists.")};
+    return pids.isEmpty() ? refusal(QStringLiteral("PID is missing")) : replay::findRunningRanks(pids);
 }
 
 bool isLauncherName(const QString& word) {
     return std::ranges::count(jobs::kLauncherNames, QFileInfo(word).fileName().toStdString()) != 0;
 }
 
-CommandLine parseCommandLine(const QStringList& arguments) {
-    if (const auto subcommand = parseSubcommand(arguments)) {
-        return *subcommand;
-    }
+namespace {
+
+CommandLine parseDebuggerLine(const QStringList& arguments) {
     const DebuggerOptions options;
     const LaunchOptions launch;
     QCommandLineParser parser;
@@ -116,6 +121,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     if (parser.isSet(options.version)) {
         return print(QStringLiteral("stopline " STOPLINE_VERSION "\n"));
     }
+    if (const QString wrong = strayUnitText(parser, command, arguments); !wrong.isEmpty()) {
+        return invalid(wrong);
+    }
 
     CommandLine result;
     result.debugLog = parser.value(debugLogOption());
@@ -125,9 +133,10 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         words.prepend(QStringLiteral("open"));
     }
     if (!words.isEmpty() && words.first() == QLatin1StringView("open")) {
-        if (words.size() != 2) {
-            return invalid(QStringLiteral("open needs one recording: stopline open run.stopline. To debug a program "
-                                          "named open, write ./open."));
+        const QString advice = QStringLiteral("open needs one recording: stopline open run.stopline. To debug a program "
+                                              "named open, write ./open.");
+        if (const QString wrong = operandErrorText(words.mid(1), u"FILE", advice); !wrong.isEmpty()) {
+            return invalid(wrong);
         }
         result.openFile = words.at(1);
         result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
@@ -237,8 +246,21 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     if (result.runAtOnce && !result.hasProgram()) {
         return invalid(QStringLiteral("--run needs a program to run: stopline --run -n 4 ./app"));
     }
+    result.notes = misplacedOptionNotes(parser, command, arguments, result.launch);
     const QString wrong = readServeOptions(parser, isServe, result);
     return wrong.isEmpty() ? result : invalid(wrong);
+}
+
+} // namespace
+
+CommandLine parseCommandLine(const QStringList& arguments) {
+    const std::optional<CommandLine> subcommand = parseSubcommand(arguments);
+    CommandLine line = subcommand ? *subcommand : parseDebuggerLine(arguments);
+    // A launcher under --each-job leaves the notes to the Stopline that has started its command.
+    if (line.mode != RunMode::EachJob && (line.hasProgram() || !line.openFile.isEmpty())) {
+        line.notes += notesOnDurationVariables();
+    }
+    return line;
 }
 
 } // namespace stopline::app

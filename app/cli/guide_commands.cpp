@@ -86,9 +86,12 @@ CommandLine readDemo(const QCommandLineParser& parser) {
         return lineWithText(RunMode::Print, demoListText());
     }
     const QString name = names.value(0, allDemos().front().name);
-    if (names.size() > 1 || findDemo(name) == nullptr) {
-        return lineWithText(RunMode::Invalid, u"`%1` is not a demo. `stopline demo --list` lists them."_s.arg(
-                                                  names.join(u' ')));
+    if (const QString wrong = operandErrorText(names, u"[NAME]", u"Name one demo."_s); !wrong.isEmpty()) {
+        return lineWithText(RunMode::Invalid, wrong);
+    }
+    if (findDemo(name) == nullptr) {
+        return lineWithText(RunMode::Invalid,
+                            u"`%1` is not a demo. `stopline demo --list` lists them."_s.arg(name));
     }
     const LaunchOptions launch;
     CommandLine result =

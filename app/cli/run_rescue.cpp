@@ -38,8 +38,10 @@ quint64 RunRescue::configuredBytes(replay::Uses<replay::NoticeApi> session) {
     const QString text = qEnvironmentVariable("STOPLINE_RESCUE_SIZE");
     const Result<quint64> bytes = readSize(text);
     if (!bytes && !text.isEmpty()) {
+        const QString& cause = bytes.error().text;
         session.notices().say(replay::Severity::Warning,
-                              u"STOPLINE_RESCUE_SIZE is `%1`, which is no size, so 2G applies."_s.arg(text),
+                              u"STOPLINE_RESCUE_SIZE is `%1`, which is no size%2, so 2G applies."_s.arg(
+                                  text, cause.isEmpty() ? cause : u" (%1)"_s.arg(cause)),
                               u"Set it to a size such as 500M, or to 0."_s);
     }
     return bytes ? bytes.value() : quint64(2) << 30;

@@ -1,6 +1,7 @@
 #include "app/cli/serve_command_line.h"
 
 #include "app/cli/quantity_options.h"
+#include "app/cli/usage_errors.h"
 
 namespace stopline::app {
 
@@ -31,8 +32,10 @@ CommandLine clientLine(RunMode mode, const QString& text = {}) {
 }
 
 CommandLine readRunName(const QCommandLineParser& parser, RunMode mode) {
-    if (parser.positionalArguments().size() > 1) {
-        return clientLine(RunMode::Invalid, u"Give at most one name. `stopline runs` lists the names."_s);
+    const QString advice = u"Give at most one name. `stopline runs` lists the names."_s;
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"[NAME]", advice);
+        !wrong.isEmpty()) {
+        return clientLine(RunMode::Invalid, wrong);
     }
     CommandLine line = clientLine(mode);
     line.serve.name = parser.positionalArguments().value(0);
@@ -128,10 +131,10 @@ CommandLine readRuns(const QCommandLineParser& parser) {
 }
 
 CommandLine readMcp(const QCommandLineParser& parser) {
-    if (!parser.positionalArguments().isEmpty()) {
-        return clientLine(
-            RunMode::Invalid,
-            u"mcp takes no program. Start the run with `stopline serve`, or with the tool `start`."_s);
+    const QString advice =
+        u"mcp takes no program. Start the run with `stopline serve`, or with the tool `start`."_s;
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"", advice); !wrong.isEmpty()) {
+        return clientLine(RunMode::Invalid, wrong);
     }
     return clientLine(RunMode::Mcp);
 }

@@ -48,8 +48,10 @@ CommandLine readVerify(const QCommandLineParser& parser) {
     result.mode = RunMode::Verify;
     result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
-    const QString wrong = parser.positionalArguments().size() != 1 ? QStringLiteral("verify needs one recording: stopline verify run.stopline")
-                                                                   : readAloneOptions(parser, result.alone);
+    QString wrong = operandErrorText(parser.positionalArguments(), u"FILE", u"verify needs one recording: stopline verify run.stopline"_s);
+    if (wrong.isEmpty()) {
+        wrong = readAloneOptions(parser, result.alone);
+    }
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
@@ -62,7 +64,8 @@ CommandLine readReplay(const QCommandLineParser& parser) {
     result.recordFile = parser.value(u"output"_s);
     result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
     result.alone.wrapper = QProcess::splitCommand(parser.value(u"under"_s));
-    for (const QString& wrong : {readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
+    for (const QString& wrong : {operandErrorText(parser.positionalArguments(), u"FILE", u"replay needs one recording."_s),
+                                 readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
         if (!wrong.isEmpty()) {
             return only(RunMode::Invalid, wrong);
         }
@@ -71,8 +74,8 @@ CommandLine readReplay(const QCommandLineParser& parser) {
     const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(u"under"_s);
     const bool extracts = result.alone.rank < 0 && !result.recordData && parser.isSet(u"output"_s) && !parser.isSet(u"under"_s);
     const bool choosesPart = std::ranges::any_of(extractionOptions(), [&](const auto& option) { return parser.isSet(option); });
-    if (parser.positionalArguments().size() != 1 || (!extracts && (choosesPart || (!oneRank && !addsData)))) {
-        return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE. "
+    if (!extracts && (choosesPart || (!oneRank && !addsData))) {
+        return only(RunMode::Invalid, QStringLiteral("replay needs either --rank N or --data=all -o FILE. "
                                                      "For a part of a history, give -o FILE without those."));
     }
     if (const QString wrong = extracts ? readExtractionOptions(parser, result.extraction.emplace()) : QString(); !wrong.isEmpty()) {
@@ -191,8 +194,9 @@ CommandLine readExplain(const QCommandLineParser& parser) {
 }
 
 CommandLine readDap(const QCommandLineParser& parser) {
-    if (!parser.positionalArguments().isEmpty()) {
-        return only(RunMode::Invalid, QStringLiteral("dap takes no program. Name it in the editor's launch configuration."));
+    const QString advice = u"dap takes no program. Name it in the editor's launch configuration."_s;
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"", advice); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
     }
     CommandLine result = only(RunMode::Dap, {});
     result.debugLog = parser.value(debugLogOption());
@@ -211,8 +215,9 @@ CommandLine readDoctor(const QCommandLineParser& parser) {
 }
 
 CommandLine readInfo(const QCommandLineParser& parser) {
-    if (parser.positionalArguments().size() != 1) {
-        return only(RunMode::Invalid, QStringLiteral("info needs one recording: stopline info run.stopline"));
+    const QString advice = u"info needs one recording: stopline info run.stopline"_s;
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"FILE", advice); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
     }
     CommandLine result;
     result.mode = RunMode::Info;
@@ -229,8 +234,9 @@ CommandLine readInfo(const QCommandLineParser& parser) {
 }
 
 CommandLine readDiff(const QCommandLineParser& parser) {
-    if (parser.positionalArguments().size() != 2) {
-        return only(RunMode::Invalid, QStringLiteral("diff needs two recordings: stopline diff good.stopline bad.stopline"));
+    const QString advice = u"diff needs two recordings: stopline diff good.stopline bad.stopline"_s;
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"GOOD BAD", advice); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
     }
     CommandLine result;
     result.mode = RunMode::Diff;
@@ -255,11 +261,12 @@ CommandLine readExport(const QCommandLineParser& parser) {
         return only(RunMode::Invalid,
                     QStringLiteral("--format is stripped, chrome or otf2, not `%1`.").arg(result.exportFormat));
     }
-    if (parser.positionalArguments().size() != 1 || result.exportTo.isEmpty()) {
-        return only(RunMode::Invalid,
-                    QStringLiteral(
-                        "export needs one recording and -o: stopline export --format %1 -o OUT run.stopline")
-                        .arg(result.exportFormat));
+    const QString advice = u"export needs one recording and -o: stopline export --format %1 -o OUT run.stopline"_s.arg(result.exportFormat);
+    if (const QString wrong = operandErrorText(parser.positionalArguments(), u"FILE", advice); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
+    if (result.exportTo.isEmpty()) {
+        return only(RunMode::Invalid, u"-o is missing. "_s + advice);
     }
     result.openFile = parser.positionalArguments().first();
     for (const QString& written : {result.exportTo, QString(result.exportTo + QStringLiteral(".part"))}) {
@@ -268,6 +275,17 @@ CommandLine readExport(const QCommandLineParser& parser) {
         }
     }
     return result;
+}
+
+/// With this hidden subcommand, the script stopline-remote reads a duration as all options do.
+constexpr QStringView kSecondsSubcommand = u"duration-in-seconds";
+
+CommandLine readSeconds(const QString& text) {
+    const auto time = readDuration(text, BareNumber::IsSeconds);
+    if (!time || time.value().count() == 0) {
+        return only(RunMode::Invalid, u"The time needs a number of seconds above 0, or a time such as 30m, not %1."_s.arg(refusedText(text, time)));
+    }
+    return only(RunMode::Print, u"%1\n"_s.arg(std::chrono::ceil<std::chrono::seconds>(time.value()).count()));
 }
 
 } // namespace
@@ -290,12 +308,15 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
         if (!parseOptions(parser, arguments)) {
             return only(RunMode::Invalid, optionErrorText(parser, command));
         }
-        if (const QString wrong = swallowedOptionText(parser, command, arguments); !wrong.isEmpty()) {
-            return only(RunMode::Invalid, wrong);
+        for (const QString& wrong : {swallowedOptionText(parser, command, arguments),
+                                     command.takesJob() ? strayUnitText(parser, command, arguments) : QString()}) {
+            if (!wrong.isEmpty()) {
+                return only(RunMode::Invalid, wrong);
+            }
         }
         CommandLine result = parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
-        if (command.takesJob() && !arguments.contains(u"--"_s)) {
-            result.notes = misplacedOptionNotes(result.launch, command);
+        if (command.takesJob()) {
+            result.notes = misplacedOptionNotes(parser, command, arguments, result.launch);
         }
         result.consents = parser.optionNames().contains(consentOption().names().first());
         return result;
@@ -304,6 +325,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
         CommandLine result = only(RunMode::EachJob, {});
         result.launch.command = arguments.mid(1);
         return result;
+    }
+    if (name == kSecondsSubcommand && arguments.size() == 2) {
+        return readSeconds(arguments.last());
     }
     return std::nullopt;
 }

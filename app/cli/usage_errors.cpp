@@ -1,8 +1,11 @@
 #include "app/cli/usage_errors.h"
 
+#include "app/cli/command_line.h"
 #include "app/cli/help_text.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/script/quantities.h"
 #include "app/verbs/verbs.h"
+#include "replay/debugger/launcher/launcher.h"
 
 #include <QDir>
 #include <QStandardPaths>
@@ -43,6 +46,44 @@ QString unknownOptionHint(const QString& name, const Subcommand& command) {
     return meant.isEmpty() ? QString() : u" Did you mean %1?"_s.arg(optionSpelling(meant));
 }
 
+/// Each entry is a program with its arguments. It is empty if the launcher's command line is not understood.
+QList<QStringList> programsOf(const replay::LaunchSpec& launch) {
+    if (launch.command.isEmpty()) {
+        return {QStringList{launch.program} + launch.arguments};
+    }
+    if (!isLauncherName(launch.command.first())) { // This command starts the jobs itself.
+        return {launch.command};
+    }
+    QList<QStringList> programs;
+    if (const auto parsed = agent::parseCommand(launch.command, agent::kindFromWords(launch.command))) {
+        for (const agent::AppContext& context : parsed.value().contexts) {
+            programs << context.program;
+        }
+    }
+    return programs;
+}
+
+/// Returns the spellings of the options that the user may have wanted, and has not given to the command.
+QStringList spellingsOfUnsetOptions(const QCommandLineParser& parser, const Subcommand& command,
+                                    const replay::LaunchSpec& launch) {
+    QStringList spellings;
+    for (const QCommandLineOption& option : command.options()) {
+        const bool launcherHasRanks = !launch.command.isEmpty() && option.names().contains(u"n");
+        const bool isGiven = std::ranges::any_of(
+            option.names(), [&parser](const QString& name) { return parser.optionNames().contains(name); });
+        if (isGiven || launcherHasRanks) {
+            continue;
+        }
+        for (const QString& name : option.names()) {
+            spellings << u"--"_s + name;
+            if (name == u"n" || name == u"np" || name == u"o") { // Programs often have an -h of their own.
+                spellings << u'-' + name;
+            }
+        }
+    }
+    return spellings;
+}
+
 } // namespace
 
 QString optionErrorText(const QCommandLineParser& parser, const Subcommand& command) {
@@ -80,27 +121,58 @@ QString swallowedOptionText(const QCommandLineParser& parser, const Subcommand& 
     return {};
 }
 
-QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command) {
-    QStringList words = QStringList{launch.program} + launch.arguments;
-    if (!launch.command.isEmpty()) { // The launcher's own options stand before the first program file.
-        const auto program =
-            std::find_if(std::next(launch.command.begin()), launch.command.end(), [](const QString& word) {
-                const QFileInfo file(word);
-                return file.isFile() && file.isExecutable();
-            });
-        words = QStringList(program, launch.command.end());
+QString strayUnitText(const QCommandLineParser& parser, const Subcommand& command,
+                      const QStringList& arguments) {
+    const QString unit = parser.positionalArguments().value(0);
+    const QString previous = arguments.value(arguments.size() - parser.positionalArguments().size() - 1);
+    if (unit.isEmpty() || parser.optionNames().isEmpty() || QFileInfo::exists(unit) ||
+        !QStandardPaths::findExecutable(unit).isEmpty()) {
+        return {};
     }
-    const QStringList own = optionNamesOf(command);
-    QStringList notes;
-    for (const QString& word : words.mid(1)) {
-        const QString option = word.section(u'=', 0, 0);
-        if (option.startsWith(u"--") && own.contains(option.mid(2))) {
-            notes
-                << u"%1 went to the program, because it follows %2. Stopline's own options come before the program"_s
-                       .arg(option, words.first());
+    const QString name = parser.optionNames().last();
+    for (const QCommandLineOption& option : command.options()) {
+        const QString kind = option.valueName();
+        if (!option.names().contains(name) || kind.isEmpty() || !previous.endsWith(parser.value(option))) {
+            continue;
+        }
+        const QString whole = parser.value(option) + u' ' + unit;
+        const bool isTime = kind == u"seconds" || kind == u"time";
+        if ((isTime && readDuration(whole, BareNumber::IsRefused)) || (kind == u"size" && readSize(whole))) {
+            return u"`%1` is not expected here. Write the value as one word: %2 %3"_s.arg(
+                unit, optionSpelling(name), parser.value(option) + unit);
         }
     }
+    return {};
+}
+
+QStringList misplacedOptionNotes(const QCommandLineParser& parser, const Subcommand& command,
+                                 const QStringList& arguments, const replay::LaunchSpec& launch) {
+    if (arguments.contains(u"--"_s)) {
+        return {};
+    }
+    const QStringList spellings = spellingsOfUnsetOptions(parser, command, launch);
+    QStringList notes;
+    for (const QStringList& words : programsOf(launch)) {
+        for (const QString& word : words.mid(1)) {
+            if (const QString option = word.section(u'=', 0, 0); spellings.contains(option)) {
+                notes << u"%1 went to the program, because it follows %2. "
+                         u"Stopline's own options come before the program"_s.arg(option, words.first());
+            }
+        }
+    }
+    notes.removeDuplicates();
     return notes;
+}
+
+QString operandErrorText(const QStringList& words, QStringView operands, const QString& advice) {
+    const QList<QStringView> names = operands.split(u' ', Qt::SkipEmptyParts);
+    if (words.size() > names.size()) {
+        return u"`%1` is not expected here. %2"_s.arg(words.mid(names.size()).join(u' '), advice);
+    }
+    if (words.size() < names.size() && !names.at(words.size()).startsWith(u'[')) {
+        return u"%1 is missing. %2"_s.arg(names.at(words.size()), advice);
+    }
+    return {};
 }
 
 QString unknownTopicText(const QString& topic) {

@@ -19,8 +19,19 @@ namespace stopline::app {
 /// string.
 [[nodiscard]] QString swallowedOptionText(const QCommandLineParser& parser, const Subcommand& command,
                                           const QStringList& arguments);
-/// Returns a sentence for each argument of the program that is also a long option of the subcommand.
-[[nodiscard]] QStringList misplacedOptionNotes(const replay::LaunchSpec& launch, const Subcommand& command);
+/// Returns an error if the unit of an option's value would be taken for the program, as in `--timeout 10
+/// min`. Otherwise it returns an empty string.
+[[nodiscard]] QString strayUnitText(const QCommandLineParser& parser, const Subcommand& command,
+                                    const QStringList& arguments);
+/// Returns a sentence for each argument of the program that is also an option of the command, unless the
+/// command has got that option too.
+[[nodiscard]] QStringList misplacedOptionNotes(const QCommandLineParser& parser, const Subcommand& command,
+                                               const QStringList& arguments,
+                                               const replay::LaunchSpec& launch);
+
+/// Names the missing operand or the stray ones, and adds the advice. `operands` is spelt as in the help, such
+/// as "GOOD BAD" or "[NAME]". The result is empty if the number of words is right.
+[[nodiscard]] QString operandErrorText(const QStringList& words, QStringView operands, const QString& advice);
 
 /// Use it for `stopline help TOPIC`.
 [[nodiscard]] QString unknownTopicText(const QString& topic);

@@ -68,17 +68,20 @@ bool hasLevel(const std::vector<Finding>& findings, FindingLevel level) {
     return std::ranges::count(findings, level, &Finding::level) > 0;
 }
 
-/// Takes the findings of a run into the report.
+/// Takes the findings of a run into the report. A session has already taken out `hidden`, by the default
+/// file.
 void selectFindings(const CommandLine& line, std::vector<Finding> findings, const Suppressions& suppressions,
-                    CheckReport& report) {
+                    CheckReport& report, const std::vector<Finding>& hidden = {}) {
     if (line.check.strict) {
         for (Finding& finding : findings) {
             finding.level = finding.strictLevel.value_or(finding.level);
         }
         std::ranges::stable_sort(findings, {}, &Finding::level);
     }
-    report.idleRules = suppressions.idleRules(findings);
-    report.suppressed = suppressions.apply(findings);
+    const Suppressions::Use use = suppressions.useIn(findings, hidden);
+    report.idleRules = use.idle;
+    report.usedRules = use.used;
+    report.suppressed = suppressions.apply(findings).size() + hidden.size();
     report.findings = std::move(findings);
 }
 
@@ -95,11 +98,12 @@ int presentReport(const CommandLine& line, const CheckReport& report, bool inter
     if (!report.unchecked.isEmpty()) {
         say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
     }
+    // The notes were printed at the start too, but the job's output has come between.
     for (const QString& remark : remarks + line.notes) {
         say(remark + u'.');
     }
-    if (!report.idleRules.isEmpty() && !interrupted) {
-        say(u"these suppressions match no finding: `%1`."_s.arg(report.idleRules.join(u"`, `")));
+    if (!interrupted) {
+        reportIdleRules(report.idleRules);
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
@@ -221,6 +225,12 @@ bool writeReport(const QString& path, const OutputKind& kind, const std::functio
     return written.ok();
 }
 
+void reportIdleRules(const QStringList& rules) {
+    if (!rules.isEmpty()) {
+        say(u"these suppressions match no finding: `%1`."_s.arg(rules.join(u"`, `")));
+    }
+}
+
 QString whyNoCheck(const CommandLine& line) {
     Suppressions suppressions;
     return prepareCheck(line, suppressions);
@@ -303,11 +313,8 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     }
     const QString refusal = run.interrupted() ? u"the run was interrupted"_s : run.searchMemory();
     CheckReport report;
-    selectFindings(line, session.findings().findings(), suppressions, report);
-    if (session.findings().suppressed() != 0) { // The session has applied the default file already.
-        report.idleRules.clear();
-    }
-    report.suppressed += session.findings().suppressed();
+    selectFindings(line, session.findings().findings(), suppressions, report,
+                   session.findings().suppressed());
     report.command = publicCommandOf(line.launch);
     report.timeline = &session.recording().timeline();
     report.output = run.output();

@@ -23,4 +23,7 @@ int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present);
 [[nodiscard]] bool writeReport(const QString& path, const replay::OutputKind& kind,
                                const std::function<QByteArray()>& contents);
 
+/// Names the suppressions that have matched nothing, if there are any.
+void reportIdleRules(const QStringList& rules);
+
 } // namespace stopline::app

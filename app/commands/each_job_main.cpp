@@ -164,6 +164,9 @@ int reportJobs(const CommandLine& line, const JobExchange& exchange, int code, b
         say(u"%1 recorded in %2."_s.arg(jobCountText(counts.done), line.recordFile));
         return code;
     }
+    if (!interrupted && counts.missed == 0) {
+        reportIdleRules(report.idleRules());
+    }
     QString summary = u"%1 checked: %2."_s.arg(jobCountText(counts.done), report.totals());
     if (interrupted) {
         summary.prepend(u"interrupted; so far "_s);

@@ -193,7 +193,7 @@ void reportSavedJob(const QString& recording, const QString& html) {
     if (const QString wrong = suppressions.loadDefault(fromNative(loaded.file.directory)); !wrong.isEmpty()) {
         say(wrong);
     }
-    report.suppressed = suppressions.apply(report.findings);
+    report.suppressed = suppressions.apply(report.findings).size();
     std::vector<replay::Finding> first = report.findings;
     first.resize(std::min(first.size(), kMostPrinted));
     const QStringList lines = replay::findingLines(first, false, u"the job"_s);

@@ -49,7 +49,7 @@ int runInfo(const CommandLine& line) {
     if (const QString wrong = suppressions.loadDefault(fromNative(loaded.file.directory)); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
     }
-    if (const std::size_t suppressed = suppressions.apply(findings); suppressed + findings.size() > 0) {
+    if (const std::size_t suppressed = suppressions.apply(findings).size(); suppressed + findings.size() > 0) {
         lines << QString() << QStringLiteral("Findings");
         for (const QString& text : replay::findingLines(findings, false) + QStringList(replay::findingTotals(findings, suppressed))) {
             lines << QStringLiteral("  ") + text;

@@ -83,21 +83,31 @@ Result<QStringList> launchWords(const QJsonObject& arguments) {
     return words << command << textsOf(arguments[u"args"]);
 }
 
-/// Editors add keys of their own, so an unknown one is no error.
-QStringList notesOnUnknownKeys(const QJsonObject& arguments) {
-    QStringList known{u"processId"_s,     u"type"_s,
-                      u"request"_s,       u"name"_s,
-                      u"preLaunchTask"_s, u"postDebugTask"_s,
-                      u"presentation"_s,  u"internalConsoleOptions"_s,
-                      u"debugServer"_s,   u"serverReadyAction"_s,
-                      u"linux"_s,         u"osx"_s,
-                      u"windows"_s};
+/// Editors keep their own settings in a configuration, and start their internal keys with an underscore.
+bool isKeyOfEditor(const QString& key) {
+    static const QStringList kKeys =
+        u"type request name preLaunchTask postDebugTask preRestartTask postRestartTask presentation "
+        u"internalConsoleOptions debugServer serverReadyAction suppressMultipleSessionWarning linux osx windows"_s
+            .split(u' ');
+    return key.startsWith(u'_') || kKeys.contains(key);
+}
+
+/// Another editor may add further keys of its own, so an unknown one is no error.
+QStringList notesOnUnknownKeys(const QJsonObject& arguments, StartKind kind) {
+    static const QStringList kOnlyOfAttach{u"processId"_s, u"cores"_s};
+    static const QStringList kOnlyOfLaunch =
+        u"args ranks launcher launcherArgs command recording env input checks"_s.split(u' ');
+    QStringList known{u"processId"_s};
     for (const Field& field : configFields()) {
         known << field.name.toString();
     }
+    const bool attaches = kind == StartKind::Attach;
     QStringList notes;
     for (const QString& key : arguments.keys()) {
-        if (!known.contains(key) && !key.startsWith(u'_')) {
+        if ((attaches ? kOnlyOfLaunch : kOnlyOfAttach).contains(key)) {
+            notes << u"The configuration's key `%1` has no effect in the request `%2`."_s.arg(
+                key, attaches ? u"attach"_s : u"launch"_s);
+        } else if (!known.contains(key) && !isKeyOfEditor(key)) {
             const QString meant = closestWord(key, known);
             notes << u"The configuration's key `%1` is unknown, and has no effect."_s.arg(key) +
                          (meant.isEmpty() ? meant : u" Did you mean `%1`?"_s.arg(meant));
@@ -121,7 +131,7 @@ Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind ki
     const auto environment = readPairs(arguments, u"env");
     const auto sourceMap = readPairs(arguments, u"sourceMap");
     if (!words) {
-        return failure((QStringList{words.error().text} + notesOnUnknownKeys(arguments)).join(u' '));
+        return failure((QStringList{words.error().text} + notesOnUnknownKeys(arguments, kind)).join(u' '));
     }
     if (!environment) {
         return environment.error();
@@ -137,7 +147,7 @@ Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind ki
         return failure(u"`options` takes the options of a debugging session, such as --keep=2G. It takes no "
                        u"subcommand and no script."_s);
     }
-    config.line.notes += notesOnUnknownKeys(arguments);
+    config.line.notes += notesOnUnknownKeys(arguments, kind);
     config.noDebug = arguments[u"noDebug"].toBool();
     config.line.stopAtStart = arguments[u"stopOnEntry"].toBool(config.line.stopAtStart) && !config.noDebug;
     config.line.launch.environment += environment.value();

@@ -20,7 +20,7 @@ QString withoutTabsAndComment(QString text, bool comments) {
             quote = c == quote ? QChar() : quote;
         } else if (c == u'"' || c == u'\'') {
             quote = c;
-        } else if (c == u'\t') {
+        } else if (c.isSpace()) { // Text from a web page can have no-break spaces.
             text[at] = u' ';
         } else if (comments && c == u'#' && (at == 0 || text[at - 1] == u' ') &&
                    text.mid(at + 1, 1).trimmed().isEmpty()) {
@@ -63,7 +63,7 @@ QString normalizeLine(const Registry& registry, const QString& line) {
     if (QString verb = verbOfLabel(line); !verb.isEmpty()) {
         return verb;
     }
-    static const QRegularExpression space(u"\\s"_s);
+    static const QRegularExpression space(u"\\s"_s, QRegularExpression::UseUnicodePropertiesOption);
     const QString typed = line.left(line.indexOf(space));
     QString verb = typed.section(u'/', 0, 0).toLower();
     QString format = typed.mid(typed.section(u'/', 0, 0).size());

@@ -19,10 +19,17 @@ QString takeWithin(ScriptLine& line) {
         return {};
     }
     const QString number = line.rest.mid(at + 7).trimmed();
-    if (number.contains(u' ')) {
-        return {}; // the words belong to the verb: `echo`-like text, a condition
+    const auto time = readDuration(QString(number).remove(u'"'), BareNumber::IsSeconds);
+    const Spelling spelling = line.command->spelling;
+    const bool endsInText = spelling == Spelling::FreeText || spelling == Spelling::KeywordAndText ||
+                            (spelling == Spelling::Condition && line.rest.contains(u" contains "));
+    // A quote that opens before the keyword makes it a part of the quoted text.
+    const bool isQuoted = line.rest.left(at).count(u'"') % 2 != 0 && number.contains(u'"');
+    // Free text keeps an ending such as `within 10 min`. There the time must be one word, or be quoted.
+    const bool hasSeveralWords = splitWords(number).size() > 1;
+    if (isQuoted || (hasSeveralWords && (!time || endsInText))) {
+        return {}; // The words belong to the verb.
     }
-    const auto time = readDuration(number, BareNumber::IsSeconds);
     if (!time || time.value() > std::chrono::days(1)) {
         return u"`within` needs a number of seconds, or a time of at most a day, not "_s +
                refusedText(number, time);

@@ -1,10 +1,15 @@
 #include "app/dispatch/script_text.h"
 
 #include <QRegularExpression>
+#include <QStringConverter>
 
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
+
+QString decodeScript(const QByteArray& bytes) {
+    return QStringDecoder(QStringConverter::encodingForData(bytes).value_or(QStringConverter::Utf8))(bytes);
+}
 
 Script parseScript(const Registry& registry, const QString& text, bool inWindow, VerbHelp help) {
     static const QRegularExpression lineEnd(u"\r\n|\r|\n"_s);

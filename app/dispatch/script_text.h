@@ -17,6 +17,9 @@ struct Script {
     bool inBlock = false;        ///< It is true if the last error is a missing "end".
 };
 
+/// A script file is UTF-8, unless its byte order mark says otherwise.
+[[nodiscard]] QString decodeScript(const QByteArray& bytes);
+
 /// Unless `inWindow`, verbs that need the window are errors.
 [[nodiscard]] Script parseScript(const Registry& registry, const QString& text, bool inWindow,
                                  VerbHelp help = VerbHelp::BatchOption);

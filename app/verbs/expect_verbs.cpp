@@ -1,4 +1,5 @@
 // `expect` and its conditions.
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/invocation.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
@@ -28,9 +29,18 @@ Objection differsOn(const QString& rank, const QString& actual) {
     return {failure(u"is %1 on rank %2"_s.arg(actual, rank)), true};
 }
 
+/// `expect` has five forms, so an error gives only the one that was meant. `words` is the condition.
+ScriptLine lineOfCondition(const QStringList& words, QStringView usage) {
+    ScriptLine line;
+    line.command = std::make_shared<const Command>(Command{.usage = usage, .help = {}});
+    line.words = words;
+    return line;
+}
+
 Mismatch compareWhere(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
-    if (words.size() != 3) {
-        return failure(u"usage: expect where RANKS FILE:LINE"_s);
+    const ScriptLine line = lineOfCondition(words, u"expect where RANKS FILE:LINE");
+    if (const Status form = requireForm(line, 1, u"RANKS FILE:LINE"); !form) {
+        return form.error();
     }
     for (const RankId rank : ranks) {
         SourceLocation location = c.session.ranks().rank(rank).location;
@@ -49,10 +59,15 @@ Mismatch comparePlace(const Context& c, const QVector<RankId>& ranks, const QStr
     const bool notStarted = side == u"not" && words.value(3) == u"started";
     bool isNumber = false;
     const quint64 event = words.value(3).toULongLong(&isNumber);
-    const bool isSide = side == u"before" || side == u"after" || side == u"inside";
-    if (words.size() != 4 || !(notStarted || beforeInit || (isNumber && isSide))) {
-        return failure(
-            u"usage: expect place RANKS before|after|inside EVENT, or: before MPI_Init, not started"_s);
+    const ScriptLine line = lineOfCondition(
+        words, u"expect place RANKS before|after|inside EVENT, or: before MPI_Init, not started");
+    if (const Status form =
+            requireForm(line, 1, notStarted ? u"RANKS not started" : u"RANKS before|after|inside EVENT");
+        !form) {
+        return form.error();
+    }
+    if (!notStarted && !beforeInit && !isNumber) {
+        return wrongArgument(line, u"EVENT", u"a number", words.at(3));
     }
     const Timeline& timeline = c.session.recording().timeline();
     for (const RankId rank : ranks) {
@@ -69,7 +84,7 @@ Mismatch comparePlace(const Context& c, const QVector<RankId>& ranks, const QStr
 
 Mismatch compareState(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
     if (words.size() < 3) {
-        return failure(u"usage: expect state RANKS WORDS"_s);
+        return requireForm(lineOfCondition(words, u"expect state RANKS WORDS"), 1, u"RANKS WORDS").error();
     }
     const QString wanted = words.mid(2).join(u' ');
     for (const RankId rank : ranks) {
@@ -96,7 +111,8 @@ Mismatch findAssignment(const Context& c, const ScriptLine& line) {
 Task<Mismatch> compareValue(Context& c, QString condition) {
     const qsizetype equals = condition.lastIndexOf(u" = ");
     if (equals < 0) {
-        co_return Mismatch(failure(u"usage: expect print EXPRESSION [rank RANKS] = VALUE"_s));
+        const ScriptLine line = lineOfCondition({}, u"expect print EXPRESSION [rank RANKS] = VALUE");
+        co_return Mismatch(missingArgument(line, u"` = VALUE`"));
     }
     ScriptLine print = c.dispatcher.line(u"print"_s, condition.left(equals).mid(6));
     print.within = c.line.within;

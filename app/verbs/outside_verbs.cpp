@@ -75,8 +75,8 @@ Task<> sourceVerb(Context& c) {
         co_return failure(u"%1 files are nested; does one source itself?"_s.arg(depth));
     }
     const QScopedValueRollback nesting(depth, depth + 1);
-    const Script script = parseScript(c.dispatcher.registry(), QString::fromUtf8(file.readAll()),
-                                      c.options().window != nullptr);
+    const Script script =
+        parseScript(c.dispatcher.registry(), decodeScript(file.readAll()), c.options().window != nullptr);
     const auto place = [&name](int line) { return u"%1:%2: "_s.arg(QFileInfo(name).fileName()).arg(line); };
     if (!script.errors.isEmpty()) {
         co_return failure(place(script.errors.first().line) + script.errors.first().text);

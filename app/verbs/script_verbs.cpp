@@ -13,10 +13,10 @@ using namespace replay;
 namespace {
 
 Task<> sleepVerb(Context& c) {
-    const auto time = readDuration(c.line.words.first(), BareNumber::IsSeconds);
+    const QString text = c.line.words.join(u' ');
+    const auto time = readDuration(text, BareNumber::IsSeconds);
     if (!time || time.value() > std::chrono::hours(1)) {
-        co_return failure(u"needs a number of seconds from 0 to 3600, not "_s +
-                          refusedText(c.line.words.first(), time));
+        co_return failure(u"needs a number of seconds from 0 to 3600, not "_s + refusedText(text, time));
     }
     co_await c.sleep(time.value());
     co_return Unit{};
@@ -76,7 +76,7 @@ void addScriptVerbs(Registry& registry) {
     registry.add({.usage = u"sleep SECONDS",
                   .help = u"let the job run that long",
                   .example = u"sleep 2.5",
-                  .arguments = {arg::required(arg::Word)},
+                  .arguments = {arg::words(arg::Word)},
                   .handler = sleepVerb});
     registry.add({.usage = u"echo TEXT",
                   .help = u"print the text",

@@ -244,7 +244,7 @@ void FindingsDock::updateControls() {
     m_graph->setFinding(finding != nullptr ? *finding : Finding());
     m_view->setNote(!m_session.recording().hasEvents() || !monitor.upToDate()
                         ? tr("Deadlocks, mismatches and leaks appear here when the job stops or hangs.")
-                        : tr("So far: %1.").arg(findingTotals({}, monitor.suppressed())) +
+                        : tr("So far: %1.").arg(findingTotals({}, monitor.suppressed().size())) +
                               (checked ? QString() : tr(" This run did not check buffers and types.")));
 }
 

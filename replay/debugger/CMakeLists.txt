@@ -1,6 +1,6 @@
 stopline_component(stopline_link link QT core USES stopline_trace_reader stopline_gdb stopline_host Qt6::Network)
 stopline_component(stopline_launcher launcher QT core USES stopline_mi stopline_process stopline_protocol)
-stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native stopline_process stopline_tasks)
+stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native stopline_process stopline_quantities stopline_tasks)
 stopline_component(stopline_job job GROUPED APART history launch recorder stored QT core USES stopline_history_files stopline_file_protection stopline_recordings stopline_link stopline_launcher stopline_output)
 target_link_libraries(stopline_job PRIVATE ${CMAKE_DL_LIBS})
 stopline_component(stopline_queries queries QT core USES stopline_job)

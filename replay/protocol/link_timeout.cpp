@@ -1,7 +1,8 @@
 #include "replay/protocol/link_timeout.h"
 
+#include "gdbmi/base/quantities/quantities.h"
+
 #include <algorithm>
-#include <cstdlib>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -9,11 +10,11 @@
 namespace stopline::agent {
 
 std::chrono::seconds linkTimeout() {
+    using namespace std::chrono_literals;
     // TCP doubles its pauses, so the first retransmission after an outage of 30 s can come at 60 s.
-    constexpr long kDefault = 75;
-    const char* text = std::getenv(kLinkTimeoutVariable);
-    const long given = text != nullptr ? std::strtol(text, nullptr, 10) : 0;
-    return std::chrono::seconds(given > 0 ? std::clamp(given, 2L, 86'400L) : kDefault);
+    constexpr std::chrono::seconds kDefault = 75s;
+    const std::chrono::seconds given = quantity::secondsInVariable(kLinkTimeoutVariable).value_or(0s);
+    return given > 0s ? std::clamp<std::chrono::seconds>(given, 2s, 24h) : kDefault;
 }
 
 void limitOutage(int socket, std::chrono::seconds timeout) {

@@ -1,10 +1,12 @@
 #include "viewer/model/search.h"
 
+#include "gdbmi/base/quantities/quantities.h"
 #include "viewer/model/call_text.h"
 #include "viewer/model/diagram_model.h"
 
 #include <QStringList>
 
+#include <algorithm>
 #include <array>
 
 using namespace Qt::StringLiterals;
@@ -14,46 +16,30 @@ namespace stopline::viewer {
 using replay::CallIndex;
 using replay::CallRef;
 
-namespace {
-
-/// "4096", "4k", "1.5m"; nothing if it is no size.
-std::optional<std::int64_t> sizeOf(QString text) {
-    double factor = 1;
-    if (text.endsWith(u'b')) {
-        text.chop(1);
-    }
-    if (text.endsWith(u'k')) {
-        factor = 1024;
-    } else if (text.endsWith(u'm')) {
-        factor = 1024.0 * 1024.0;
-    }
-    if (factor > 1) {
-        text.chop(1);
-    }
-    bool ok = false;
-    const double value = text.toDouble(&ok);
-    if (!ok) {
-        return std::nullopt;
-    }
-    return std::int64_t(value * factor);
-}
-
-} // namespace
-
 SearchQuery::SearchQuery(const QString& text) {
-    const QStringList words = text.toLower().split(u' ', Qt::SkipEmptyParts);
+    const QStringList words = text.toLower().simplified().split(u' ', Qt::SkipEmptyParts);
     for (qsizetype i = 0; i < words.size(); ++i) {
+        QString word = words[i];
         // "tag 5" is "tag=5".
-        if (i + 1 < words.size()) {
-            const Word both = parse(words[i] + u'=' + words[i + 1]);
-            if (both.kind != Kind::Function) {
-                m_words.push_back(both);
+        if (const QString both = word + u'=' + words.value(i + 1);
+            parse(word).kind == Kind::Function && parse(both).kind != Kind::Function) {
+            word = both;
+            ++i;
+        }
+        // "size>4 kib" is one condition.
+        if (const QString both = word + u' ' + words.value(i + 1); i + 1 < words.size()) {
+            if (const Word sized = parse(both); sized.kind == Kind::Size && sized.problem.isEmpty()) {
+                word = both;
                 ++i;
-                continue;
             }
         }
-        m_words.push_back(parse(words[i]));
+        m_words.push_back(parse(word));
     }
+}
+
+QString SearchQuery::problem() const {
+    const auto wrong = std::ranges::find_if_not(m_words, &QString::isEmpty, &Word::problem);
+    return wrong == m_words.end() ? QString() : wrong->problem;
 }
 
 SearchQuery::Word SearchQuery::parse(const QString& word) {
@@ -97,8 +83,16 @@ SearchQuery::Word SearchQuery::parse(const QString& word) {
         if (valued.kind == Kind::Comm && (value == "world"_L1 || value == "self"_L1)) {
             return {valued.kind, compare, value == "world"_L1 ? 0 : 1, {}};
         }
-        if (const auto number = sizeOf(value)) {
-            return {valued.kind, compare, *number, {}};
+        if (valued.kind == Kind::Size) {
+            const auto bytes = quantity::bytesOf(value.toStdString());
+            if (bytes || !bytes.error().empty()) {
+                return {.kind = Kind::Size, .compare = compare, .number = std::int64_t(bytes.value_or(0)),
+                        .problem = QString::fromStdString(bytes.error_or(std::string()))};
+            }
+        }
+        bool isNumber = false;
+        if (const std::int64_t number = value.toLongLong(&isNumber); isNumber && valued.kind != Kind::Size) {
+            return {valued.kind, compare, number, {}};
         }
     }
     return {Kind::Function, Compare::Equal, 0, word};

@@ -21,6 +21,8 @@ class SearchQuery {
     /// Never fails: a word that is no known condition is part of a function's name.
     explicit SearchQuery(const QString& text);
     [[nodiscard]] bool empty() const { return m_words.empty(); }
+    /// Returns why a size cannot be read, as a clause. It is empty if the query is sound.
+    [[nodiscard]] QString problem() const;
     /// Without `races` none is known.
     [[nodiscard]] bool matches(const replay::Timeline& timeline, replay::CallRef call,
                                const RaceIndex* races = nullptr) const;
@@ -51,7 +53,8 @@ class SearchQuery {
         Kind kind = Kind::Function;
         Compare compare = Compare::Equal;
         std::int64_t number = 0;
-        QString text;
+        QString text{};
+        QString problem{}; ///< It tells why the value is no size.
     };
     [[nodiscard]] static Word parse(const QString& word);
     [[nodiscard]] static bool holds(const Word& word, const replay::Timeline& timeline, replay::CallRef call,

@@ -305,6 +305,10 @@ void DiagramWidget::Impl::search(bool forward) {
         showSearchResult(query.empty() ? u"type a word"_s : u"no such call"_s);
         return;
     }
+    if (const QString problem = query.problem(); !problem.isEmpty()) {
+        showSearchResult(problem);
+        return;
+    }
     searchRun.emplace(query, model, selected, forward);
     searching.runNow();
 }

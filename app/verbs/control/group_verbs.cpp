@@ -1,4 +1,5 @@
 // Named groups of ranks.
+#include "app/dispatch/argument_errors.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
@@ -19,6 +20,9 @@ void printGroup(Context& c, const QString& name, const QVector<RankId>& ranks) {
 Task<QVector<RankId>> groupMembers(Context& c) {
     const QString how = c.line.words.at(1);
     const QString what = c.line.words.mid(2).join(u' ');
+    if (what.isEmpty() && (how == u"comm" || how == u"in") && !parseRanks(how, c.session.groups())) {
+        co_return missingArgument(c.line, u"the value of `%1`"_s.arg(how));
+    }
     if (what.isEmpty()) {
         const auto unchecked = parseRanks(how, c.session.groups());
         if (c.session.ranks().rankCount() == 0 && unchecked) {
@@ -32,8 +36,11 @@ Task<QVector<RankId>> groupMembers(Context& c) {
     }
     bool ok = false;
     const CommIndex comm(what.toUInt(&ok));
-    if (how != u"comm" || !ok) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+    if (how != u"comm") {
+        co_return strayWords(c.line, 2);
+    }
+    if (!ok) {
+        co_return wrongArgument(c.line, u"N", u"the number of a communicator", what);
     }
     co_return communicatorRanks(c.session.recording().timeline(), c.session.ranks().shownRank(), comm);
 }

@@ -1,4 +1,5 @@
 // `wait` and its conditions.
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/control/rank_waits.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
@@ -12,11 +13,12 @@ using namespace replay;
 namespace {
 
 Task<> waitForEvents(Context& c) {
-    const RankId rank = co_await readRank(c.session, c.line.words.value(1));
+    co_await requireForm(c.line, 1, u"RANK N");
+    const RankId rank = co_await readRank(c.session, c.line.words.at(1));
     bool ok = false;
     const quint64 number = c.line.words.value(2).toULongLong(&ok);
     if (!ok) {
-        co_return failure(u"needs a number of events"_s);
+        co_return wrongArgument(c.line, u"N", u"a number of events", c.line.words.at(2));
     }
     // Running ranks report new events only when asked. A large job would spend its time on answering.
     constexpr std::chrono::milliseconds kTimeBetweenLooks(100);
@@ -119,6 +121,9 @@ Task<> waitVerb(Context& c) {
     if (what == u"events") {
         co_await waitForEvents(c);
         co_return Unit{};
+    }
+    if (c.line.words.size() > 2) {
+        co_return strayWords(c.line, 2);
     }
     QVector<RankId> ranks;
     if (c.line.words.size() > 1) {

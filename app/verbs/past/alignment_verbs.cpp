@@ -1,5 +1,6 @@
 #include "app/verbs/past/alignment_verbs.h"
 
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
@@ -70,14 +71,15 @@ Task<> alignVerb(Context& c) {
 Task<> gotoIterationVerb(Context& c) {
     const QStringList& words = c.line.words;
     const std::uint32_t number = words.first().toUInt();
-    std::size_t loop = 0;
-    if (words.size() == 1) {
-        loop = 1;
-    } else if (words.value(1) == u"loop") {
-        loop = words.value(2).toUInt();
+    if (words.size() > 1) {
+        co_await requireForm(c.line, 1, u"loop K");
     }
-    if (number == 0 || loop == 0) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+    const std::size_t loop = words.value(2, u"1"_s).toUInt();
+    if (number == 0) {
+        co_return wrongArgument(c.line, u"N", u"a number from 1", words.first());
+    }
+    if (loop == 0) {
+        co_return wrongArgument(c.line, u"K", u"a number from 1", words.at(2));
     }
     const RankId rank = c.session.ranks().shownRank();
     IterationSearch search(c.session.recording().timeline(), rank, loop - 1);

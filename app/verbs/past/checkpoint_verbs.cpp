@@ -1,4 +1,5 @@
 // Checkpoints and the data log.
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
@@ -44,6 +45,7 @@ QString whyNotDomino(const Context& c) {
 Task<> dominoVerb(Context& c) {
     const CheckpointApi& keeper = c.session.checkpoints();
     if (!c.line.words.isEmpty()) {
+        co_await requireForm(c.line, 0, u"RANK EVENT");
         const CallRef call = co_await readCall(c.session, c.line.words.first(), c.line.words.value(1));
         c.reply.text << keeper.dependenceSet(call.rank, EventIndex(c.line.words.at(1).toULongLong()));
         co_return Unit{};

@@ -1,4 +1,5 @@
 // The comparison with a recording of a good run.
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/good_verb.h"
 #include "app/verbs/past/origin_report.h"
@@ -20,7 +21,7 @@ namespace {
 
 Status applyDiffOptions(Context& c, const QStringList& words) {
     if (words.size() % 2 != 0) {
-        return failure(u"usage: "_s + c.line.command->helpText());
+        return missingArgument(c.line, u"the value of `%1`"_s.arg(words.last()));
     }
     compare::Options options = c.session.comparison().options();
     for (qsizetype i = 0; i < words.size(); i += 2) {
@@ -159,8 +160,11 @@ Result<compare::SectionQuery> readSectionQuery(Context& c) {
     static const QRegularExpression form(u"^(.*?\\S)\\s+at\\s+(\\S.*?):([1-9]\\d{0,8})(\\s.*)?$"_s);
     const QRegularExpressionMatch match = form.match(c.line.rest);
     const QStringList words = splitWords(match.captured(4));
-    if (!match.hasMatch() || words.size() % 2 != 0) {
-        return failure(u"usage: "_s + c.line.command->helpText());
+    if (!match.hasMatch()) {
+        return missingArgument(c.line, u"`at FILE:LINE`");
+    }
+    if (words.size() % 2 != 0) {
+        return missingArgument(c.line, u"the value of `%1`"_s.arg(words.last()));
     }
     compare::SectionQuery query{match.captured(1), match.captured(2), match.captured(3).toInt()};
     QStringList options;

@@ -1,4 +1,5 @@
 // From a symptom to its cause.
+#include "app/dispatch/argument_errors.h"
 #include "app/script/quantities.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
@@ -19,10 +20,14 @@ namespace {
 
 Result<ExplainRequest> readExplainRequest(const Context& c) {
     static const QRegularExpression kForm(
-        uR"re(^(?:budget\s+(\S+)\s*)?(?:number\s+"?(.+?)"?|section\s+(.+))?$)re"_s);
+        uR"re(^(?:budget\s+(.+?)(?:\s+(?=(?:number|section)\b)|$))?(?:number\s+"?(.+?)"?$|section\s+(.+)|(.*)))re"_s);
     const QRegularExpressionMatch match = kForm.match(c.line.rest.trimmed());
-    if (!match.hasMatch()) {
-        return failure(u"usage: "_s + c.line.command->helpText());
+    const QString rest = match.captured(4);
+    if (rest == u"budget" || rest == u"number" || rest == u"section") {
+        return missingArgument(c.line, u"the value of `%1`"_s.arg(rest));
+    }
+    if (!rest.isEmpty()) {
+        return strayText(c.line, rest);
     }
     ExplainRequest request{.budget = replay::defaultExplainBudget(c.session.recording().timeline()),
                            .output = match.captured(2),
@@ -31,7 +36,7 @@ Result<ExplainRequest> readExplainRequest(const Context& c) {
         return failure(u"name the recording of a good run with `diff reference FILE` or --reference"_s);
     }
     if (!match.captured(1).isEmpty()) {
-        const auto budget = readDuration(match.captured(1), BareNumber::IsSeconds);
+        const auto budget = readDuration(match.captured(1).remove(u'"'), BareNumber::IsSeconds);
         if (!budget || budget.value() > std::chrono::days(7)) {
             return failure(u"the budget needs a time of at most 7 days, not "_s +
                            refusedText(match.captured(1), budget));

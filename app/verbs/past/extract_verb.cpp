@@ -1,5 +1,6 @@
 #include "app/verbs/past/extract_verb.h"
 
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/invocation.h"
 #include "app/dispatch/saved_rank_wait.h"
@@ -33,6 +34,9 @@ Task<> resumeChain(Context& c) {
 }
 
 Task<> extractVerb(Context& c) {
+    if (!c.line.words.isEmpty()) {
+        co_await requireForm(c.line, 0, u"step N");
+    }
     HistoryApi* history = historyOf(c);
     if (history == nullptr) {
         co_return failure(u"no recording with a history is open; record the job with --history"_s);

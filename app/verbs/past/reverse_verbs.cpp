@@ -1,4 +1,5 @@
 // Searches of the past: reverse execution, the origin of values, message data and output.
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/verbs/json_values.h"
@@ -83,9 +84,10 @@ Task<> operandVerb(Context& c) {
     }
     if (words.size() > 1) {
         const qsizetype link = qsizetype(words.value(2).toInt()) - 1;
-        if (!choice || words.size() != 3 || words.at(1) != u"link") {
-            co_return failure(u"usage: operand N link K"_s);
+        if (!choice) {
+            co_return strayWords(c.line, 1);
         }
+        co_await requireForm(c.line, 1, u"link K");
         if (*choice < 0 || *choice >= origin.operandsOf(link).size()) {
             co_return failure(u"link %1 has no operand %2"_s.arg(words.at(2), words.first()));
         }
@@ -136,7 +138,7 @@ Task<> firstNanVerb(Context& c) {
     const QString& word = c.line.rest;
     const int number = word.toInt();
     if (number < 1 && !word.isEmpty() && word != u"next" && word != u"all") {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+        co_return strayWords(c.line, 0);
     }
     NanList::Request request = NanList::Request::First;
     if (word == u"next") {
@@ -191,6 +193,9 @@ QJsonObject payloadJson(const Payload& payload) {
 
 Task<> payloadVerb(Context& c) {
     constexpr qsizetype kShownValues = 32;
+    if (c.line.words.size() == 3 || c.line.words.value(2, u"as"_s) != u"as") {
+        co_await requireForm(c.line, 2, u"as TYPE");
+    }
     const PayloadRequest request =
         co_await PayloadRequest::parse(c.session.recording().timeline(), c.line.rest);
     if (historyOf(c) != nullptr) {
@@ -223,8 +228,14 @@ Task<> gotoOutputVerb(Context& c) {
         words.removeLast();
     }
     const int nth = words.value(1, u"1"_s).toInt();
-    if (words.size() > 2 || nth < 1) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+    if (words.isEmpty()) {
+        co_return missingArgument(c.line, u"\"TEXT\"");
+    }
+    if (words.size() > 1 && nth < 1) {
+        co_return strayText(c.line, words.mid(1).join(u' '));
+    }
+    if (words.size() > 2) {
+        co_return strayText(c.line, words.mid(2).join(u' '));
     }
     SearchApi& searches = c.session.searches();
     co_await provideWidePast(c, ranks);

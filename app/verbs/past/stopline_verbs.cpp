@@ -1,4 +1,5 @@
 // The point, its frontiers and the stopline.
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/context.h"
 #include "app/dispatch/front_end_state.h"
 #include "app/script/text.h"
@@ -36,7 +37,7 @@ Task<> pointVerb(Context& c) {
     const Timeline& timeline = c.session.recording().timeline();
     const bool byCall = words.at(1) == u"call";
     if (words.size() != (byCall ? 4 : 3)) {
-        co_return failure(u"usage: point RANK EVENT before|after, or point RANK call N before|after"_s);
+        co_return byCall ? missingArgument(c.line, u"before|after") : strayWords(c.line, 3);
     }
     const QString& numberWord = words.at(byCall ? 2 : 1);
     bool ok = false;

@@ -92,7 +92,7 @@ void addTravelVerbs(Registry& registry) {
                       u"ranks to a checkpoint; nearest: all to the point's collective or iteration; waits",
                   .example = u"point 0 7 after\nstopline future\ngo",
                   .arguments = {arg::optional(arg::Keyword, u"alone|exact|nearest",
-                                              u"usage: go [alone|exact|nearest]")},
+                                              u"`%1` is not expected here; usage: go [alone|exact|nearest]")},
                   .waits = true,
                   .whyNot = whyNotGo,
                   .handler = goVerb});

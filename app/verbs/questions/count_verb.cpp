@@ -1,3 +1,4 @@
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/questions/run_counts.h"
@@ -166,7 +167,7 @@ Task<> countsVerb(Context& c) {
     constexpr std::size_t kMostLines = 200;
     const QuestionLine line = QuestionLine::parse(c.line.rest);
     if (line.subject.isEmpty()) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+        co_return missingArgument(c.line, u"FUNCTION|FILE|executed|differ");
     }
     const bool differ = line.subject == u"differ";
     const bool isOfAll = differ || line.subject == u"executed";

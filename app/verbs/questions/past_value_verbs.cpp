@@ -1,4 +1,5 @@
 // The values of an expression at the past visits of a line.
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/over_time/over_time_verbs.h"
@@ -25,13 +26,32 @@ bool lacksLine(const QuestionLine& line) {
     return !line.subject.isEmpty() && !line.wantsSummary && !line.subject.contains(clause);
 }
 
+/// Tells why ValuesLine::parse() has refused the subject. `first` names the verb's first argument.
+Error faultOfValuesLine(const ScriptLine& line, const QString& subject, QStringView first) {
+    static const QRegularExpression kPlace(uR"((?:^|\s)at\s+(\S.*?)(?:\s+if\s.+)?$)"_s);
+    const QRegularExpressionMatch place = kPlace.match(subject);
+    if (subject.isEmpty() || place.capturedStart() == 0) {
+        return missingArgument(line, first);
+    }
+    if (!place.hasMatch()) {
+        return missingArgument(line, u"`at FILE:LINE`");
+    }
+    if (ValuesLine::parse(u"x"_s + place.captured())) {
+        return missingArgument(line, u"an expression beside a comma");
+    }
+    return wrongArgument(line, u"FILE:LINE", u"a place such as solver.c:80", place.captured(1));
+}
+
 Task<VisitQuery> readVisitQuery(Context& c, bool untilTrue) {
     const QuestionLine line = QuestionLine::parse(c.line.rest);
     const std::optional<ValuesLine> parts = ValuesLine::parse(line.subject);
     const bool isPlain =
         parts && parts->expressions.size() == 1 && parts->condition.isEmpty() && !line.wantsSummary;
-    if (!parts || (untilTrue && !isPlain)) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+    if (!parts) {
+        co_return faultOfValuesLine(c.line, line.subject, untilTrue ? u"CONDITION" : u"EXPRESSION");
+    }
+    if (untilTrue && !isPlain) {
+        co_return wrongWords(c.line, u"it takes one condition, without `if` and `summary`"_s);
     }
     VisitQuery query{parts->expressions.first(), parts->file, parts->line, {}, untilTrue};
     query.further = parts->expressions.mid(1);

@@ -1,3 +1,4 @@
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
@@ -99,7 +100,7 @@ Task<> walkVerb(Context& c) {
     const QRegularExpressionMatch match = numbered.match(line.subject);
     const QString function = match.hasMatch() ? match.captured(1) : line.subject;
     if (function.isEmpty() && line.hasSteps) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+        co_return missingArgument(c.line, u"FUNCTION");
     }
     const QString shown = rankText(c.session.ranks().shownRank());
     const RankRanges ranges = co_await rangesOf(c, line, shown);

@@ -1,3 +1,4 @@
+#include "app/dispatch/argument_errors.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/parting_call.h"
 #include "app/verbs/verbs.h"
@@ -79,7 +80,7 @@ Task<> whyVerb(Context& c) {
     QString file = line.subject.section(u':', 0, -2);
     int number = line.subject.section(u':', -1).toInt();
     if (line.subject.isEmpty() ? line.hasSteps : !line.subject.contains(u':') || number < 1) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+        co_return wrongArgument(c.line, u"FILE:LINE", u"a place such as solver.c:80", line.subject);
     }
     const QString defaultRanks = line.subject.isEmpty() ? u"all"_s : QString();
     RankRanges ranges = co_await rangesOf(c, line, defaultRanks);

@@ -1,3 +1,4 @@
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/past/extract_verb.h"
@@ -215,7 +216,7 @@ class WritesReport {
 Task<> writesVerb(Context& c) {
     const QuestionLine line = QuestionLine::parse(c.line.rest);
     if (line.subject.isEmpty()) {
-        co_return failure(u"usage: "_s + c.line.command->helpText());
+        co_return missingArgument(c.line, u"EXPRESSION");
     }
     WritesReport report(c, line);
     co_return co_await report.run();

@@ -25,7 +25,7 @@ QByteArray exportedFindings(UsesAll session, const QString& file) {
     report.command = publicCommandOf(session.job().launch());
     report.timeline = &session.recording().timeline();
     report.findings = session.findings().findings();
-    report.suppressed = session.findings().suppressed();
+    report.suppressed = session.findings().suppressed().size();
     report.unchecked = session.findings().unchecked();
     report.program = programPath(session.job().launch());
     if (file.endsWith(u".html")) {
@@ -111,18 +111,20 @@ Task<> exportVerb(Context& c) {
 } // namespace
 
 void addExportVerb(Registry& registry) {
-    registry.add({.usage = u"export findings|chain|explanation FILE",
-                  .help = u"write the findings, the origin chain or the explanation as text; as a page if "
-                          u"FILE ends in .html; "
-                          u"findings also as .sarif; waits",
-                  .example = u"export findings findings.html",
-                  .arguments = {arg::required(arg::Keyword, u"findings|chain|explanation",
-                                              u"usage: export findings|chain|explanation FILE"),
-                                arg::required(arg::File)},
-                  .spelling = Spelling::FirstKeyword,
-                  .waits = true,
-                  .whyNot = whyNotExport,
-                  .handler = exportVerb});
+    registry.add(
+        {.usage = u"export findings|chain|explanation FILE",
+         .help = u"write the findings, the origin chain or the explanation as text; as a page if "
+                 u"FILE ends in .html; "
+                 u"findings also as .sarif; waits",
+         .example = u"export findings findings.html",
+         .arguments = {arg::required(
+                           arg::Keyword, u"findings|chain|explanation",
+                           u"`%1` is not expected here; usage: export findings|chain|explanation FILE"),
+                       arg::required(arg::File)},
+         .spelling = Spelling::FirstKeyword,
+         .waits = true,
+         .whyNot = whyNotExport,
+         .handler = exportVerb});
 }
 
 } // namespace stopline::app

@@ -12,7 +12,7 @@ QString findingsAsText(replay::Uses<replay::FindingApi> session) {
     if (!monitor.unchecked().isEmpty()) {
         lines << u"not checked: "_s + monitor.unchecked().join(u"; ");
     }
-    lines << replay::findingTotals(monitor.findings(), monitor.suppressed());
+    lines << replay::findingTotals(monitor.findings(), monitor.suppressed().size());
     return lines.join(u'\n') + u'\n';
 }
 

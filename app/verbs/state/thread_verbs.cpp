@@ -1,4 +1,5 @@
 // Selecting threads and frames.
+#include "app/dispatch/argument_errors.h"
 #include "app/dispatch/line_spelling.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
@@ -50,7 +51,12 @@ Task<> applyToThreads(Context& c) {
     const QString command = match.captured(2);
     const std::optional<QVector<int>> threads = list == u"all" ? QVector<int>() : parseRankSet(list);
     if (!match.hasMatch() || !threads) {
-        co_return failure(u"usage: thread apply all|N… COMMAND"_s);
+        const QString first = splitWords(text).value(1);
+        const bool namesThreads = !match.hasMatch() && (first == u"all" || parseRankSet(first));
+        co_return namesThreads && !first.isEmpty()
+            ? missingArgument(c.line, u"COMMAND")
+            : wrongArgument(c.line, u"all|N…", u"`all` or numbers of threads",
+                            match.hasMatch() ? match.captured(1) : first);
     }
     if (command == u"where" || normalizeLine(c.dispatcher.registry(), command) == u"stack") {
         co_await printThreadStacks(c, ranks, *threads);

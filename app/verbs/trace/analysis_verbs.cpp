@@ -1,5 +1,7 @@
 // Iterations, ranges, filters and statistics.
+#include "app/dispatch/argument_errors.h"
 #include "app/script/analysis_text.h"
+#include "app/script/quantities.h"
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/trace/analysis_scope.h"
@@ -18,10 +20,6 @@ using namespace replay;
 
 namespace {
 
-Error usageOf(const Context& c) {
-    return failure(u"usage: %1"_s.arg(c.line.command->usage));
-}
-
 /// Reads "KEY VALUE" pairs. A key that is unknown, repeated or without a value is an error.
 Result<QHash<QString, QString>> readClauses(const Context& c, const QStringList& words) {
     QStringList keys;
@@ -32,8 +30,11 @@ Result<QHash<QString, QString>> readClauses(const Context& c, const QStringList&
     }
     QHash<QString, QString> values;
     for (qsizetype i = 0; i < words.size(); i += 2) {
-        if (i + 1 == words.size() || !keys.removeOne(words[i])) {
-            return usageOf(c);
+        if (!keys.removeOne(words[i])) {
+            return strayText(c.line, words.mid(i).join(u' '));
+        }
+        if (i + 1 == words.size()) {
+            return missingArgument(c.line, u"the value of `%1`"_s.arg(words[i]));
         }
         values.insert(words[i], words[i + 1]);
     }
@@ -100,8 +101,11 @@ Task<> iterationVerb(Context& c) {
     const bool differs = c.line.words.first() == u"differs";
     std::uint32_t number = c.line.words.first().toUInt();
     const std::size_t loop = values.value(u"loop"_s, u"1"_s).toUInt();
-    if (loop == 0 || (number == 0 && !differs)) {
-        co_return usageOf(c);
+    if (number == 0 && !differs) {
+        co_return wrongArgument(c.line, u"N", u"a number from 1", c.line.words.first());
+    }
+    if (loop == 0) {
+        co_return wrongArgument(c.line, u"K", u"a number from 1", values.value(u"loop"_s));
     }
     const QString named =
         values.value(u"rank"_s, differs ? QString() : rankText(c.session.ranks().shownRank()));
@@ -142,6 +146,21 @@ Task<> iterationVerb(Context& c) {
     co_return Unit{};
 }
 
+/// Returns seconds or a number of events.
+Result<double> readEndOfRange(const ScriptLine& line, QStringView name, const QString& word, bool byTime) {
+    if (!byTime) {
+        bool isNumber = false;
+        const double number = word.toDouble(&isNumber);
+        return isNumber ? Result<double>(number) : wrongArgument(line, name, u"a number", word);
+    }
+    const auto time = readExactDuration(word, BareNumber::IsSeconds);
+    if (!time) {
+        return failure(u"%1 needs a number of seconds, or a time such as 20ms, not %2"_s.arg(
+            name, refusedText(word, time)));
+    }
+    return std::chrono::duration<double>(time.value()).count();
+}
+
 Task<> rangeVerb(Context& c) {
     AnalysisScope* scope = co_await awaitScope(c);
     if (c.line.rest == u"all") {
@@ -152,13 +171,12 @@ Task<> rangeVerb(Context& c) {
         co_return Unit{};
     }
     const bool byTime = c.line.words.first() == u"time";
-    bool fromOk = false;
-    bool toOk = false;
-    const double from = c.line.words.value(1).toDouble(&fromOk);
-    const double to = c.line.words.value(2).toDouble(&toOk);
-    if (!fromOk || !toOk || (!byTime && c.line.words.first() != u"events")) {
-        co_return usageOf(c);
+    if (c.line.words.first() == u"all") {
+        co_return strayWords(c.line, 1);
     }
+    co_await requireForm(c.line, 0, u"time|events FROM TO");
+    const double from = co_await readEndOfRange(c.line, u"FROM", c.line.words.at(1), byTime);
+    const double to = co_await readEndOfRange(c.line, u"TO", c.line.words.at(2), byTime);
     if (const double most = byTime ? 1e9 : 1e12; !(0 <= from && from <= to && to <= most)) {
         co_return failure(u"needs 0 <= FROM <= TO <= %1"_s.arg(most));
     }
@@ -314,15 +332,15 @@ void addAnalysisVerbs(Registry& registry) {
          .waits = true,
          .whyNot = whyNoHistory,
          .handler = iterationVerb});
-    registry.add(
-        {.usage = u"range all|time FROM TO|events FROM TO",
-         .help = u"select a part of the run for `calls`, `matrix` and `profile`; times are in seconds",
-         .example = u"range time 0.5 1.5",
-         .arguments = {arg::required(arg::Word, u"all|time|events"), arg::optional(arg::Word),
-                       arg::optional(arg::Word)},
-         .waits = true,
-         .whyNot = whyNoHistory,
-         .handler = rangeVerb});
+    registry.add({.usage = u"range all|time FROM TO|events FROM TO",
+                  .help = u"select a part of the run for `calls`, `matrix` and `profile`; a time without a "
+                          u"unit is in seconds",
+                  .example = u"range time 0.5 1.5",
+                  .arguments = {arg::required(arg::Word, u"all|time|events"), arg::optional(arg::Word),
+                                arg::optional(arg::Word)},
+                  .waits = true,
+                  .whyNot = whyNoHistory,
+                  .handler = rangeVerb});
     registry.add({.usage = u"filter off|[comm world|N] [tag N] [rank RANKS]",
                   .help = u"restrict the diagram, `calls`, `matrix` and `profile`; replaces the last filter",
                   .example = u"filter tag 7 rank 0-3",

@@ -9,6 +9,7 @@
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/trace/trace_report.h"
 #include "app/verbs/verbs.h"
+#include "replay/analyses/checks/findings/suppressions.h"
 #include "replay/analyses/session/api/call_stack_reader.h"
 #include "replay/analyses/session/api/debug_build_api.h"
 #include "replay/analyses/session/api/finding_api.h"
@@ -133,8 +134,8 @@ void listFindings(Context& c) {
     if (c.session.memory().offer() != nullptr) {
         c.print(kMemoryOffer.toString());
     }
-    c.print(findingTotals(findings, monitor.suppressed()));
-    c.reply.set(u"suppressed", qint64(monitor.suppressed()));
+    c.print(findingTotals(findings, monitor.suppressed().size()));
+    c.reply.set(u"suppressed", qint64(monitor.suppressed().size()));
     c.showPanel(u"findings"_s);
 }
 
@@ -247,7 +248,15 @@ Task<> callStackVerb(Context& c) {
 }
 
 Task<> suppressVerb(Context& c) {
-    co_return failureIfAny(c.session.findings().suppress(c.line.rest, false));
+    FindingApi& monitor = c.session.findings();
+    Suppressions rule;
+    co_await failureIfAny(rule.add(c.line.rest));
+    co_await failureIfAny(monitor.suppress(c.line.rest, false));
+    // A script can give its rules before the job runs, when nothing can match yet.
+    if (!monitor.findings().empty() && rule.useIn(monitor.findings(), monitor.suppressed()).used.isEmpty()) {
+        c.warn(u"`%1` matches none of the present findings"_s.arg(c.line.rest));
+    }
+    co_return Unit{};
 }
 
 } // namespace

@@ -1,4 +1,5 @@
 // Races, and the executions that differ by them.
+#include "app/dispatch/argument_errors.h"
 #include "app/script/race_text.h"
 #include "app/verbs/control/rank_waits.h"
 #include "app/verbs/json_values.h"
@@ -151,8 +152,8 @@ Task<> nextRaceVerb(Context& c) {
 Task<> takeVerb(Context& c) {
     const QStringList& words = c.line.words;
     const bool named = words.size() > 4;
-    if (named && (words.size() != 7 || words.at(4) != u"instead")) {
-        co_return failure(c.line.command->usage.toString());
+    if (named) {
+        co_await requireForm(c.line, 4, u"instead SENDER EVENT");
     }
     const CallRef race = co_await readCall(c.session, words.at(0), words.at(1));
     const CallRef send = co_await readCall(c.session, words.at(2), words.at(3));

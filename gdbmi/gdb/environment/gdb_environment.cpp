@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/process/descriptors.h"
 #include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/quantities/quantities.h"
 
 #include <cstdlib>
 #include <fcntl.h>
@@ -81,6 +82,10 @@ GdbEnvironment gdbEnvironment(const std::string& gdb, const std::vector<std::str
         } else if (name.starts_with("PYTHON") || name.starts_with("_PYTHON")) {
             if (name == "PYTHONHOME" && liesBelow(path, value)) { // gdb was installed with that Python
                 result.variables.emplace_back(entry);
+            }
+        } else if (name == "STOPLINE_READ_SECONDS") { // The helpers in gdb take only a plain number.
+            if (const auto seconds = quantity::wholeSecondsOf(value)) {
+                result.variables.push_back(std::string(name) + '=' + std::to_string(seconds->count()));
             }
         } else if (name != "LD_PRELOAD") {
             result.variables.emplace_back(entry);

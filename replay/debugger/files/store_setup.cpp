@@ -1,28 +1,15 @@
 #include "replay/debugger/files/store_setup.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/base/quantities/quantities.h"
 #include "replay/debugger/files/journal_archive.h"
 
 #include <QDateTime>
 #include <QDir>
 #include <QFile>
-#include <QRegularExpression>
 #include <QStandardPaths>
 
 namespace stopline::replay {
-
-namespace {
-
-std::optional<std::uint64_t> parseCopyLimit(const QString& text) {
-    static const QRegularExpression kSize(QStringLiteral("^(\\d{1,6})([KMGT])$"));
-    const QRegularExpressionMatch match = kSize.match(text.toUpper());
-    if (!match.hasMatch()) {
-        return std::nullopt;
-    }
-    return match.captured(1).toULongLong() << 10 * (1 + QStringLiteral("KMGT").indexOf(match.captured(2)));
-}
-
-} // namespace
 
 CreatedStore createFileStore(const QString& workingDirectory, bool publishes, const QString& agent) {
     const QString chosen = qEnvironmentVariable("STOPLINE_FILE_STORE");
@@ -31,11 +18,12 @@ CreatedStore createFileStore(const QString& workingDirectory, bool publishes, co
     }
     QStringList problems;
     const QString limitText = qEnvironmentVariable("STOPLINE_FILE_LIMIT");
-    const std::optional<std::uint64_t> limit = parseCopyLimit(limitText);
+    const quantity::Reading<std::uint64_t> limit = quantity::bytesOf(limitText.toStdString());
     if (!limit && !limitText.isEmpty()) {
+        const std::string cause = limit.error().empty() ? std::string() : ": " + limit.error();
         problems << QStringLiteral(
-                        "STOPLINE_FILE_LIMIT=%1 is not a size such as 500M or 20G. The limit is 1G.")
-                        .arg(limitText);
+                        "STOPLINE_FILE_LIMIT=%1 is not a size such as 500M or 20G%2. The limit is 1G.")
+                        .arg(limitText, QString::fromStdString(cause));
     }
     QStringList places{chosen, QDir(workingDirectory).absolutePath(),
                        QStandardPaths::writableLocation(QStandardPaths::GenericCacheLocation),

@@ -1,5 +1,6 @@
 #include "replay/debugger/job/overdue_gdb.h"
 
+#include "gdbmi/base/quantities/quantities.h"
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/debugger/link/agent_link.h"
 
@@ -11,11 +12,9 @@ namespace {
 
 /// As in machine/deadline.py. 0 means no limit.
 std::chrono::seconds timeForOneRead() {
-    constexpr int kDefaultSeconds = 15;
-    constexpr int kMostSeconds = 3600;
-    bool isSet = false;
-    const int seconds = qEnvironmentVariableIntValue("STOPLINE_READ_SECONDS", &isSet);
-    return std::chrono::seconds(isSet && seconds >= 0 ? std::min(seconds, kMostSeconds) : kDefaultSeconds);
+    constexpr std::chrono::seconds kDefault(15);
+    constexpr std::chrono::seconds kMost(3600);
+    return std::min(quantity::secondsInVariable("STOPLINE_READ_SECONDS").value_or(kDefault), kMost);
 }
 
 } // namespace

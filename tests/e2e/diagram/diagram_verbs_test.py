@@ -52,6 +52,8 @@ instead of MPI_Send to 3 tag 1 32 B at sweeps.c:19
             > filter tag x
             ! a tag is a number from 0 on, not `x`
             > range time nan 1
+            ! FROM needs a number of seconds, or a time such as 20ms, not `nan`
+            > range time 2s 1s
             ! needs 0 <= FROM <= TO <= 1e+09
             """, *JOB)
 

@@ -119,6 +119,8 @@ class Tests(CheckCase):
                                    f"MPI_Send (misuse.c:{LINES['unsafe']}) for each other. [potential-deadlock]")
         self.assertIn("these suppressions match no finding: `potential-deadlock:other.c`.", self.text)
         self.assertIn("no findings, 1 suppressed", self.script("suppress * unsafe; findings", "open", "check.stopline"))
+        self.assertIn("`* other.c` matches none of the present findings",
+                      self.script("findings; suppress * other.c", "open", "check.stopline"))
         (self.folder / ".stopline-suppressions").write_text(f"# known\npotential-deadlock misuse.c:{LINES['unsafe']}\n")
         self.misuse("unsafe", "leaks", options=["--suppress", "*-leak"], code=0)
         self.assertIn("no findings, 3 suppressed", self.text)
@@ -127,6 +129,7 @@ class Tests(CheckCase):
     def test_option_behind_the_program(self):
         self.misuse("--memory", code=0)
         self.assertRegex(self.text, r"--memory went to the program, because it follows \S+\. .*\n.*no findings")
+        self.assertIn("--memory went to the program", self.call(self.stopline, "check", "true", "--memory", code=2))
 
     def test_could_not_run(self):
         for words, reason in ((["--suppress", "dedlock", "true"], "`dedlock` is not a finding id"),

@@ -20,6 +20,7 @@ endforeach()
 
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 stopline_case_tests(inspect gdb_habits openmpi ${MPIRUN_OPENMPI} . "sample_session|breakpoints|edits_are_repeated")
+stopline_case_tests(inspect typed_input openmpi ${MPIRUN_OPENMPI} . ".*")
 stopline_case_tests(inspect moments openmpi ${MPIRUN_OPENMPI} . "whole_array_and_align")
 
 # The real window on a real job.

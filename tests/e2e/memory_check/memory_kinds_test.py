@@ -105,9 +105,10 @@ class Tests(MemoryCase):
         self.assertRegex(found[2], r"error: The time limit ended the job with .* MPI_Barrier. \[timeout\]$")
 
     def test_suppressed(self):
-        (self.folder / ".stopline-suppressions").write_text("heap-overrun fill\n")
+        (self.folder / ".stopline-suppressions").write_text("heap-overrun fill\nheap-overrun fil\n")
         self.assertEqual(self.search("c_errors.c", "overrun", code=0), [skipped(1)])
-        self.assertIn("stopline: 1 note, 1 suppressed.", self.text)
+        self.assertIn("these suppressions match no finding: `heap-overrun fil`.\nstopline: 1 note, 1 suppressed.",
+                      self.text)
 
     def test_no_mpi(self):
         self.assertIn("No rank called MPI_Init", self.call(self.stopline, "check", "--memory", "-n", 2, "true", code=2))

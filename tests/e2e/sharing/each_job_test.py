@@ -53,6 +53,12 @@ class Tests(RelaxCase):
         self.assertEqual(result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], "relax.c")
         self.assertIn("<small>in jobs 2, 3</small>", (self.folder / "all.html").read_text())
 
+    def test_idle_suppressions(self) -> None:
+        """A rule that only one of the jobs needs is not idle."""
+        self.write_script("LAUNCHER -n 2 ./relax; LAUNCHER -n 2 ./relax exit; true")
+        output = self.stopline("check", "--each-job", "--suppress", "*", "--suppress", "*:other.c", "./job.sh")
+        self.assertIn("stopline: these suppressions match no finding: `*:other.c`.\nstopline: 2 jobs checked", output)
+
     def test_parallel_ctest(self) -> None:
         tests = {"a": "well", "b": "hang", "c": "well", "d": "well"}
         (self.folder / "CTestTestfile.cmake").write_text(

@@ -117,20 +117,24 @@ bool Suppressions::Rule::matches(const Finding& finding) const {
             }));
 }
 
-std::size_t Suppressions::apply(std::vector<Finding>& findings) const {
-    return std::erase_if(findings, [this](const Finding& finding) {
-        return std::ranges::any_of(m_rules, [&finding](const Rule& rule) { return rule.matches(finding); });
+std::vector<Finding> Suppressions::apply(std::vector<Finding>& findings) const {
+    const auto tail = std::ranges::stable_partition(findings, [this](const Finding& finding) {
+        return std::ranges::none_of(m_rules, [&finding](const Rule& rule) { return rule.matches(finding); });
     });
+    std::vector<Finding> hidden(std::move_iterator(tail.begin()), std::move_iterator(tail.end()));
+    findings.erase(tail.begin(), tail.end());
+    return hidden;
 }
 
-QStringList Suppressions::idleRules(const std::vector<Finding>& findings) const {
-    QStringList idle;
+Suppressions::Use Suppressions::useIn(const std::vector<Finding>& shown,
+                                      const std::vector<Finding>& hidden) const {
+    Use use;
     for (const Rule& rule : m_rules) {
-        if (std::ranges::none_of(findings, std::bind_front(&Rule::matches, &rule))) {
-            idle << rule.text;
-        }
+        const auto matches = std::bind_front(&Rule::matches, &rule);
+        const bool isUsed = std::ranges::any_of(shown, matches) || std::ranges::any_of(hidden, matches);
+        (isUsed ? use.used : use.idle) << rule.text;
     }
-    return idle;
+    return use;
 }
 
 QString Suppressions::ruleFor(const Finding& finding) {

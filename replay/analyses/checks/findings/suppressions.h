@@ -18,10 +18,14 @@ class Suppressions {
     /// Appends a rule to the default file.
     [[nodiscard]] static QString save(const QString& directory, const QString& rule);
 
-    /// Removes the suppressed findings and returns their number.
-    std::size_t apply(std::vector<Finding>& findings) const;
-    /// Returns the rules that match none of the findings, as they were written.
-    [[nodiscard]] QStringList idleRules(const std::vector<Finding>& findings) const;
+    /// Removes the suppressed findings and returns them.
+    std::vector<Finding> apply(std::vector<Finding>& findings) const;
+    /// The rules as they were written, divided by whether they match a finding.
+    struct Use {
+        QStringList used;
+        QStringList idle;
+    };
+    [[nodiscard]] Use useIn(const std::vector<Finding>& shown, const std::vector<Finding>& hidden) const;
     /// Returns the rule for just this finding.
     [[nodiscard]] static QString ruleFor(const Finding& finding);
 

@@ -45,12 +45,18 @@ QJsonObject portableReport(const CheckReport& report, int job) {
     }
     return {{u"findings"_s, findings},
             {u"suppressed"_s, qint64(report.suppressed)},
+            {u"idleRules"_s, QJsonArray::fromStringList(report.idleRules)},
+            {u"usedRules"_s, QJsonArray::fromStringList(report.usedRules)},
             {u"unchecked"_s, QJsonArray::fromStringList(report.unchecked)}};
 }
 
 void MergedReport::add(int job, const QString& summary, const QJsonObject& portable) {
     m_jobs[job] = summary;
     m_suppressed += std::size_t(portable[u"suppressed"].toInteger());
+    m_rulesIdleInAJob += portable[u"idleRules"].toVariant().toStringList();
+    m_rulesIdleInAJob.removeDuplicates();
+    m_usedRules += portable[u"usedRules"].toVariant().toStringList();
+    m_usedRules.removeDuplicates();
     for (const auto& feature : portable[u"unchecked"].toArray()) {
         addUnchecked(feature.toString());
     }
@@ -96,6 +102,12 @@ QStringList MergedReport::lines() const {
         lines << entry.first[u"lines"].toVariant().toStringList() << u"    in "_s + entry.jobsText();
     }
     return lines;
+}
+
+QStringList MergedReport::idleRules() const {
+    QStringList idle = m_rulesIdleInAJob;
+    idle.removeIf([this](const QString& rule) { return m_usedRules.contains(rule); });
+    return idle;
 }
 
 QString MergedReport::totals() const {

@@ -25,6 +25,8 @@ class MergedReport {
     /// Returns lines like those of a compiler, errors first.
     [[nodiscard]] QStringList lines() const;
     [[nodiscard]] const QStringList& unchecked() const { return m_unchecked; }
+    /// Returns the suppressions that have matched nothing in any job.
+    [[nodiscard]] QStringList idleRules() const;
     [[nodiscard]] QString totals() const;
     [[nodiscard]] bool hasFailed() const;
     [[nodiscard]] QByteArray html() const;
@@ -45,6 +47,9 @@ class MergedReport {
     std::map<int, QString> m_jobs;
     QStringList m_unchecked;
     std::size_t m_suppressed = 0;
+    /// Each job also reads the rules of its own directory, so their lists can differ.
+    QStringList m_rulesIdleInAJob;
+    QStringList m_usedRules;
 };
 
 } // namespace stopline::replay

@@ -11,6 +11,7 @@ struct CheckReport {
     std::vector<Finding> findings;
     std::size_t suppressed = 0;
     QStringList idleRules; ///< The suppressions that match no finding.
+    QStringList usedRules; ///< The other suppressions.
     QStringList unchecked; ///< The unchecked features that the program has used.
     QString program;       ///< Its path, for findings without any other place.
     QString recording;     ///< It is empty if the recording was not kept.

@@ -22,7 +22,8 @@ class FindingApi : public Interface {
     [[nodiscard]] virtual bool upToDate() const = 0;
 
     [[nodiscard]] virtual const std::vector<Finding>& findings() const = 0;
-    [[nodiscard]] virtual std::size_t suppressed() const = 0;
+    /// Returns the findings that suppressions hide.
+    [[nodiscard]] virtual const std::vector<Finding>& suppressed() const = 0;
     /// Returns what the check records say about a call.
     [[nodiscard]] virtual CallFacts factsOf(CallRef call) const = 0;
     /// Returns the frames of these return addresses in a process of the job, without those of MPI and libc.

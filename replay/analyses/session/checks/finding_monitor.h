@@ -35,7 +35,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] bool upToDate() const override;
 
     [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
-    [[nodiscard]] std::size_t suppressed() const override { return m_suppressed; }
+    [[nodiscard]] const std::vector<Finding>& suppressed() const override { return m_suppressed; }
     [[nodiscard]] CallFacts factsOf(CallRef call) const override;
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const override;
     [[nodiscard]] const Finding* deadlock() const override;
@@ -91,7 +91,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     /// The number of findings at the start of `m_memory` that come from the search for data races.
     std::ptrdiff_t m_ofThreads = 0;
     std::vector<Finding> m_findings;
-    std::size_t m_suppressed = 0;
+    std::vector<Finding> m_suppressed;
     Suppressions m_suppressions; ///< The suppressions of this session, without those of the file.
     QString m_lastProblem;
 };

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/native/temporary_folder.h"
+#include "gdbmi/base/quantities/quantities.h"
 #include "replay/debugger/job/launch/run_consent.h"
 #include "replay/debugger/job/recorder/recording_seal.h"
 #include "replay/debugger/launcher/launcher.h"
@@ -20,10 +21,9 @@ namespace {
 
 /// The user is asked before a longer wait.
 std::int64_t patienceNs() {
-    constexpr int kUsualSeconds = 60;
-    bool isSet = false;
-    const int seconds = qEnvironmentVariableIntValue("STOPLINE_HISTORY_PATIENCE", &isSet);
-    return std::chrono::nanoseconds(std::chrono::seconds(isSet ? seconds : kUsualSeconds)).count();
+    constexpr std::chrono::seconds kUsual(60);
+    return std::chrono::nanoseconds(quantity::secondsInVariable("STOPLINE_HISTORY_PATIENCE").value_or(kUsual))
+        .count();
 }
 
 /// A new run may have moved the recording since it was opened. It throws HistoryError.

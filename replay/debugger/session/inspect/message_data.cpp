@@ -67,8 +67,12 @@ Result<PayloadRequest> PayloadRequest::parse(const Timeline& timeline, const QSt
     const auto rank = rankOfName(words.first().toStdString());
     const auto as = basicTypeNamed(words.mid(3).join(u' '));
     if (!rank || (words.size() != 2 && (words.value(2) != u"as" || !as))) {
-        return Error{ErrorCode::Unavailable,
-                     u"usage: payload RANK EVENT [as byte|char|int|long|float|double|int16|uint32|…]"_s};
+        const QString fault =
+            rank ? u"`%1` is no type"_s.arg(words.mid(words.value(2) == u"as" ? 3 : 2).join(u' '))
+                 : u"`%1` is no rank"_s.arg(words.first());
+        return Error{
+            ErrorCode::Unavailable,
+            fault + u"; usage: payload RANK EVENT [as byte|char|int|long|float|double|int16|uint32|…]"_s};
     }
     const auto call = rank->value() < timeline.rankCount()
                           ? timeline.callAt(*rank, EventIndex(words[1].toULongLong()))

@@ -1,5 +1,10 @@
 #include "app/cli/command_line.h"
 #include "app/script/quantities.h"
+#include "gdbmi/gdb/environment/gdb_environment.h"
+#include "replay/debugger/files/store_setup.h"
+#include "replay/protocol/link_timeout.h"
+
+#include <QTemporaryDir>
 
 #include <gtest/gtest.h>
 
@@ -35,7 +40,7 @@ TEST(Quantities, AmbiguousDurationsNameTheCause) {
               "a comma can be a decimal point or separate thousands; write 1.5 or 1500");
     EXPECT_EQ(causeOfRefusedTime(u"60"_s), "60 has no unit");
     EXPECT_EQ(causeOfRefusedTime(u"1h30"_s), "30 has no unit");
-    EXPECT_EQ(causeOfRefusedTime(u"3w"_s), "w is none of the units d, h, m, s and ms");
+    EXPECT_EQ(causeOfRefusedTime(u"3w"_s), "w is none of the units d, h, m, s, ms, us and ns");
     EXPECT_EQ(causeOfRefusedTime(u"1:75:00"_s), "its minutes and seconds must be below 60");
     for (const QString& text :
          {u""_s, u"soon"_s, u"-5s"_s, u"-5"_s, u"nan"_s, u"inf"_s, u"1m1h"_s, u"99999999d"_s}) {
@@ -65,23 +70,55 @@ TEST(Quantities, OptionsShareTheReaders) {
               std::chrono::minutes(90));
 }
 
-TEST(MisplacedOptions, AnOptionBehindTheProgramIsReported) {
-    const auto notesOf = [](const QString& words) {
-        return parseCommandLine(words.split(u' ')).notes.join(u'\n').toStdString();
-    };
-    EXPECT_EQ(notesOf(u"check ./app --memory"_s), "--memory went to the program, because it follows ./app. "
-                                                  "Stopline's own options come before the program");
-    EXPECT_EQ(notesOf(u"check mpirun --timeout 9 -n 2 /bin/true --memory"_s),
-              "--memory went to the program, because it follows /bin/true. Stopline's own options come "
-              "before the program");
-    EXPECT_EQ(notesOf(u"check -- ./app --memory"_s), "");
-    EXPECT_EQ(notesOf(u"check --memory ./app --cells 9"_s), "");
+TEST(Quantities, ShortDurationsAreExact) {
+    EXPECT_EQ(readExactDuration(u"1.5 \u00b5s"_s, BareNumber::IsRefused).value().count(), 1500);
+    EXPECT_EQ(readExactDuration(u"2e-6"_s, BareNumber::IsSeconds).value().count(), 2000);
+    EXPECT_EQ(millisecondsIn(u"1ns"_s), 1);
 }
 
-TEST(MisplacedOptions, AnOptionIsNoValue) {
-    EXPECT_EQ(parseCommandLine(u"record -o -n 1 ./app"_s.split(u' ')).text.toStdString(),
-              "-o needs a value, but the option -n follows it.");
-    EXPECT_EQ(parseCommandLine(u"record --launcher-args -n ./app"_s.split(u' ')).mode, RunMode::Record);
+/// Sets an environment variable for its own lifetime.
+class ScopedVariable {
+  public:
+    ScopedVariable(const char* name, const char* value) : m_name(name) { qputenv(name, value); }
+    ~ScopedVariable() { qunsetenv(m_name); }
+    Q_DISABLE_COPY_MOVE(ScopedVariable)
+
+  private:
+    const char* m_name;
+};
+
+TEST(Quantities, TheLinkTimeoutTakesAUnit) {
+    const ScopedVariable timeout("STOPLINE_LINK_TIMEOUT", "2m");
+    EXPECT_EQ(agent::linkTimeout(), std::chrono::minutes(2));
+    EXPECT_TRUE(parseCommandLine({u"record"_s, u"./app"_s}).notes.isEmpty());
+}
+
+TEST(Quantities, AnAmbiguousVariableIsReported) {
+    const ScopedVariable timeout("STOPLINE_LINK_TIMEOUT", "1:30");
+    EXPECT_EQ(agent::linkTimeout(), std::chrono::seconds(75));
+    EXPECT_EQ(
+        parseCommandLine({u"record"_s, u"./app"_s}).notes.join(u'\n').toStdString(),
+        "STOPLINE_LINK_TIMEOUT needs a number of seconds, or a time such as 2m, not `1:30`: it can mean "
+        "hours and minutes, or minutes and seconds; write 1h30m or 1m30s. The default applies");
+}
+
+TEST(Quantities, GdbGetsItsLimitInSeconds) {
+    EXPECT_EQ(agent::gdbEnvironment("gdb", {"STOPLINE_READ_SECONDS=1.5min"}).variables.at(0),
+              "STOPLINE_READ_SECONDS=90");
+}
+
+TEST(Quantities, TheFileLimitTakesEverySize) {
+    const QTemporaryDir folder;
+    const ScopedVariable limit("STOPLINE_FILE_LIMIT", "1.5 GB");
+    const replay::CreatedStore store = replay::createFileStore(folder.path());
+    EXPECT_EQ(store.problem.toStdString(), "");
+    ASSERT_NE(store.lease, nullptr);
+    EXPECT_EQ(store.lease->settings().copyLimit, std::uint64_t{3} << 29);
+}
+
+TEST(Quantities, TheRemoteScriptGetsSeconds) {
+    EXPECT_EQ(parseCommandLine({u"duration-in-seconds"_s, u"01:30:00"_s}).text.toStdString(), "5400\n");
+    EXPECT_EQ(parseCommandLine({u"duration-in-seconds"_s, u"0"_s}).mode, RunMode::Invalid);
 }
 
 } // namespace

@@ -181,6 +181,11 @@ TEST(Search, WordsAndConditions) {
     EXPECT_EQ(first(u"size>1k"_s), Story::ref(1, s.recv));
     EXPECT_EQ(first(u"size=4k send"_s), Story::ref(0, s.send));
     EXPECT_EQ(first(u"size<1k"_s), Story::ref(2, s.lost));
+    EXPECT_EQ(first(u"size=4KiB send"_s), Story::ref(0, s.send));
+    EXPECT_EQ(first(u"size 4 kB send"_s), Story::ref(0, s.send));
+    EXPECT_EQ(first(u"size<1G tag 9"_s), Story::ref(2, s.lost));
+    EXPECT_EQ(SearchQuery(u"send size>1,5k"_s).problem(),
+              u"a comma can be a decimal point or separate thousands; write 1.5 or 1500"_s);
     EXPECT_EQ(first(u"wildcard"_s), Story::ref(1, s.any));
     EXPECT_EQ(first(u"unmatched"_s), Story::ref(2, s.lost));
     EXPECT_EQ(first(u"unfinished rank=2"_s), Story::ref(2, 2));

@@ -355,7 +355,7 @@ TEST(Suppressions, MatchIdAndPlace) {
         Suppressions suppressions;
         std::vector<Finding> findings = leakAt(u"/src/lib/halo.c"_s);
         EXPECT_EQ(suppressions.add(rule).toStdString(), "");
-        EXPECT_EQ(suppressions.apply(findings), matches) << rule.toStdString();
+        EXPECT_EQ(suppressions.apply(findings).size(), matches) << rule.toStdString();
     }
 }
 
@@ -374,7 +374,7 @@ TEST(Suppressions, FilesAsPeopleWriteThem) {
         Suppressions suppressions;
         std::vector<Finding> findings{leakAt(u"/src/lib/halo.c"_s)[0], leakAt(u"/src/other.c"_s)[0]};
         EXPECT_EQ(suppressions.loadDefault(folder.path()).toStdString(), "");
-        EXPECT_EQ(suppressions.apply(findings), 2U) << text.toStdString();
+        EXPECT_EQ(suppressions.apply(findings).size(), 2U) << text.toStdString();
     }
 }
 
@@ -390,7 +390,7 @@ TEST(Suppressions, TheRuleForAFindingMatchesWhateverItsFileIsCalled) {
         std::vector<Finding> findings = leakAt(name);
         ASSERT_FALSE(suppressions.add(name).isEmpty());
         ASSERT_TRUE(suppressions.add(Suppressions::ruleFor(findings.front())).isEmpty());
-        ASSERT_EQ(suppressions.apply(findings), 1U) << name.toStdString();
+        ASSERT_EQ(suppressions.apply(findings).size(), 1U) << name.toStdString();
     }
 }
 
