@@ -276,6 +276,10 @@ void GdbSession::postAs(Deferred how, const std::function<void()>& post) {
     m_impl->queue.postAs(how, post);
 }
 
+void GdbSession::loadPrinters() {
+    m_impl->loadPrintersForCxx();
+}
+
 void GdbSession::loadCxxLibrary() {
     m_impl->loadPrinters();
 }

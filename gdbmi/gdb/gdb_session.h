@@ -230,6 +230,8 @@ class GdbSession : public QObject {
     void post(Command command);
     /// Loads the symbols and printers of libstdc++, once.
     void loadCxxLibrary();
+    /// As loadCxxLibrary(), but not while all stacks have been of C, Fortran or Python.
+    void loadPrinters();
     /// Makes attach() open this core file in place of a process.
     void useCore(const QString& program, const QString& core);
     /// Sets requests aside until endDeferral(), for a process that gets its gdb only when somebody needs it. The first

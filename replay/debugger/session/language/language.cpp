@@ -56,7 +56,7 @@ QString Language::variableAt(const QString& line, qsizetype column) const {
 
 void Language::locate(FrameContext in, const char* helper, const QJsonArray& arguments,
                       const Handler<QJsonValue>& handler) const {
-    in.gdb.loadCxxLibrary();
+    in.gdb.loadPrinters();
     mi::callHelper(in.gdb, in.scope, helper, arguments, handler);
 }
 

@@ -419,7 +419,7 @@ Task<EvaluatedValue> VariableInspector::console(RankId rank, const QString& comm
                 return;
             }
             const mi::Scope scope = language.gdbScope(in.scope);
-            in.gdb.loadCxxLibrary();
+            in.gdb.loadPrinters();
             const auto run = [=, this, &gdb = in.gdb](const QString& qualified,
                                                       const ResultHandler<QString>& done) {
                 const bool isCall = AssignmentLog::isCall(command);

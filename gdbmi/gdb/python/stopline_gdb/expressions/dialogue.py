@@ -4,9 +4,7 @@ The other side is description/evaluation_dialogue.h. A seeker serves one viewpoi
 """
 import contextlib
 import json
-import socket
 import struct
-import subprocess
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence
 
 import gdb  # type: ignore
@@ -85,6 +83,10 @@ class _Supply:
 
 class _Seeker:
     def __init__(self, words: List[str]) -> None:
+        import socket  # These two take longer to load than most expressions take to evaluate.
+        import subprocess
+
+        self._no_signal = socket.MSG_NOSIGNAL
         self._socket, other = socket.socketpair()
         with other:
             self._process = subprocess.Popen([SEEKER, *words], stdin=other.fileno(), stdout=other.fileno(),
@@ -94,7 +96,7 @@ class _Seeker:
 
     def _exchange(self, line: str) -> Any:
         try:
-            self._socket.sendall(f"{line}\n".encode(), socket.MSG_NOSIGNAL)
+            self._socket.sendall(f"{line}\n".encode(), self._no_signal)
             return json.loads(self._lines.readline().decode(errors="replace") or "null")
         except ConnectionError:
             return None
@@ -117,10 +119,12 @@ _idle: Dict[Viewpoint, _Seeker] = {}  # The one that was used last comes last.
 
 
 def _ask_and_keep(view: Viewpoint, seeker: _Seeker, request: str, supply: _Supply) -> Optional[Reply]:
+    from socket import timeout
+
     reply = None
     try:
         reply = seeker.ask(request, supply)
-    except socket.timeout as error:
+    except timeout as error:
         raise ValueError("stopline-seeker has taken too long to evaluate the expression.") from error
     finally:
         if reply is None or view in _idle:  # an interrupt leaves it in the middle of a request
