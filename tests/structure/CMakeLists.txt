@@ -34,3 +34,6 @@ add_test(NAME structure.build_jobs COMMAND Python3::Interpreter -B ${CMAKE_CURRE
 add_test(NAME structure.build_rules
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/build_rules_test.py ${CMAKE_BINARY_DIR})
 set_tests_properties(structure.build_jobs structure.build_rules PROPERTIES LABELS structure)
+add_test(NAME structure.survey_has_every_verb
+    COMMAND Python3::Interpreter -B ${PROJECT_SOURCE_DIR}/tests/bench/survey/survey.py $<TARGET_FILE:stopline> small --check)
+set_tests_properties(structure.survey_has_every_verb PROPERTIES LABELS structure)
