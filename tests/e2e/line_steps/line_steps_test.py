@@ -64,6 +64,13 @@ class Tests(ClaimsCase):
         counts = {int(line): int(count) for count, line in re.findall(r"(?m)^ +(\d+) +(\d+)  ", output)}
         self.assertEqual([counts[self.line("FIRST") + i] for i in range(4)], [1] * 4)
 
+    def test_statement_after_an_array_statement_in_a_region(self):
+        self.build("region.f90", "-fopenmp")
+        output = self.script(f"break {self.at('NEXT')} if i == 3; run; wait; expect where 0 {self.at('NEXT')}; delete; "
+                             f"break {self.at('LAST')}; continue; wait; counts region.f90", *job("./app", ranks=1))
+        counts = {int(line): int(count) for count, line in re.findall(r"(?m)^ +(\d+) +(\d+)  ", output)}
+        self.assertEqual([counts.get(self.line(marker)) for marker in ("FIRST", "NEXT")], [4, 4])
+
     def test_optimised_array_statements(self):
         self.build("array.f90", "-O2")
         lines = self.lines_after(["next"] * 4, 2000)

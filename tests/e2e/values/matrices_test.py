@@ -39,7 +39,8 @@ OWN = [Row("all.a(i, j)", "all.a", has_length=False), Row("all.v(i, j)", "all.v"
 LIBRARIES = [*(Row(f"all.{name}(i, j)", f"all.{name}") for name in (
                  "dynamic", "fixed", "mapped", "block", "ref", "base", "right", "left", "strided", "padded", "dense")),
              Row("all.vector[4 * i + j]", "all.vector"), Row("all.column(4 * i + j)", "all.column"),
-             Row("all.dense[j][i]"), Row("all.vector.y()")]
+             Row("all.dense[j][i]"), Row("all.vector.y()"), Row("all.dynamic(3 * j + i)"),
+             Row("all.fixed(4 * i + j)")]
 LIBRARY_OPTIONS = ("-std=c++17", "-I/usr/include/eigen3", "-I/usr/include/trilinos", "-ltrilinos_kokkoscore",
                    "-ltrilinos_teuchosnumerics", "-ltrilinos_teuchoscomm", "-ltrilinos_teuchoscore")
 RANKS = (0, 1)
@@ -205,6 +206,19 @@ class Tests(ValuesCase):
             self.assertIn("table(5) does not exist yet", str(replies[f"{verb} table(5)"]["error"]))
         self.assertEqual(self.data(replies["writes table(4)"])["writes"][0]["rows"][-1]["value"], "101")
         self.assertEqual(self.printed(replies["print table.entries.size()"]), ["1"])
+
+    def test_special_accessors_and_maps(self) -> None:
+        program, look = self.build("special.cpp"), at("LOOK", "special.cpp")
+        texts = ("plain[1]", "special[1]", "powers(3)", "sizes[-2]", "sum(lists[2])")
+        truth = self.plain_output(program, 1).split()
+        replies = self.replies([f"break {at('STOP', 'special.cpp')} if special[1] < 0", "run", "wait",
+                                *(f"print {text}" for text in texts), f"values special[1] at {look}", "array lists[2]",
+                                "-across powers(3)", "-print sizes[2]"], program, 1)
+        self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
+        self.assertEqual(self.visited(replies[f"values special[1] at {look}"]), [truth[1:2]])
+        self.assertEqual(self.data(replies["array lists[2]"])["arrays"][0]["values"], ["5", "6"])
+        self.assertIn("The operator() of powers has to be called", str(replies["across powers(3)"]))
+        self.assertIn("its own comparison may find one", str(replies["print sizes[2]"]))
 
     def test_lost_matrix(self) -> None:
         """The optimiser has dropped the pointer of this view."""

@@ -262,6 +262,23 @@ class Overload {
             providedThat({.object = converted}, isKept, "an argument is too large for the accessor"));
     }
 
+    /// The declaration of a template's method has the place of the general text. Only the definition tells
+    /// that one instance has a text of its own.
+    [[nodiscard]] std::optional<Dwarf_Die> specialisation() const {
+        const auto isInstance = [](Dwarf_Die scope) { return nameOf(scope).ends_with('>'); };
+        if (std::ranges::none_of(names::scopesAround(m_entry), isInstance)) {
+            return std::nullopt;
+        }
+        for (Dwarf_Die other : childrenOf(names::unitOf(m_entry))) {
+            if (tagOf(other) == DW_TAG_subprogram && dwarf_hasattr(&other, DW_AT_decl_line) != 0 &&
+                names::declarationOf(other).addr == m_entry.addr &&
+                names::lineOf(other) != names::lineOf(m_entry)) {
+                return other;
+            }
+        }
+        return std::nullopt;
+    }
+
     /// The definition can follow its declaration, or lie in another file. It also tells the type of `auto`.
     [[nodiscard]] std::pair<Dwarf_Die, debuginfo::FunctionText> definition(const Scope& scope) const {
         const auto textAt = [&scope](Dwarf_Die function) {
@@ -269,6 +286,11 @@ class Overload {
             requireUnchanged(debuginfo::definingFile(function, &unit), scope);
             return debuginfo::textOf(function, unit, functionSources());
         };
+        if (const std::optional<Dwarf_Die> special = specialisation()) {
+            auto text = textAt(*special);
+            return {*special,
+                    text ? *std::move(text) : throw Unsupported("its specialisation cannot be read")};
+        }
         Dwarf_Die result = typeOf(m_entry);
         if (isReference(result) || tagOf(result) == DW_TAG_pointer_type) {
             result = debuginfo::plainTypeOf(result).value_or(result);

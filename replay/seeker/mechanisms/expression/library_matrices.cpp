@@ -21,6 +21,7 @@ struct StridedLayout {
     std::vector<Term> strides;
     Brackets brackets = Brackets::Nothing;
     bool isEigen = false;
+    bool hasLinearIndex = false; ///< One subscript counts the elements in the order of their storage.
 
     /// A vector of Eigen is a matrix with one row or column.
     [[nodiscard]] Matrix matrix(bool dropsFixedDimension = true) const {
@@ -117,7 +118,8 @@ StridedLayout eigenPlain(const Object& object, const CodePoint& point) {
     return {.first = first,
             .extents = extents,
             .strides = packedStrides(extents, !isRowMajor(name)),
-            .isEigen = true};
+            .isEigen = true,
+            .hasLinearIndex = true};
 }
 
 /// The part that Map, Ref and Block share. It has no strides yet.
@@ -364,7 +366,12 @@ std::optional<Operand> callLibraryMethod(const Object& object, std::string_view 
     if ((name == "data" || name == "values") && arguments.empty()) {
         return Operand{.object = layout->first, .isAddress = true};
     }
-    const Matrix matrix = layout->matrix(arguments.size() != 2);
+    Matrix matrix = layout->matrix(arguments.size() != 2);
+    if (layout->hasLinearIndex && arguments.size() == 1 && matrix.dimensions.size() == 2) {
+        const Term count = layout->extents[0].apply("*", layout->extents[1]);
+        matrix =
+            StridedLayout{.first = layout->first, .extents = {count}, .strides = {Term::word(1)}}.matrix();
+    }
     if (name == "operator[]" && layout->brackets == Brackets::Column && arguments.size() == 1) {
         const std::vector<Operand> top{Operand{.number = Term::word(0)}, arguments[0]};
         return Operand{.object = libraryElement(matrix, top, scope), .isAddress = true};

@@ -62,9 +62,19 @@ std::map<Address, Address> arrayLoopsOf(ProgramImage& image, const Function& fun
             !std::ranges::all_of(loop.body, isOwn)) {
             continue;
         }
-        const std::vector<flow::Instruction> end =
-            instructionsInFile(image, last, std::min(last + processor::kLongestInstruction, function.end));
-        ranges.emplace(first, end.empty() ? last + 1 : end.front().next);
+        // In an OpenMP region, the next statements can lie between the loop's test and its body.
+        Address begin = first;
+        const Address end = std::min(last + processor::kLongestInstruction, function.end);
+        for (const flow::Instruction& one : instructionsInFile(image, first, end)) {
+            if (one.address > last) {
+                break;
+            }
+            if (isOwn(one.address)) {
+                ranges[begin] = one.next;
+            } else {
+                begin = one.next;
+            }
+        }
     }
     return ranges;
 }

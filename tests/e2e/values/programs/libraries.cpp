@@ -50,6 +50,8 @@ struct All {
     TELL(all.dense[j][i]);
     TELL(all.dynamic.cols() * all.left.extent(0));
     TELL(all.vector.y());
+    TELL(all.dynamic(3 * j + i));
+    TELL(all.fixed(4 * i + j));
 }
 
 [[gnu::noinline]] void fill(All& all, int i, int j, double x) {

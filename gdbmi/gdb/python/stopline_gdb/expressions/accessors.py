@@ -6,7 +6,7 @@ import contextlib
 import functools
 import json
 import re
-from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Iterator, List, NamedTuple, Optional
 
 import gdb  # type: ignore
 
@@ -21,6 +21,7 @@ _CLASSES = (gdb.TYPE_CODE_STRUCT, gdb.TYPE_CODE_UNION)
 _SEQUENCES = (gdb.TYPE_CODE_PTR, gdb.TYPE_CODE_ARRAY)
 _OPERATORS = {"sizeof", "alignof", "_Alignof", "typeof", "__typeof", "__typeof__", "decltype"}
 _NAME = re.compile(r"(?:::)?[A-Za-z_$][\w:$]*")
+_in_copy: List[bool] = []  # It is empty in the gdb of a rank.
 
 
 class _Pattern(NamedTuple):
@@ -28,6 +29,12 @@ class _Pattern(NamedTuple):
     text: str
     subscripts: List[str]
     arguments: List[dialogue.Argument]
+
+
+class _Expanded(NamedTuple):
+    text: str
+    refusals: List[str]
+    called_objects: List[str]
 
 
 def _plain(kind: Any) -> Any:
@@ -125,6 +132,7 @@ class _Expansion:
     def __init__(self, view: Viewpoint, evaluate: Evaluate, function: str) -> None:
         self._view, self._evaluate, self._function = view, evaluate, function
         self.refusals: List[str] = []
+        self.called_objects: List[str] = []  # Their operator() is left to a call of the program.
 
     def _handed_over(self, words: List[str], is_typed: bool) -> Optional[str]:
         if not _needs_seeker(self._view, words):
@@ -149,6 +157,10 @@ class _Expansion:
                 return f"(*({kind} *) $_stopline_entry({owner}, {key}))"
         return None if kind is None else f"(*$_stopline_entry({owner}, {key}))"
 
+    def _is_object(self, text: str) -> bool:
+        kind = _type_of(text, self._evaluate) if not text.endswith("operator") else None
+        return kind is not None and _plain(kind).code in _CLASSES
+
     def _operand(self, words: List[str], is_typed: bool) -> str:
         """The seeker gets the longest start that it can evaluate."""
         ends = _suffix_ends(words, 0)
@@ -165,6 +177,8 @@ class _Expansion:
                 inner = self.expand(words[start + 1:end - 1], is_typed) if is_group else ""
                 owner = text if words[start] == "[" else _owner_of_at(text)
                 entry = self._entry(owner, inner) if is_group and owner and may_have_map else None
+                if words[start] == "(" and text and entry is None and self._is_object(text):
+                    self.called_objects.append("".join(words[:start]))
                 text = entry or text + words[start] + inner + words[end - 1] * (end - start > 1)
         return text
 
@@ -182,27 +196,39 @@ class _Expansion:
 
 
 @functools.lru_cache(maxsize=256)
-def _expansion(view: Viewpoint, text: str, evaluate: Evaluate, function: str) -> Tuple[str, List[str]]:
+def _expansion(view: Viewpoint, text: str, evaluate: Evaluate, function: str) -> _Expanded:
     expansion = _Expansion(view, evaluate, function)
     try:
         result = expansion.expand(tokens(text))
     except (IndexError, RecursionError, RuntimeError):  # gdb reports bad syntax itself
-        return text, []
-    return text if "".join(result.split()) == "".join(text.split()) else result, expansion.refusals
+        return _Expanded(text, [], [])
+    is_same = "".join(result.split()) == "".join(text.split())
+    return _Expanded(text if is_same else result, expansion.refusals, expansion.called_objects)
 
 
-def _expanded(text: str, evaluate: Evaluate, function: str) -> Tuple[str, List[str]]:
+def _expanded(text: str, evaluate: Evaluate, function: str) -> _Expanded:
     view = Viewpoint.of_frame() if re.search(r"[\w)\]]\s*[(\[]", text) and gdb.selected_thread() else None
-    return _expansion(view, text, evaluate, function) if view is not None and not view.fortran else (text, [])
+    if view is None or view.fortran:
+        return _Expanded(text, [], [])
+    return _expansion(view, text, evaluate, function)
 
 
 def expand(text: str, evaluate: Evaluate, function: str = "$_stopline_part") -> str:
-    return _expanded(text, evaluate, function)[0]
+    found = _expanded(text, evaluate, function)
+    if found.called_objects and not _in_copy:
+        raise ValueError(f"The operator() of {found.called_objects[0]} has to be called, which only `print`, `origin` "
+                         f"and `writes` do. {''.join(found.refusals[:1])}".rstrip())
+    return found.text
+
+
+def allow_call_operators() -> None:
+    """This gdb's process is a copy of the rank, so a call cannot change the job."""
+    _in_copy.append(True)
 
 
 def refusal(text: str, evaluate: Evaluate) -> str:
     """Why the seeker has left a call in the expression to gdb."""
-    return "".join(_expanded(text, evaluate, "$_stopline_part")[1][:1])
+    return "".join(_expanded(text, evaluate, "$_stopline_part").refusals[:1])
 
 
 def part(pattern: str, subscripts: List[Any], evaluate: Evaluate) -> Any:

@@ -54,4 +54,8 @@ def entry(whole: Any, key: Any) -> Any:
     for own, value in zip(parts, parts):
         if _comparable(own, kind) == wanted:
             return value.address
+    order = whole.type.strip_typedefs().template_argument(2 + ("unordered" in whole.type.strip_typedefs().tag))
+    if not str(order.strip_typedefs().tag).startswith(("std::less<", "std::greater<", "std::equal_to<")):
+        raise ValueError(f"No key of the map equals {_plain(key)}, but its own comparison may find one. "
+                         "Print the map, and name a key as it is stored.")
     raise ValueError(f"The map has no key {_plain(key)}.")

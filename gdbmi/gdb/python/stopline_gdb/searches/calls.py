@@ -7,7 +7,7 @@ from typing import Any, Dict, List
 import gdb  # type: ignore
 
 from stopline_gdb.expressions import evaluation
-from stopline_gdb.expressions.accessors import refusal
+from stopline_gdb.expressions.accessors import allow_call_operators, refusal
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.searches.allocations import evaluate_and_tell_creation
 from stopline_gdb.searches.origin import cell_of, try_read
@@ -77,6 +77,7 @@ def _locate_in_python(text: str, frame: int) -> Dict[str, Any]:
 def evaluate(text: str, frame: List[Any]) -> Dict[str, Any]:
     """The value as text, and its memory if it has any."""
     signal.alarm(_SECONDS)
+    allow_call_operators()
     for command in ("handle SIGSYS nostop noprint pass", "handle SIGSTOP nostop noprint nopass",
                     "set scheduler-locking on"):
         gdb.execute(command, to_string=True)

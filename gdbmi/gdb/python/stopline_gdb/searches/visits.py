@@ -17,7 +17,7 @@ _INTEGERS = (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_BOOL, gdb.TYPE
 # These are faults of the expression, not of one visit.
 _FATAL = re.compile(r"No symbol|ambiguous|syntax error|no member|Cannot evaluate function|Couldn't find method|"
                     r"Invalid|Could not find operator|unknown return type|not a number|[Ww]rong number|"
-                    r"may-call-functions|would change the program")
+                    r"may-call-functions|would change the program|has to be called")
 _LONGEST_TEXT = 200
 _BAN_MARK = "\t"  # EffectBan::kMark
 

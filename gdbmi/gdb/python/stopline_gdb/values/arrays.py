@@ -6,7 +6,7 @@ from typing import Any, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions import accessors, shapes
+from stopline_gdb.expressions import accessors, maps, shapes
 from stopline_gdb.expressions.effects import checked
 from stopline_gdb.expressions.evaluation import READER, evaluate
 from stopline_gdb.expressions.pointers import owned_pointer
@@ -18,6 +18,7 @@ from stopline_gdb.source.statements import masked
 
 _MEMBER = re.compile(r"([\w:]+(?:\[_*]|(?:\.|->)\w+)*)(\.|->)(\w+)")
 _MAX_ROWS = 100000
+_LIBRARY_MATRICES = ("Eigen::", "Kokkos::", "Teuchos::")
 
 
 def fortran_shape(text: str) -> Shape:
@@ -61,6 +62,9 @@ def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     inner = sequence_of(first) if length != 0 else None
     columns: List[Axis] = []
     offset = 0
+    kind = first.type.strip_typedefs()
+    if inner is None and rest and (kind.tag or "").startswith(_LIBRARY_MATRICES):
+        raise ValueError(f"The elements are of type {first.type}. Choose one of them by a single subscript.")
     if inner is None:  # further ranges give flat storage a shape
         for subscript in reversed(rest):
             columns.insert(0, _flat_columns(subscript, stride))
@@ -70,7 +74,7 @@ def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     upper = None if length is None else length - 1
     axis = select(READER, subscripts[0] if subscripts else ":", 0, upper, stride, False)
     if inner is None:
-        return [int(pointer) + axis.first * stride + offset], [axis] + columns, first.type.strip_typedefs()
+        return [int(pointer) + axis.first * stride + offset], [axis] + columns, kind
 
     def row(index: int) -> Shape:
         address = int(pointer) + axis.first * stride + index * axis.stride
@@ -150,6 +154,9 @@ def _c_shape(text: str) -> Shape:
         subscripts.insert(0, group)
         base, group = last_group(base, "[]")
     value = _whole(base)
+    while subscripts and maps.value_type(value.type) is not None:
+        base = f"{base}[{subscripts.pop(0)}]"
+        value = evaluate(base)
     # The first subscript may select a matrix from an array.
     if subscripts and len(split(subscripts[0], ":")) == 1 and _holds_objects(value):
         with contextlib.suppress(gdb.error):
