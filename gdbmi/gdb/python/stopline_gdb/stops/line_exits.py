@@ -68,7 +68,8 @@ def way_from(start: int, is_exit: Callable[[int], bool]) -> Way:
 
 def may_enter_source(call: int) -> bool:
     """False if the instruction surely calls a function without lines, which Step Into passes over."""
-    direct = _DIRECT_CALL.fullmatch(gdb.selected_frame().architecture().disassemble(call)[0]["asm"].strip())
+    text = str(gdb.selected_frame().architecture().disassemble(call)[0]["asm"])
+    direct = _DIRECT_CALL.fullmatch(text.strip())
     if direct is None:
         return True
     if not direct[3]:
