@@ -29,6 +29,7 @@
 #include "app/window/window_script.h"
 #include "gdbmi/base/process/host_limits.h"
 #include "replay/debugger/job/launch/run_consent.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/model/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/analyses/assembly/session.h"
@@ -70,6 +71,7 @@ int runBatch(const app::CommandLine& line) {
     const replay::UsesAll session(owner.api());
     session.job().setLaunch(line.launch);
     app::applySessionOptions(session, line);
+    session.recording().partialLoad()->allow();
     app::ScriptOptions options;
     options.json = line.json;
     options.verbose = line.verbose;

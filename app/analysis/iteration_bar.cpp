@@ -89,6 +89,10 @@ void IterationBar::noteGrowth() {
 }
 
 bool IterationBar::find(Deadline deadline) {
+    if (m_session.recording().timeline().isPartial()) { // Iterations are numbered from the start of the run.
+        present(nullptr, {});
+        return true;
+    }
     if (const StepLoop* loop = m_session.timeSteps().chosen(m_rank); loop != nullptr && !isVisible()) {
         // Of a long run, the ruler has the part around the rank that replays have scanned.
         const Timeline& timeline = m_session.recording().timeline();

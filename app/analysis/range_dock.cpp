@@ -92,8 +92,9 @@ bool RangeDock::work(Deadline deadline) {
 void RangeDock::showCaption(const QString& state) {
     const QString range = m_diagram->rangeText();
     const QString hint = range.isEmpty() ? tr("Drag to select a range.") : QString();
+    const QString all = m_session.recording().timeline().isPartial() ? tr("Loaded events") : tr("Whole run");
     m_caption->setText(tr("%1%2. %3")
-                           .arg(range.isEmpty() ? tr("Whole run") : range,
+                           .arg(range.isEmpty() ? all : range,
                                 m_diagram->filter().active() ? tr(", filtered") : QString(),
                                 state.isEmpty() ? hint : state));
     m_caption->setToolTip(m_caption->text());

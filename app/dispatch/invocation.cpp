@@ -1,6 +1,7 @@
 #include "app/dispatch/invocation.h"
 
 #include "app/dispatch/front_end_state.h"
+#include "app/dispatch/needed_events.h"
 #include "app/dispatch/reply_trust.h"
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/undo_frames.h"
@@ -36,6 +37,11 @@ Task<> checkAndPerform(Context& c) {
     });
     if (command.waits) {
         c.dispatcher.state<UndoFrames>().note(c.session);
+    }
+    std::shared_ptr<void> keepsAllEvents;
+    if (isVerb && needsAllEvents(c.line)) {
+        keepsAllEvents = keepAllEvents(c);
+        co_await loadAllEvents(c);
     }
     co_await restoreRankOfExpression(c);
     if (command.prepare) {

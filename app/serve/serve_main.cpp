@@ -8,6 +8,7 @@
 #include "app/serve/client_mains.h"
 #include "app/serve/run_server.h"
 #include "app/serve/run_state.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 
 #include <QCoreApplication>
 #include <QFile>
@@ -119,6 +120,7 @@ int serveRun(UsesAll session, const Registry& registry, const CommandLine& line,
              const std::shared_ptr<RunClaim>& claim) {
     session.job().setLaunch(line.launch);
     applySessionOptions(session, line);
+    session.recording().partialLoad()->allow();
     quitOnSignals(session);
     rescueOnHangUp(session);
     rescueOnTermination();

@@ -13,6 +13,7 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/model/output/output_file.h"
 #include "replay/analyses/assembly/session.h"
 #include "replay/debugger/session/api/uses.h"
@@ -126,6 +127,7 @@ int runWindow(char* programName, const CommandLine& line) {
     replay::Session owner;
     const replay::UsesAll session(owner.api());
     applySessionOptions(session, line);
+    session.recording().partialLoad()->allow();
     quitOnSignals(session);
     MainWindow window(session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAttended(!unattended);

@@ -350,6 +350,7 @@ void Session::loop() {
         if (m_rewind) {
             m_rewind->update();
         }
+        m_excerpts.update();
         checkRank();
         const bool finishes = m_finish || !m_recorderAwaited;
         const bool endAsked = finishes || (m_retireAsked && !m_retired);

@@ -3,6 +3,7 @@
 
 #include "replay/agent/connection/agent_connection.h"
 #include "replay/agent/connection/reconnection.h"
+#include "replay/agent/live/excerpt_service.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/host/agent_mapping.h"
 #include "replay/agent/live/agent_modules.h"
@@ -131,6 +132,7 @@ class Session {
     DescriptorService m_descriptors;
     Mapping m_mapping;
     HoldClock m_hold{m_mapping};
+    ExcerptService m_excerpts{m_mapping};
     std::unique_ptr<RewindService> m_rewind; ///< null without a data log
     Leaving m_leaving = Leaving::No;
 

@@ -20,6 +20,7 @@ void Session::obey(const Command& command) {
         },
         [&](SetThreshold threshold) { header.threshold.store(threshold.event, std::memory_order_release); },
         [&](LeaveOrder) { header.orderLeft.store(1, std::memory_order_release); },
+        [&](ExpectExcerpts expected) { m_excerpts.expect(expected.events); },
         [&](PublishOrder) { m_mapping.publishOrder(); },
         [&](Release) { process::storeAndWake(header.release, 1); }, [&](Stop) { stopRank(); },
         [&](Kill) { killAll(); },

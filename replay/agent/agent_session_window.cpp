@@ -67,7 +67,7 @@ void Session::readWindow() {
             while (const auto notice = m_mapping.takeNotice()) {
                 fault(*notice);
             }
-            const std::string body = m_mapping.copyForWindow(pull);
+            const std::string body = m_excerpts.answer(pull);
             if (m_surveyor) {
                 sendSurvey(body);
             }

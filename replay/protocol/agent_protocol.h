@@ -11,7 +11,7 @@
 namespace stopline::agent {
 
 inline constexpr std::uint16_t kFrameMagic = 0x4c53; // "SL"
-inline constexpr std::uint8_t kProtocolVersion = 6;
+inline constexpr std::uint8_t kProtocolVersion = 7;
 inline constexpr std::uint32_t kMaxFrameBytes = 64u << 20;
 
 /// Environment of the agent; removed from the rank's.
@@ -67,6 +67,8 @@ struct TraceHeader {
     std::uint64_t stopsFrom, stopsBytes;
     std::uint64_t blocksFrom, blocksBytes;
     std::uint64_t startBytes; ///< of trace::packStart(); not 0: the blocks that the window has go on only behind a gap
+    std::uint64_t isExcerpt;  ///< It is 1 if the blocks are those of withExcerpt().
+    std::uint64_t excerptEnd; ///< This is the last event of an excerpt.
 };
 
 } // namespace stopline::agent

@@ -88,6 +88,13 @@ struct PublishOrder {
     static constexpr std::string_view kName = "wholeorder";
 };
 
+/// Later pulls will ask for excerpts of this many events. 0 says that none will.
+struct ExpectExcerpts {
+    static constexpr std::string_view kName = "excerpts";
+    std::uint64_t events = 0;
+    auto fields() { return std::tie(events); }
+};
+
 struct LeaveOrder {
     static constexpr std::string_view kName = "leaveorder";
 };

@@ -224,7 +224,14 @@ struct Pull {
     std::uint64_t blocks = 0;
     std::uint64_t values = 0;
     int formerProcesses = 0; ///< As in the last State. It names the process to which `values` belongs.
-    auto fields() { return std::tie(id, dictionary, comms, stops, blocks, values, formerProcesses); }
+    /// Unless it is 0, the answer is an excerpt with at most this many of the events after `knownEvents`.
+    std::uint64_t recentEvents = 0;
+    std::uint64_t knownEvents = 0;
+    bool wantsStaging = false; ///< An excerpt otherwise comes without the staging area.
+    auto fields() {
+        return std::tie(id, dictionary, comms, stops, blocks, values, formerProcesses, recentEvents,
+                        knownEvents, wantsStaging);
+    }
 };
 
 /// The agent sends it on Channel::Modules whenever it changes.

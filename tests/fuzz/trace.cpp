@@ -5,6 +5,7 @@
 // a header with a right checksum here: otherwise hardly any would come as far as the decoder.
 #include "replay/model/timeline/timeline.h"
 #include "tracelib/format/packer.h"
+#include "tracelib/reader/trace_excerpter.h"
 #include "tests/unit/tracelib/format/image.h"
 
 #include <zlib.h>
@@ -114,6 +115,23 @@ void build(const trace::RankReader& reader) {
         (void)timeline.heldSpans(RankId(1));
         (void)timeline.openMessages();
     }
+}
+
+/// Cuts out the last events as an agent does, and reads the same bytes as a start.
+void cutExcerpt(trace::RankImage image, std::uint64_t last, std::uint64_t most) {
+    (void)trace::StartState::unpack(image.stops);
+    auto& header = *reinterpret_cast<trace::MappingHeader*>(image.header.data());
+    header.eventCount = last;
+    header.blockLength = image.blocks.size();
+    const auto text = [](const Bytes& bytes) {
+        return std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    };
+    const auto blocksFrom = [&](std::uint64_t position) {
+        return trace::CopiedBlocks{position, std::string(text(image.blocks).substr(position)), {}};
+    };
+    constexpr std::size_t kMostBytes = 1U << 20U;
+    (void)trace::TraceExcerpter().excerpt({header, text(image.staging), text(image.dictionary), blocksFrom}, 0, most,
+                                          kMostBytes);
 }
 
 /// A true recording of a small exchange, in the form of the input; with `raw` its blocks unpacked.
@@ -229,5 +247,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         }
     }
     build(whole);
+    cutExcerpt(image, whole.lastEvent().value(), 2 + flags / 4U);
     return 0;
 }

@@ -3,8 +3,6 @@
 #include "tracelib/format/trace/details_scan.h"
 #include "tracelib/format/trace/history_calls.h"
 
-#include <limits>
-
 namespace stopline::trace {
 
 std::size_t packedStartBytes(const HistoryStart& start) {
@@ -23,33 +21,6 @@ void packStart(const HistoryStart& start, std::byte* out) {
     put(start.counts, start.countCount * sizeof(StartCount));
 }
 
-bool unpackStart(std::span<const std::byte> bytes, HistoryStart& start) {
-    if (bytes.size() < offsetof(HistoryStart, calls)) {
-        return false;
-    }
-    std::memcpy(&start, bytes.data(), offsetof(HistoryStart, calls));
-    constexpr std::uint64_t kMost = std::numeric_limits<std::uint64_t>::max() / 4;
-    if (start.callCount > HistoryStart::kMaxCalls || start.requestCount > HistoryStart::kMaxRequests ||
-        start.countCount > HistoryStart::kMaxCounts || start.firstEvent > kMost || start.requests > kMost ||
-        start.messages > kMost || bytes.size() != packedStartBytes(start)) {
-        return false;
-    }
-    const std::byte* from = bytes.data() + offsetof(HistoryStart, calls);
-    const auto take = [&from](void* to, std::size_t size) {
-        std::memcpy(to, from, size);
-        from += size;
-    };
-    take(start.calls, start.callCount * sizeof(StartCall));
-    take(start.open, start.requestCount * sizeof(StartRequest));
-    take(start.counts, start.countCount * sizeof(StartCount));
-    for (std::uint32_t i = 0; i < start.countCount; ++i) {
-        if (start.counts[i].count > kMost || start.counts[i].what > Counted::Seen) {
-            return false;
-        }
-    }
-    return true;
-}
-
 struct HistoryTracker::Operands {
     HistoryTracker& tracker;
     void (HistoryTracker::*take)(RequestRef);
@@ -59,48 +30,64 @@ struct HistoryTracker::Operands {
 };
 
 void HistoryTracker::open(const std::byte* dictionary, HistoryMemory* memory) {
+    open(dictionary, memory, {memory->start.counts, memory->cells, HistoryStart::kMaxCounts}, nullptr, nullptr);
+}
+
+void HistoryTracker::open(const std::byte* dictionary, HistoryMemory* memory, const CountRoom& room, GrowCounts grow,
+                          void* growContext) {
     m_dictionary = dictionary;
     m_memory = memory;
-    HistoryStart& start = memory->start;
-    std::memset(memory->cells, 0, sizeof memory->cells);
-    for (std::uint32_t i = 0; i < start.countCount; ++i) {
-        const StartCount& c = start.counts[i];
-        std::uint32_t cell = (c.comm * 0x9e3779b1U ^ static_cast<std::uint32_t>(c.peer) * 0x85ebca6bU ^
-                              static_cast<std::uint32_t>(c.tag) * 0xc2b2ae35U ^ static_cast<std::uint32_t>(c.what)) %
-                             HistoryMemory::kCells;
-        while (memory->cells[cell] != 0) {
-            cell = (cell + 1) % HistoryMemory::kCells;
-        }
-        memory->cells[cell] = i + 1;
-    }
+    m_room = room;
+    m_grow = grow;
+    m_growContext = growContext;
+    indexCounts();
     memory->openSignature = 0;
+}
+
+/// Returns the cell of the count, or the free one that it would get.
+std::uint32_t& HistoryTracker::cellOf(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag) {
+    const std::uint32_t cells = CountRoom::kCellsPerCount * m_room.most;
+    std::uint32_t cell = (comm * 0x9e3779b1U ^ static_cast<std::uint32_t>(peer) * 0x85ebca6bU ^
+                          static_cast<std::uint32_t>(tag) * 0xc2b2ae35U ^ static_cast<std::uint32_t>(what)) %
+                         cells;
+    for (; m_room.cells[cell] != 0; cell = (cell + 1) % cells) {
+        const StartCount& c = m_room.counts[m_room.cells[cell] - 1];
+        if (c.comm == comm && c.peer == peer && c.tag == tag && c.what == what) {
+            break;
+        }
+    }
+    return m_room.cells[cell];
+}
+
+void HistoryTracker::indexCounts() {
+    std::memset(m_room.cells, 0, std::size_t{CountRoom::kCellsPerCount} * m_room.most * sizeof *m_room.cells);
+    for (std::uint32_t i = 0; i < m_memory->start.countCount; ++i) {
+        const StartCount& c = m_room.counts[i];
+        cellOf(c.what, c.comm, c.peer, c.tag) = i + 1;
+    }
 }
 
 /// Index of a count plus one; 0 when there is no room for it.
 std::uint32_t HistoryTracker::countOf(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag) {
     HistoryStart& start = m_memory->start;
-    std::uint32_t cell = (comm * 0x9e3779b1U ^ static_cast<std::uint32_t>(peer) * 0x85ebca6bU ^
-                          static_cast<std::uint32_t>(tag) * 0xc2b2ae35U ^ static_cast<std::uint32_t>(what)) %
-                         HistoryMemory::kCells;
-    for (; m_memory->cells[cell] != 0; cell = (cell + 1) % HistoryMemory::kCells) {
-        const std::uint32_t index = m_memory->cells[cell];
-        const StartCount& c = start.counts[index - 1];
-        if (c.comm == comm && c.peer == peer && c.tag == tag && c.what == what) {
-            return index;
+    if (const std::uint32_t index = cellOf(what, comm, peer, tag); index != 0) {
+        return index;
+    }
+    if (start.countCount == m_room.most) {
+        if (m_grow == nullptr || !m_grow(m_growContext, m_room)) {
+            start.incomplete = 1;
+            return 0;
         }
+        indexCounts();
     }
-    if (start.countCount == HistoryStart::kMaxCounts) {
-        start.incomplete = 1;
-        return 0;
-    }
-    start.counts[start.countCount++] = {0, what, comm, peer, tag};
-    m_memory->cells[cell] = start.countCount;
+    m_room.counts[start.countCount++] = {0, what, comm, peer, tag};
+    cellOf(what, comm, peer, tag) = start.countCount;
     return start.countCount;
 }
 
 void HistoryTracker::count(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag, std::int64_t by) {
     if (const std::uint32_t index = countOf(what, comm, peer, tag); index != 0) {
-        std::uint64_t& known = m_memory->start.counts[index - 1].count;
+        std::uint64_t& known = m_room.counts[index - 1].count;
         known = by < 0 && known == 0 ? 0 : known + static_cast<std::uint64_t>(by);
     }
 }
@@ -312,7 +299,7 @@ void HistoryTracker::end(const StartCall& call, const DetailsView& d, std::span<
             const std::uint32_t received = countOf(Counted::Receive, comm, from, tag);
             const std::uint32_t seen = countOf(Counted::Seen, comm, from, tag);
             if (received != 0 && seen != 0) {
-                start.counts[seen - 1].count = start.counts[received - 1].count + 1;
+                m_room.counts[seen - 1].count = m_room.counts[received - 1].count + 1;
             }
         }
     }
@@ -320,6 +307,7 @@ void HistoryTracker::end(const StartCall& call, const DetailsView& d, std::span<
 
 void HistoryTracker::event(const DetailsView& d, std::span<const std::byte> bytes) {
     HistoryStart& start = m_memory->start;
+    start.threads |= d.thread != 0 ? 1U : 0U;
     std::uint32_t at = 0;
     while (at < start.callCount && start.calls[at].thread != d.thread) {
         ++at;

@@ -69,18 +69,16 @@ struct HistoryStart {
     std::uint32_t callCount;
     std::uint32_t requestCount;
     std::uint32_t countCount;
-    std::uint32_t reserved;
+    std::uint32_t threads; ///< 1: another thread than the first has called MPI. Earlier releases wrote 0.
     StartCall calls[kMaxCalls];
     StartRequest open[kMaxRequests];
     StartCount counts[kMaxCounts];
 };
 static_assert(sizeof(HistoryStart) <= kStartBytes);
 
-/// Bytes of the fixed part, then the used parts of the arrays one behind the other.
+/// Bytes of the fixed part, then the used parts of the arrays one behind the other. StartState reads them.
 [[nodiscard]] std::size_t packedStartBytes(const HistoryStart& start);
 void packStart(const HistoryStart& start, std::byte* out);
-/// False when the bytes are no such thing; `start` is then undefined.
-[[nodiscard]] bool unpackStart(std::span<const std::byte> bytes, HistoryStart& start);
 
 /// What a begin of these details takes part in, the same for whoever counts and whoever matches.
 [[nodiscard]] constexpr bool isWildcard(std::int32_t peer, std::int32_t tag) {

@@ -1,8 +1,8 @@
 #include "tracelib/reader/reader.h"
 
 #include "tracelib/format/codec.h"
-#include "tracelib/format/history_start.h"
 #include "tracelib/reader/shared_comms.h"
+#include "tracelib/reader/start_state.h"
 #include "tracelib/reader/unpacker.h"
 
 #include <algorithm>
@@ -56,7 +56,7 @@ struct RankReader::Impl {
     std::size_t commsUsed = 0;
     std::uint64_t blocksRead = 0; // position, see RankImage::blocksFrom
     std::size_t blockNumber = 0;
-    std::unique_ptr<HistoryStart> start;
+    std::optional<StartState> start;
     std::uint32_t starts = 0;
     std::size_t listed = 0;
     bool behind = false;
@@ -237,8 +237,8 @@ std::string RankReader::Impl::decodeBatch(Events& from, std::uint64_t firstEvent
 
 /// The image begins behind what has been read: goes on where it begins.
 std::string RankReader::Impl::readStart(const RankImage& image) {
-    auto from = std::make_unique<HistoryStart>();
-    if (!unpackStart(image.start, *from) || from->position != image.blocksFrom || from->firstEvent == 0) {
+    std::optional<StartState> from = StartState::unpack(image.start);
+    if (!from || from->position != image.blocksFrom || from->firstEvent == 0) {
         return "what is known of the events before its first block is damaged";
     }
     blocksRead = image.blocksFrom;
@@ -398,8 +398,8 @@ void RankReader::discard(std::size_t count) {
 EventIndex RankReader::lastEvent() const {
     return EventIndex{m_impl->last()};
 }
-const HistoryStart* RankReader::start() const {
-    return m_impl->start.get();
+const StartState* RankReader::start() const {
+    return m_impl->start ? &*m_impl->start : nullptr;
 }
 std::uint32_t RankReader::starts() const {
     return m_impl->starts;

@@ -15,7 +15,7 @@
 namespace stopline::trace {
 
 struct DetailsView;
-struct HistoryStart;
+struct StartState;
 
 /// Plain copy of the parts of a mapping that a reader needs. The agent sends deltas; whoever keeps the image
 /// appends.
@@ -82,7 +82,7 @@ class RankReader {
     void discard(std::size_t count);
     [[nodiscard]] EventIndex lastEvent() const; ///< 0 when there are none
     /// What was before the events when the first ones are missing; null when none are. Valid until the next update().
-    [[nodiscard]] const HistoryStart* start() const;
+    [[nodiscard]] const StartState* start() const;
     /// How often the events have started anew behind missing ones: whoever has taken events of before has to let go of
     /// them and begins with start().
     [[nodiscard]] std::uint32_t starts() const;

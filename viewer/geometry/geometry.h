@@ -74,6 +74,7 @@ struct RowMarks {
     std::uint64_t startEvent = 0; ///< not 0: events before this one are missing, hatch from here to the left
     int lastX = 0;           ///< where it ends: hatch from here to the right
     bool open = false;       ///< running: no hatch, fades
+    bool isPartial = false;  ///< The missing events can still be loaded.
     std::optional<int> dimX; ///< from here to lastX is recorded, not executed again
     std::optional<int> freshX0;
     int freshX1 = 0;

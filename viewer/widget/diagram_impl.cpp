@@ -118,6 +118,12 @@ void DiagramWidget::Impl::rememberView() {
     redoViews.clear();
 }
 
+void DiagramWidget::Impl::askForEarlierEvents(bool wantsAll) const {
+    if (loadEarlier && model.timeline() != nullptr && model.timeline()->isPartial()) {
+        loadEarlier(wantsAll);
+    }
+}
+
 void DiagramWidget::Impl::setView(const AxisView& wanted, bool remember) {
     const AxisView whole = wholeView(model, axis, frame.plot.width());
     const AxisView kept = wanted.keptNear(whole.begin, whole.end);

@@ -64,6 +64,7 @@ struct DiagramWidget::Impl {
     std::optional<replay::Cut> ghost;
     std::optional<replay::CallRef> selected;
     std::function<QString(const replay::CallRef&)> siteText;
+    std::function<void(bool)> loadEarlier;
     std::function<std::vector<replay::CallRef>(const replay::CallRef&)> alternatives;
     std::optional<std::vector<replay::CallRef>> selectedAlternatives; ///< of the selected call, once asked for
     std::shared_ptr<const replay::Iterations> iterations;
@@ -159,6 +160,7 @@ struct DiagramWidget::Impl {
     void ensureGeometry();
     void invalidate();
     void applyFit();
+    void askForEarlierEvents(bool wantsAll) const;
     void setView(const AxisView& wanted, bool remember);
     void setLayout(const RowLayout& wanted, bool remember);
     void rememberView();

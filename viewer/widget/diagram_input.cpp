@@ -22,6 +22,9 @@ void DiagramWidget::Impl::zoomAt(double factor, QPointF at) {
     const AxisView whole = wholeView(model, axis, frame.plot.width());
     const AxisView next =
         view.zoomed(factor, x, zoomAnchor, leastSpan(), std::max(whole.span() * 3 / 2, leastSpan()));
+    if (factor < 1 && next.begin < whole.begin) {
+        askForEarlierEvents(false);
+    }
     if (next == view) {
         return;
     }
@@ -32,7 +35,11 @@ void DiagramWidget::Impl::zoomAt(double factor, QPointF at) {
 }
 
 void DiagramWidget::Impl::pan(double pixels) {
-    setView(view.panned(pixels), true);
+    const AxisView next = view.panned(pixels);
+    if (next.begin < std::min(view.begin, wholeView(model, axis, frame.plot.width()).begin)) {
+        askForEarlierEvents(false);
+    }
+    setView(next, true);
 }
 
 void DiagramWidget::Impl::finishDrag(QPointF at) {

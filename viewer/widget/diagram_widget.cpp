@@ -425,8 +425,13 @@ bool DiagramWidget::busy() const {
            m_impl->sorting.running();
 }
 
+void DiagramWidget::setEarlierEventsLoader(std::function<void(bool)> load) {
+    m_impl->loadEarlier = std::move(load);
+}
+
 void DiagramWidget::fitAll() {
     Impl& d = *m_impl;
+    d.askForEarlierEvents(true);
     d.relayout();
     d.rememberView();
     d.fit = true;

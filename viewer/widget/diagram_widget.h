@@ -40,6 +40,9 @@ class DiagramWidget : public QWidget {
     void setTimeline(const replay::Timeline* timeline);
     [[nodiscard]] const replay::Timeline* timeline() const;
     void timelineChanged();
+    /// `load` is called when the user moves the view before the start of a partial timeline. Its argument is true if
+    /// they ask for the whole run.
+    void setEarlierEventsLoader(std::function<void(bool)> load);
     void setRowStates(const std::vector<RowState>& rows);
     void setStops(const std::vector<StopPost>& stops);
     void setFocusRank(std::optional<RankId> rank);

@@ -2,6 +2,7 @@
 
 #include "app/dispatch/front_end_state.h"
 #include "app/panels/diagram/difference_overlay.h"
+#include "app/panels/diagram/earlier_events.h"
 #include "app/panels/diagram/move_follower.h"
 #include "app/panels/diagram/origin_overlay.h"
 #include "viewer/widget/diagram_widget.h"
@@ -39,6 +40,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     m_diagram->setFoldsRanks(true);
     buildToolBar();
     followTimeline();
+    loadEarlierEventsOn(m_diagram, m_session, m_actions->commands());
     showOriginOn(m_diagram, m_session, look);
     showDifferencesOn(m_diagram, m_session);
 
@@ -270,9 +272,9 @@ void DiagramPane::setStopline(StoplineKind kind) {
 }
 
 void DiagramPane::pickPoint(const Point& point) {
-    m_actions->commands()->start(QStringLiteral("point %1 call %2 %3")
+    m_actions->commands()->start(QStringLiteral("point %1 %2 %3")
                                      .arg(rankText(point.call.rank))
-                                     .arg(point.call.call.value())
+                                     .arg(m_session.recording().timeline().call(point.call).begin.value())
                                      .arg(point.after ? u"after" : u"before"));
 }
 
@@ -289,7 +291,7 @@ void DiagramPane::setStoplineAtPoint(StoplineKind kind) {
 
 /// In a long run, the nearest cut takes a moment, and the stopline is still that of the last point.
 void DiagramPane::goToStopline() {
-    const bool isPending = m_actions->commands()->isAtWork(QStringLiteral("stopline"));
+    const bool isPending = m_chosen == StoplineKind::Nearest && m_actions->commands()->isAtWork(QStringLiteral("stopline"));
     perform(Verb::Go, isPending ? QStringLiteral("go nearest") : QStringLiteral("go"));
 }
 

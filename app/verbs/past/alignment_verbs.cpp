@@ -1,5 +1,6 @@
 #include "app/verbs/past/alignment_verbs.h"
 
+#include "app/dispatch/needed_events.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
@@ -108,6 +109,23 @@ Task<Line> findNearestCut(Context& c, Point point) {
     co_return alignment.nearestCut();
 }
 
+Task<> loadEventsOfPoint(Context& c) {
+    for (;;) {
+        co_await loadEventsUntil(c, [&c] { return !c.session.stoplines().lacksEvents(); });
+        const Timeline& timeline = c.session.recording().timeline();
+        const std::optional<Point> point = c.session.stoplines().point();
+        if (!timeline.isPartial() || !point || c.line.words.value(0) != u"nearest") {
+            co_return Unit{};
+        }
+        Alignment alignment(timeline, Moment::of(*point));
+        co_await runAnalysis(c, alignment);
+        if (alignment.isDecided() && timeline.decidesCut(alignment.nearestCut().cut)) {
+            co_return Unit{};
+        }
+        co_await loadEarlierEvents(c);
+    }
+}
+
 Task<> noteIterations(Context& c, QVector<RankId> ranks) {
     if (ranks.size() < 2) {
         co_return Unit{};
@@ -123,8 +141,9 @@ Task<> noteIterations(Context& c, QVector<RankId> ranks) {
         };
         co_await runSlices(c, slice);
     }
-    const QString drift = complete ? alignment.driftText(ranks)
-                                   : u"the run is too long to compare the iterations of the ranks now"_s;
+    const QString drift = complete && alignment.isDecided()
+                              ? alignment.driftText(ranks)
+                              : u"the run is too long to compare the iterations of the ranks now"_s;
     if (!drift.isEmpty()) {
         c.reply.set(u"iterationNote", drift);
         if (c.options().interactive || c.options().verbose) {

@@ -1,6 +1,7 @@
 // The point, its frontiers and the stopline.
 #include "app/dispatch/context.h"
 #include "app/dispatch/front_end_state.h"
+#include "app/dispatch/needed_events.h"
 #include "app/script/text.h"
 #include "app/verbs/control/breakpoint_numbers.h"
 #include "app/verbs/json_values.h"
@@ -33,7 +34,6 @@ void printLine(Context& c, const QString& title, const Line& line) {
 Task<> pointVerb(Context& c) {
     const QStringList& words = c.line.words;
     const RankId rank = co_await readRank(c.session, words.first());
-    const Timeline& timeline = c.session.recording().timeline();
     const bool byCall = words.at(1) == u"call";
     if (words.size() != (byCall ? 4 : 3)) {
         co_return failure(u"usage: point RANK EVENT before|after, or point RANK call N before|after"_s);
@@ -41,6 +41,12 @@ Task<> pointVerb(Context& c) {
     const QString& numberWord = words.at(byCall ? 2 : 1);
     bool ok = false;
     const quint64 number = numberWord.toULongLong(&ok);
+    if (byCall) {
+        co_await loadAllEvents(c); // The calls are counted from the start of the run.
+    }
+    co_await loadEventsUntil(
+        c, [&] { return !ok || c.session.recording().timeline().firstEvent(rank).value() <= number; });
+    const Timeline& timeline = c.session.recording().timeline();
     std::optional<CallRef> call;
     if (ok && rank.value() < timeline.rankCount()) {
         const CallRef nth{rank, CallIndex{std::uint32_t(std::min<quint64>(number, UINT32_MAX))}};
@@ -66,7 +72,7 @@ Task<> pointVerb(Context& c) {
     c.print(u"point %1 %2"_s.arg(side, callPlaceText(c.session, *call)));
     c.reply.set(u"call", callJson(c.session, *call));
     c.reply.set(u"side", side);
-    co_return Unit{};
+    co_return co_await loadEventsOfPoint(c);
 }
 
 Frontier namedFrontier(const Context& c) {
@@ -145,6 +151,7 @@ void addStoplineVerbs(Registry& registry) {
          .arguments = {arg::required(arg::Keyword, u"past|future|nearest")},
          .spelling = Spelling::Keywords,
          .waits = true,
+         .prepare = loadEventsOfPoint,
          .whyNot = whyNoFrontier,
          .handler = frontierVerb});
     registry.add({.usage = u"stopline [past|future|nearest]",
@@ -153,6 +160,7 @@ void addStoplineVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Keyword, u"past|future|nearest")},
                   .spelling = Spelling::Keywords,
                   .waits = true,
+                  .prepare = loadEventsOfPoint,
                   .whyNot = whyNotStopline,
                   .handler = stoplineVerb});
     registry.add(

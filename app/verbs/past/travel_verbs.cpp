@@ -94,6 +94,7 @@ void addTravelVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Keyword, u"alone|exact|nearest",
                                               u"usage: go [alone|exact|nearest]")},
                   .waits = true,
+                  .prepare = loadEventsOfPoint,
                   .whyNot = whyNotGo,
                   .handler = goVerb});
     registry.add({.usage = u"undo",

@@ -1,5 +1,6 @@
 #include "app/verbs/trace/communicators.h"
 
+#include "app/dispatch/needed_events.h"
 #include "app/verbs/json_values.h"
 #include "replay/analyses/checks/findings/finding.h"
 #include "replay/debugger/session/language/language.h"
@@ -159,6 +160,9 @@ Task<ShownCommunicator> communicatorIn(Context& c, RankId rank, QString expressi
         co_return ShownCommunicator();
     }
     CommIndex comm = co_await predefinedCommunicator(c, rank, *handle);
+    if (c.session.recording().timeline().isPartial()) {
+        co_await loadAllEvents(c); // The description names the call that has made the communicator.
+    }
     const Timeline& timeline = c.session.recording().timeline();
     if (rank.value() >= timeline.rankCount() || timeline.lastEvent(rank).value() < 2) {
         co_return ShownCommunicator();

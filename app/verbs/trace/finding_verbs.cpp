@@ -1,5 +1,6 @@
 // The defects that the analyses have found.
 #include "app/dispatch/context.h"
+#include "app/dispatch/needed_events.h"
 #include "app/dispatch/saved_rank_wait.h"
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
@@ -86,9 +87,37 @@ Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, 
     return Unit{};
 }
 
+/// Loads the events that decide the stopline before the finding. Its calls get their new numbers.
+Task<> loadEventsOfFinding(Context& c, Finding& finding) {
+    std::vector<EventIndex> begins;
+    for (const FindingSide& side : finding.sides) {
+        begins.push_back(side.call ? c.session.recording().timeline().call(*side.call).begin : EventIndex(0));
+    }
+    const auto isDecided = [&] {
+        const Timeline& timeline = c.session.recording().timeline();
+        const auto decides = [&](const Point& point) {
+            return timeline.decidesFrontiers(point, timeline.pastFrontier(point),
+                                             timeline.futureFrontier(point));
+        };
+        const MaybeCall first = finding.sides.empty() ? MaybeCall() : finding.sides.front().call;
+        return !first ||
+               (decides({.call = *first, .after = false}) && decides({.call = *first, .after = true}));
+    };
+    while (c.session.recording().timeline().isPartial() && !isDecided()) {
+        co_await loadEarlierEvents(c);
+        for (std::size_t i = 0; i < begins.size(); ++i) {
+            MaybeCall& call = finding.sides[i].call;
+            const auto loaded =
+                call ? c.session.recording().timeline().callAt(call->rank, begins[i]) : std::nullopt;
+            call = loaded ? MaybeCall(*loaded) : MaybeCall();
+        }
+    }
+    co_return Unit{};
+}
+
 /// It does not analyse again, so that the number is that of the list which the user has seen.
 Task<> goToFindingVerb(Context& c) {
-    const std::vector<Finding> findings = c.session.findings().findings();
+    std::vector<Finding> findings = c.session.findings().findings();
     const std::size_t number = c.line.words.first().toUInt();
     const std::size_t side = c.line.words.value(1, u"1"_s).toUInt();
     const bool exists = number >= 1 && number <= findings.size();
@@ -110,6 +139,9 @@ Task<> goToFindingVerb(Context& c) {
         co_return failure(
             u"finding %1 has no access %2 that a replay can reach; set a breakpoint at its line"_s.arg(number)
                 .arg(side));
+    }
+    if (exists) {
+        co_await loadEventsOfFinding(c, findings[number - 1]);
     }
     co_await placeStoplineAtFinding(c, findings, number);
     const ScriptLine go = c.dispatcher.line(u"go"_s);

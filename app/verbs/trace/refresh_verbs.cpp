@@ -1,5 +1,6 @@
 // Reading the traces of running ranks.
 #include "app/dispatch/context.h"
+#include "app/dispatch/needed_events.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {
@@ -7,7 +8,15 @@ namespace stopline::app {
 namespace {
 
 Task<> refreshVerb(Context& c) {
-    return c.complete(c.session.recording().refreshTimeline());
+    const QString range = c.line.words.value(0);
+    if (range == u"earlier") {
+        co_return co_await loadEarlierEvents(c);
+    }
+    co_await c.complete(c.session.recording().refreshTimeline());
+    if (range == u"all") {
+        co_await loadAllEvents(c);
+    }
+    co_return Unit{};
 }
 
 Task<> followVerb(Context& c) {
@@ -18,11 +27,15 @@ Task<> followVerb(Context& c) {
 } // namespace
 
 void addRefreshVerbs(Registry& registry) {
-    registry.add({.usage = u"refresh",
-                  .help = u"update the history without stopping the ranks; waits",
-                  .example = u"refresh",
-                  .waits = true,
-                  .handler = refreshVerb});
+    registry.add(
+        {.usage = u"refresh [earlier|all]",
+         .help =
+             u"update the history without stopping the ranks; or load earlier events of a large job; waits",
+         .example = u"refresh",
+         .arguments = {arg::optional(arg::Keyword, u"earlier|all")},
+         .spelling = Spelling::Keywords,
+         .waits = true,
+         .handler = refreshVerb});
     registry.add({.usage = u"follow on|off",
                   .help = u"refresh twice a second while the ranks run",
                   .example = u"follow on",

@@ -208,15 +208,39 @@ void AgentLink::pull(std::function<void(bool)> handler) {
     }
 }
 
+void AgentLink::pullWithStaging(std::function<void(bool)> handler) {
+    ++m_impl->pullsWithStaging;
+    pull([this, handler = std::move(handler)](bool ok) {
+        --m_impl->pullsWithStaging;
+        handler(ok);
+    });
+}
+
+void AgentLink::limitTrace(std::uint64_t next, std::uint64_t later) {
+    m_impl->range.limit(next, later);
+    m_impl->command(commands::ExpectExcerpts{later});
+}
+
+bool AgentLink::isTraceLimited() const {
+    return m_impl->range.isLimited();
+}
+
+std::uint32_t AgentLink::traceSerial() const {
+    return m_impl->range.serial();
+}
+
 // One request at a time: each asks for what lies beyond the image as the one before has left it.
-messages::Pull AgentLink::Impl::trace() const {
-    return {.id = pullId,
-            .dictionary = image.dictionary.size(),
-            .comms = image.comms.size(),
-            .stops = image.stops.size(),
-            .blocks = image.blocksFrom + image.blocks.size(),
-            .values = std::uint64_t(values.size()),
-            .formerProcesses = status.formerProcesses};
+messages::Pull AgentLink::Impl::trace() {
+    messages::Pull pull{.id = pullId,
+                        .dictionary = image.dictionary.size(),
+                        .comms = image.comms.size(),
+                        .stops = image.stops.size(),
+                        .blocks = image.blocksFrom + image.blocks.size(),
+                        .values = std::uint64_t(values.size()),
+                        .formerProcesses = status.formerProcesses,
+                        .wantsStaging = pullsWithStaging > 0};
+    range.ask(pull);
+    return pull;
 }
 
 void AgentLink::Impl::askForTrace() {
@@ -438,6 +462,9 @@ bool AgentLink::Impl::readMapping() {
     if (ownMapping == nullptr) {
         return false;
     }
+    if (range.isLimited()) {
+        range.limit(0, 0); // Only an agent makes excerpts.
+    }
     bool complete = false;
     while (!complete) {
         if (!takeTrace(ownMapping->copyForWindow(trace()), complete)) {
@@ -486,6 +513,11 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
         !body.empty() || staging.size() > trace::kStagingBytes) {
         return false;
     }
+    if (range.takeAnswer(header)) {
+        image.blocks = std::vector<std::byte>();
+        image.blocksFrom = 0;
+        image.start.clear();
+    }
     if (header.dictionaryFrom != image.dictionary.size() || header.commsFrom != image.comms.size() ||
         header.stopsFrom != image.stops.size() ||
         (start.empty() && header.blocksFrom != image.blocksFrom + image.blocks.size())) {
@@ -515,7 +547,8 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
     std::uint64_t blockLength = 0;
     std::memcpy(&blockLength, mapped.data() + offsetof(trace::MappingHeader, blockLength),
                 sizeof blockLength);
-    complete = blocks.empty() || image.blocksFrom + image.blocks.size() >= blockLength;
+    complete = !range.needsRequest() &&
+               (header.isExcerpt != 0 || blocks.empty() || image.blocksFrom + image.blocks.size() >= blockLength);
     return true;
 }
 

@@ -125,6 +125,14 @@ class AgentLink : public QObject {
     /// Brings image() up to date, then calls back; false when the connection ended first. May be called while another
     /// pull is under way (answered in order).
     void pull(std::function<void(bool)> handler);
+    /// Works as pull() does, and brings the rank's own staging area even if the trace is limited.
+    void pullWithStaging(std::function<void(bool)> handler);
+    /// The next pull replaces the blocks of image() by the last `next` events. A later one does so with the last `later`
+    /// events, if the rank has made more than these meanwhile. With 0 for both, the image gets all events again.
+    void limitTrace(std::uint64_t next, std::uint64_t later);
+    [[nodiscard]] bool isTraceLimited() const;
+    /// It changes whenever a limit makes the blocks of image() start anew.
+    [[nodiscard]] std::uint32_t traceSerial() const;
     [[nodiscard]] const trace::RankImage& image() const;
     /// Of image(): what is before this byte of all blocks has been read or written and is not needed again.
     void releaseBlocks(std::uint64_t upTo);

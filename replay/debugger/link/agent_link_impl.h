@@ -7,6 +7,7 @@
 #include "replay/protocol/host/agent_mapping.h"
 #include "replay/protocol/tls_channel.h"
 #include "replay/debugger/link/host_link.h"
+#include "replay/debugger/link/trace_range.h"
 
 #include <QPointer>
 #include <QTcpSocket>
@@ -66,6 +67,8 @@ struct AgentLink::Impl {
     std::unique_ptr<LinkTransport> transport;
     std::list<std::function<void(bool)>> pulls;
     quint64 pullId = 0;
+    TraceRange range;
+    int pullsWithStaging = 0;
     std::string modules;
     QByteArray values;
     std::unique_ptr<Mapping> ownMapping; ///< of a rank on this host: for the case that its agent is killed
@@ -121,7 +124,7 @@ struct AgentLink::Impl {
     bool takeTrace(std::string_view body, bool& complete);
     void readOrphan(int waitedMs, std::function<void(Orphan)> then);
     bool readMapping(); ///< of a dead rank
-    [[nodiscard]] messages::Pull trace() const; ///< asks for what is not in the image yet
+    [[nodiscard]] messages::Pull trace(); ///< asks for what is not in the image yet
     void askForTrace();
     void end(const QString& why);
 };

@@ -11,7 +11,10 @@ Coverage coverageOfTrace(const Timeline& timeline) {
     for (int number = 0; number < timeline.rankCount(); ++number) {
         const RankId rank(number);
         coverage.addRank(rank);
-        if (timeline.firstEvent(rank).value() > 1) {
+        if (timeline.firstEvent(rank).value() > 1 && timeline.isPartial()) {
+            coverage.addGap(Coverage::Limit::LostStart,
+                            u"the earlier events are not loaded yet; `refresh all` loads them"_s, {rank});
+        } else if (timeline.firstEvent(rank).value() > 1) {
             coverage.addGap(
                 Coverage::Limit::LostStart,
                 u"the oldest events were dropped; a larger --keep, --history-events or --history-size keeps more"_s,

@@ -1,10 +1,9 @@
 #include "replay/model/recording/bookmarks.h"
 
 #include "replay/model/recording/file_bytes.h"
-#include "tracelib/format/history_start.h"
+#include "tracelib/reader/start_state.h"
 
 #include <algorithm>
-#include <memory>
 
 namespace stopline::replay {
 
@@ -22,8 +21,7 @@ void skipToBookmark(const std::string& path, RecordedRank& rank, std::uint64_t e
         return;
     }
     const auto bytes = std::as_bytes(std::span(raw));
-    const auto start = std::make_unique<trace::HistoryStart>();
-    if (trace::unpackStart(bytes, *start) && start->position != 0) {
+    if (const auto start = trace::StartState::unpack(bytes); start && start->position != 0) {
         rank.image.start.assign(bytes.begin(), bytes.end());
         rank.image.blocksFrom = start->position;
         rank.pieces.erase(rank.pieces.begin(), rank.pieces.begin() + std::ptrdiff_t(mark->piecesBefore));

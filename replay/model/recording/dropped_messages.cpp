@@ -30,14 +30,15 @@ void DroppedMessages::advance(const Timeline& timeline, const std::vector<EventI
             for (std::uint64_t event = from + turn * share;
                  event < std::min(from + (turn + 1) * share, first[i].value()); ++event) {
                 if (!advance) {
-                    advance = std::make_unique<trace::HistoryAdvance>(starts[i]->get());
+                    advance = std::make_unique<trace::HistoryAdvance>(starts[i]->get(),
+                                                                      trace::HistoryStart::kMaxCounts);
                 }
-                if (const trace::HistoryStart& now = advance->start();
-                    now.countCount > kCrowded && now.incomplete == 0) {
-                    const auto start = std::make_unique<trace::HistoryStart>(now);
-                    takeSettled(timeline, rank, *start);
-                    start->incomplete = start->countCount > kCrowded / 4 * 3 ? 1 : 0;
-                    advance = std::make_unique<trace::HistoryAdvance>(start.get());
+                if (advance->exceeds(kCrowded)) {
+                    trace::StartState start = advance->start();
+                    takeSettled(timeline, rank, start);
+                    start.isIncomplete = start.counts.size() > kCrowded / 4 * 3;
+                    advance =
+                        std::make_unique<trace::HistoryAdvance>(&start, trace::HistoryStart::kMaxCounts);
                 }
                 advance->add(*timeline.sharedDetails(rank, timeline.eventDetails(rank, EventIndex(event))));
             }
@@ -45,24 +46,23 @@ void DroppedMessages::advance(const Timeline& timeline, const std::vector<EventI
     }
     for (std::size_t i = 0; i < first.size(); ++i) {
         if (advances[i]) {
-            *starts[i] = std::make_unique<trace::HistoryStart>(advances[i]->start());
+            *starts[i] = std::make_unique<trace::StartState>(advances[i]->start());
         }
     }
 }
 
-void DroppedMessages::takeSettled(const Timeline& timeline, RankId rank, trace::HistoryStart& start) {
+void DroppedMessages::takeSettled(const Timeline& timeline, RankId rank, trace::StartState& start) {
     using Name = std::tuple<std::uint32_t, std::int32_t, std::int32_t>; // communicator, peer, tag
-    const std::span counts(start.counts, start.countCount);
     std::set<Name> unsettled;
-    for (const trace::StartRequest& request : std::span(start.open, start.requestCount)) {
+    for (const trace::StartRequest& request : start.open) {
         unsettled.emplace(request.comm, request.peer, request.tag);
     }
-    for (const trace::StartCall& call : std::span(start.calls, start.callCount)) {
+    for (const trace::StartCall& call : start.calls) {
         unsettled.emplace(call.comm, call.sendPeer, call.sendTag);
         unsettled.emplace(call.comm, call.recvPeer, call.recvTag);
     }
     std::map<Name, std::int64_t> probedAhead;
-    for (const trace::StartCount& count : counts) {
+    for (const trace::StartCount& count : start.counts) {
         if (count.what == Counted::Seen || count.what == Counted::Receive) {
             probedAhead[{count.comm, count.peer, count.tag}] +=
                 std::int64_t(count.count) * (count.what == Counted::Seen ? 1 : -1);
@@ -93,7 +93,7 @@ void DroppedMessages::takeSettled(const Timeline& timeline, RankId rank, trace::
         }
         return true;
     };
-    start.countCount = std::uint32_t(std::remove_if(counts.begin(), counts.end(), take) - counts.begin());
+    std::erase_if(start.counts, take);
     m_ranks.insert(rank);
 }
 

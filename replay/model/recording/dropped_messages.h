@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replay/model/timeline/timeline.h"
-#include "tracelib/format/history_start.h"
+#include "tracelib/reader/start_state.h"
 
 #include <map>
 #include <set>
@@ -15,7 +15,7 @@ namespace stopline::replay {
 class DroppedMessages {
   public:
     /// The starts of the ranks' histories, null where nothing is missing.
-    using Starts = std::vector<std::unique_ptr<trace::HistoryStart>*>;
+    using Starts = std::vector<std::unique_ptr<trace::StartState>*>;
 
     /// Moves each rank's start from the first event of `timeline` to the one in `first`.
     void advance(const Timeline& timeline, const std::vector<EventIndex>& first, const Starts& starts);
@@ -26,7 +26,7 @@ class DroppedMessages {
 
   private:
     /// Takes the counts that no open request or probe can still change.
-    void takeSettled(const Timeline& timeline, RankId rank, trace::HistoryStart& start);
+    void takeSettled(const Timeline& timeline, RankId rank, trace::StartState& start);
 
     struct Balance {
         RankId rank;              ///< This is one end of the channel.

@@ -87,6 +87,14 @@ class Recording {
     /// The same for the bytes that the timeline and its races take.
     void setMostBytes(std::uint64_t most) { m_mostBytes = most; }
 
+    /// Returns a recording of the same job, with the same limits and without events.
+    [[nodiscard]] std::unique_ptr<Recording> emptyCopy() const;
+    /// Takes the events of an emptyCopy() that has read another range of the same first execution, and leaves the
+    /// former ones there. The ends of the ranks stay known.
+    void exchangeEvents(Recording& other);
+    /// See Timeline::setPartial().
+    void setPartial(bool isPartial);
+
     /// Replaces the recording by what the present execution has done so far. What has been compared equal keeps its
     /// recorded times; the rest follows it. Returns what was recorded before.
     std::unique_ptr<Recording> branch();

@@ -1,7 +1,7 @@
 // What is known of a rank while its events are compared with the recording or appended to it. Inside of the recording.
 #pragma once
 
-#include "tracelib/format/history_start.h"
+#include "tracelib/reader/start_state.h"
 #include "replay/model/recording/recording.h"
 #include "replay/model/timeline/repetition/recording_compare.h"
 #include "replay/model/timeline/repetition/request_names.h"
@@ -33,7 +33,7 @@ struct Recording::RankFeed {
     bool brokenOff = false; ///< of this execution
     std::uint32_t starts = 0; ///< RankReader::starts() that have been dealt with
     bool gap = false;         ///< what the reader has does not follow what the timeline has
-    std::unique_ptr<trace::HistoryStart> start; ///< of the timeline's events, if the first ones are missing
+    std::unique_ptr<trace::StartState> start; ///< of the timeline's events, if the first ones are missing
     bool startTold = false;                     ///< to the timeline
     FreedCompletions freed;
     RequestNames names;

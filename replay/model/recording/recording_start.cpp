@@ -3,6 +3,7 @@
 #include "replay/model/recording/history_share.h"
 #include "replay/model/recording/recording_feed.h"
 #include "replay/model/timeline/tables/request_posts.h"
+#include "replay/model/timeline/waits/rank_end.h"
 
 #include "tracelib/reader/history_advance.h"
 
@@ -31,7 +32,7 @@ std::uint64_t Recording::blocksRead(RankId rank) const {
 
 /// The reader has begun anew behind missing events.
 void Recording::beginBehind(RankFeed& feed) {
-    const trace::HistoryStart* start = feed.reader.start();
+    const trace::StartState* start = feed.reader.start();
     if (start == nullptr) {
         return;
     }
@@ -41,7 +42,7 @@ void Recording::beginBehind(RankFeed& feed) {
         feed.gap = start->firstEvent > last + 1;
         return;
     }
-    feed.start = std::make_unique<trace::HistoryStart>(*start);
+    feed.start = std::make_unique<trace::StartState>(*start);
     feed.startTold = false;
 }
 
@@ -53,15 +54,22 @@ void Recording::tellStart(RankFeed& feed, std::size_t to) {
     }
     const auto& events = feed.reader.events();
     const auto isEnd = [&] {
-        return feed.consumed < to && feed.start->callCount != 0 &&
+        return feed.consumed < to && !feed.start->calls.empty() &&
                feed.reader.details(events[feed.consumed].details).kind == trace::EventKind::End;
     };
     if (isEnd()) {
-        trace::HistoryAdvance advance(feed.start.get());
+        trace::HistoryAdvance advance(feed.start.get(), trace::StartState::kMostCounts);
         do {
             advance.add(feed.reader.details(events[feed.consumed++].details));
             *feed.start = advance.start();
         } while (isEnd());
+    }
+    if (m_timeline->isPartial()) {
+        // The nearest cut takes the numbers of the first details for the order of their first use.
+        constexpr std::uint32_t kFirstDetails = 4096;
+        for (std::uint32_t id = 0; id < std::min(kFirstDetails, feed.reader.detailsCount()); ++id) {
+            (void)translate(feed, DetailsId{id});
+        }
     }
     m_timeline->setStart(feed.rank, *feed.start);
 }
@@ -166,6 +174,7 @@ std::unique_ptr<Recording> Recording::handOver() {
     taken->addJobs(m_jobs);
     std::swap(taken->m_timeline, m_timeline);
     addJobs(JobTable(m_jobs));
+    m_timeline->setPartial(taken->m_timeline->isPartial());
     taken->m_races = std::exchange(m_races, RaceAnalysis());
     taken->m_planned = std::exchange(m_planned, {}); // by event numbers that need not be those of the same calls any more
     taken->m_foundRaces = std::exchange(m_foundRaces, {});
@@ -183,7 +192,7 @@ std::unique_ptr<Recording> Recording::handOver() {
         to.recordedBefore = taken->m_timeline->lastEvent(to.rank);
         to.commsRecorded = from.commsRecorded;
         to.brokenOff = taken->m_timeline->brokenOff(to.rank);
-        to.start = from.start != nullptr ? std::make_unique<trace::HistoryStart>(*from.start) : nullptr;
+        to.start = from.start != nullptr ? std::make_unique<trace::StartState>(*from.start) : nullptr;
         to.startTold = from.startTold;
         to.openPoll = from.openPoll;
         to.openFailures = from.openFailures;
@@ -195,6 +204,36 @@ std::unique_ptr<Recording> Recording::handOver() {
         to.lastTime = from.lastTime;
     }
     return taken;
+}
+
+std::unique_ptr<Recording> Recording::emptyCopy() const {
+    auto copy = std::make_unique<Recording>(m_jobs.all().front().size);
+    copy->addJobs(m_jobs);
+    copy->m_mostEvents = m_mostEvents;
+    copy->m_mostBytes = m_mostBytes;
+    return copy;
+}
+
+void Recording::setPartial(bool isPartial) {
+    m_timeline->setPartial(isPartial);
+}
+
+void Recording::exchangeEvents(Recording& other) {
+    other.addJobs(m_jobs);
+    for (const auto& feed : m_feeds) {
+        other.noteEnd(feed->rank, feed->brokenOff);
+        if (const RankEnd* end = m_timeline->endOf(feed->rank)) {
+            other.setEnd(feed->rank, *end);
+        }
+    }
+    std::swap(m_timeline, other.m_timeline);
+    std::swap(m_races, other.m_races);
+    std::swap(m_feeds, other.m_feeds);
+    std::swap(m_dropped, other.m_dropped);
+    std::swap(m_eventsThatFit, other.m_eventsThatFit);
+    m_eventsToMeasure = 0;
+    m_outside = m_outside ? m_outside : other.m_outside;
+    m_logs.reset();
 }
 
 /// How many communicators a rank has had made by the end of this event.
@@ -249,9 +288,9 @@ std::unique_ptr<Recording> Recording::branch() {
         const std::uint64_t done = feed->reader.firstEvent().value() + feed->consumed;
         if (feed->start != nullptr && done < feed->start->firstEvent) {
             // This execution has not come to where the recorded history starts: what it has done is not known.
-            *feed->start = trace::HistoryStart{};
+            *feed->start = trace::StartState{};
             feed->start->firstEvent = done;
-            feed->start->incomplete = 1;
+            feed->start->isIncomplete = true;
         }
         feed->startTold = false;
         tellStart(*feed, 0);
@@ -301,8 +340,8 @@ std::unique_ptr<Recording> Recording::startAnew() {
         if (feed->gap) {
             feed->gap = false;
             feed->names.clear();
-            feed->start = std::make_unique<trace::HistoryStart>(*feed->reader.start());
-            feed->start->incomplete |= m_dropped.concerns(feed->rank) ? 1U : 0U; // it would count messages twice
+            feed->start = std::make_unique<trace::StartState>(*feed->reader.start());
+            feed->start->isIncomplete |= m_dropped.concerns(feed->rank); // it would count messages twice
             if (feed->recordedOrigin != 0) {
                 m_timeline->setOrigin(feed->rank, feed->recordedOrigin);
             }

@@ -216,6 +216,21 @@ Place Alignment::placeAt(RankId rank, Step step) const {
                       : m_timeline->placeOf({{rank, CallIndex{std::uint32_t(step / 2)}}, step % 2 == 1});
 }
 
+bool Alignment::isDecided() const {
+    if (!m_timeline->isPartial()) {
+        return true;
+    }
+    const auto isEarly = [this](MessageIndex index) {
+        return m_timeline->messages()[index.value()].state == MessageState::Early;
+    };
+    for (std::uint32_t call = m_first; call < m_first + m_ownSites.size(); ++call) {
+        if (std::ranges::any_of(m_timeline->messagesOf({m_moment.call.rank, CallIndex{call}}), isEarly)) {
+            return false;
+        }
+    }
+    return m_back.unmet == 0;
+}
+
 Line Alignment::nearestCut() const {
     STOPLINE_ASSERT(m_partner == m_partners.size(), "an alignment is complete before it is used");
     const Point point{m_moment.call, m_moment.side != Moment::Side::Before};

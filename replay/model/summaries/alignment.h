@@ -37,6 +37,8 @@ class Alignment {
     /// Computes one slice. It must have returned true before the other functions are used.
     bool advance(Deadline deadline);
 
+    /// Returns false if the timeline is partial, and earlier events could change the corresponding places.
+    [[nodiscard]] bool isDecided() const;
     /// Returns the closed cut between the moment's frontiers that is nearest to the corresponding places.
     [[nodiscard]] Line nearestCut() const;
     /// Returns true if a rank that stands at `other` is at its corresponding place.

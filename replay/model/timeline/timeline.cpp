@@ -25,7 +25,7 @@ CommIndex Timeline::addSharedComm(RankId rank, std::shared_ptr<const trace::Comm
     return m_impl->has(rank) ? m_impl->recorder.addComm(rank.value(), std::move(info)) : kNoComm;
 }
 
-void Timeline::setStart(RankId rank, const trace::HistoryStart& start) {
+void Timeline::setStart(RankId rank, const trace::StartState& start) {
     if (m_impl->has(rank) && start.firstEvent > 1 && m_impl->data.rank(rank.value()).events.empty()) {
         m_impl->recorder.setStart(rank.value(), start);
     }

@@ -16,7 +16,7 @@
 #include <vector>
 
 namespace stopline::trace {
-struct HistoryStart;
+struct StartState;
 }
 
 namespace stopline::replay {
@@ -217,7 +217,7 @@ class Timeline {
     /// The members of a large communicator should all pass the same object.
     CommIndex addSharedComm(RankId rank, std::shared_ptr<const trace::CommInfo> info);
     /// The rank's history starts behind missing events. To be called before its first event, with its communicators added.
-    void setStart(RankId rank, const trace::HistoryStart& start);
+    void setStart(RankId rank, const trace::StartState& start);
     /// So many more of a rank's sends or receives are missing than its start says. `peer` is a rank in `comm`.
     void addMissingMessages(RankId rank, CommIndex comm, std::int32_t peer, std::int32_t tag, bool sends, std::int64_t count);
     /// The events from this one to where the rank's history starts were overwritten before they could be read; those before
@@ -241,6 +241,8 @@ class Timeline {
     /// Notes how the rank ended, unless that is known. A call that failed fatally stays unfinished: its wildcard
     /// receives are matched, or its messages are withdrawn if MPI rejected it.
     void setEnd(RankId rank, RankEnd end);
+    /// The events before the starts of the ranks have not been dropped, but wait on their hosts.
+    void setPartial(bool isPartial);
     /// The ranks of another job, behind those there are. Its first row must be rankCount().
     void addJob(const JobRanks& job);
     /// Compresses the latest events too, and prepares the time axis and the summaries for frontiers, which the first
@@ -377,6 +379,15 @@ class Timeline {
     [[nodiscard]] std::vector<WaitClause> waits(CallRef call) const;
     /// "before 12 MPI_Send", "after 12 …", "inside 11 …", "before MPI_Init": for messages and batch output.
     [[nodiscard]] std::string describe(RankId rank, const Place& place) const;
+
+    // --- Partial loads. Unless isPartial(), the timeline decides everything. ---
+    [[nodiscard]] bool isPartial() const;
+    /// Returns true if earlier events would not change whether the cut is closed, or why a rank is blocked there.
+    [[nodiscard]] bool decidesCut(const Cut& cut) const;
+    /// Returns true if earlier events would not change these two frontiers of the point.
+    [[nodiscard]] bool decidesFrontiers(const Point& point, const Line& past, const Line& future) const;
+    /// Returns true if earlier events would not change what these calls wait for.
+    [[nodiscard]] bool decidesWaits(std::span<const CallRef> calls) const;
 
   private:
     friend class RaceAnalysis; // reads the store

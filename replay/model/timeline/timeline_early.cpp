@@ -1,7 +1,11 @@
 // What is known of a rank before the start of its history, and what of it comes to its end behind the start.
 #include "replay/model/timeline/matching/timeline_recorder.h"
 
+#include "tracelib/reader/start_state.h"
+
 #include <algorithm>
+#include <map>
+#include <tuple>
 #include <utility>
 
 namespace stopline::replay {
@@ -52,19 +56,23 @@ void Recorder::missMessages(std::int32_t rank, std::uint32_t comm, std::int32_t 
     }
 }
 
-void Recorder::setStart(std::int32_t rank, const trace::HistoryStart& start) {
+void Recorder::setStart(std::int32_t rank, const trace::StartState& start) {
     RankData& data = m_data.rank(rank);
     data.early = std::make_unique<EarlyHistory>();
     EarlyHistory& early = *data.early;
     early.requests = start.requests;
     early.messages = start.messages;
     early.comms = start.comms;
-    early.incomplete = start.incomplete != 0;
-    early.calls.assign(start.calls, start.calls + start.callCount);
+    early.incomplete = start.isIncomplete;
+    early.calls = start.calls;
+    if (start.hasThreads) {
+        EventDetails ofOtherThread; // Timeline::hasThreads() looks for such details.
+        ofOtherThread.thread = 1;
+        (void)addDetails(rank, std::move(ofOtherThread));
+    }
     data.events.startBehind(start.firstEvent - 1);
     data.floor = std::max(data.floor, data.events.firstEvent() * 2);
-    for (std::uint32_t i = 0; i < start.requestCount; ++i) {
-        const trace::StartRequest& made = start.open[i];
+    for (const trace::StartRequest& made : start.open) {
         EarlyRequest request{{}, made};
         const CallClass c = trace::functionClass(static_cast<FunctionId>(made.function));
         if (isPersistent(c)) {
@@ -80,8 +88,8 @@ void Recorder::setStart(std::int32_t rank, const trace::HistoryStart& start) {
         m_matcher.missUnknown(rank);
         m_collectives.missUnknown(rank);
     }
-    for (std::uint32_t i = 0; i < start.countCount; ++i) {
-        const trace::StartCount& c = start.counts[i];
+    std::map<std::tuple<std::uint32_t, std::int32_t, std::int32_t>, std::uint64_t> seen;
+    for (const trace::StartCount& c : start.counts) {
         const auto count = static_cast<std::int64_t>(c.count);
         switch (c.what) {
         case Counted::Send:
@@ -91,6 +99,7 @@ void Recorder::setStart(std::int32_t rank, const trace::HistoryStart& start) {
             }
             break;
         case Counted::Seen:
+            seen[{c.comm, c.peer, c.tag}] = c.count;
             break; // below, when all receives are counted
         case Counted::Collective:
             if (!early.incomplete) {
@@ -108,15 +117,9 @@ void Recorder::setStart(std::int32_t rank, const trace::HistoryStart& start) {
             break;
         }
     }
-    for (std::uint32_t i = 0; i < start.countCount; ++i) {
-        const trace::StartCount& c = start.counts[i];
-        if (c.what != Counted::Seen) {
-            continue;
-        }
-        const auto received = std::find_if(start.counts, start.counts + start.countCount, [&c](const trace::StartCount& o) {
-            return o.what == Counted::Receive && o.comm == c.comm && o.peer == c.peer && o.tag == c.tag;
-        });
-        if (received != start.counts + start.countCount && (c.count > received->count || !early.open.empty())) {
+    for (const trace::StartCount& c : start.counts) {
+        const auto probed = c.what == Counted::Receive ? seen.find({c.comm, c.peer, c.tag}) : seen.end();
+        if (probed != seen.end() && (probed->second > c.count || !early.open.empty())) {
             noteSeen(rank, c.comm, c.peer, c.tag);
         }
     }
@@ -145,6 +148,10 @@ EarlyRequest* Recorder::earlyRequest(std::int32_t rank, trace::RequestRef ref) {
 void Recorder::completeEarly(std::int32_t rank, trace::RequestRef ref, const trace::Status& status) {
     EarlyRequest* request = earlyRequest(rank, ref);
     if (request == nullptr || request->made.active == 0) {
+        // The start does not name its open sends, so the channel of a cancelled one is unknown.
+        if (status.cancelled && m_data.hasEarly(rank)) {
+            m_data.rank(rank).early->isDoubtful = true;
+        }
         return;
     }
     const trace::StartRequest made = request->made;

@@ -45,6 +45,7 @@ struct Timeline::Impl {
     std::map<std::pair<RankId, DetailsId>, trace::EventDetails> lent;
     std::size_t lentBytes = 0;
     std::mutex lentLock;
+    bool isPartial = false;
 };
 
 } // namespace stopline::replay

@@ -53,10 +53,11 @@ std::vector<Timeline::Awaited> Timeline::awaited(CallRef ref) const {
     }
     for (const trace::RequestRef request : begin.requests) {
         Awaited& one = result.emplace_back();
-        if (request.back >= made) {
+        const std::optional<Request> named = data.namedRequest(ref.rank.value(), made, request);
+        if (!named) {
             continue; // a null request, or one that nothing is known of
         }
-        const Request& r = rank.requests[made - 1 - request.back];
+        const Request& r = *named;
         if (r.target == kNone) {
             continue;
         }

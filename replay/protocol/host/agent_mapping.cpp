@@ -267,6 +267,10 @@ std::string Mapping::copyForWindow(const messages::Pull& pull) {
 
 trace::CopiedBlocks Mapping::blocksFrom(std::uint64_t position) {
     m_guard.lookAtAll();
+    return recordedBlocks(position);
+}
+
+trace::CopiedBlocks Mapping::recordedBlocks(std::uint64_t position) const {
     return newBlocks(position, m_guard.recordedHeader(), fileBytes());
 }
 

@@ -58,6 +58,8 @@ class Mapping {
     [[nodiscard]] std::string copyForWindow(const messages::Pull& pull);
     /// As many as fit into a frame, even if the window has had them before.
     [[nodiscard]] trace::CopiedBlocks blocksFrom(std::uint64_t position);
+    /// Does the same without a new look, so the blocks end where the guard's recorded header says.
+    [[nodiscard]] trace::CopiedBlocks recordedBlocks(std::uint64_t position) const;
 
     /// Appends a stop record; false when the region is full. The caller has added the time to heldNs.
     bool appendStop(std::uint64_t event, std::int64_t beginNs, std::int64_t endNs);

@@ -14,5 +14,8 @@ add_executable(bench_history bench_history.cpp)
 target_link_libraries(bench_history PRIVATE stopline_replay)
 stopline_precompile(bench_history core)
 
+add_executable(bench_excerpts bench_excerpts.cpp)
+target_link_libraries(bench_excerpts PRIVATE stopline_timeline)
+
 add_library(stall_clock MODULE stall_clock.c)
 target_link_libraries(stall_clock PRIVATE ${CMAKE_DL_LIBS} stopline_warnings)

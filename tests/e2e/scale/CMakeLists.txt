@@ -6,17 +6,19 @@ stopline_mpi_program(${folder}/probing COMPILER ${STOPLINE_MPICC} SOURCES progra
 stopline_mpi_program(${folder}/new_tags COMPILER ${STOPLINE_MPICC} SOURCES programs/new_tags.c)
 stopline_mpi_program(${folder}/idle COMPILER ${STOPLINE_MPICC} SOURCES programs/idle.c)
 stopline_mpi_program(${folder}/sleepy_ring COMPILER ${STOPLINE_MPICC} SOURCES programs/sleepy_ring.c)
+stopline_mpi_program(${folder}/relay_steps COMPILER ${STOPLINE_MPICC} SOURCES programs/relay_steps.c)
 add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/crowd ${folder}/crowd_optimised ${folder}/crowd_fortran
-    ${folder}/probing ${folder}/new_tags ${folder}/idle ${folder}/sleepy_ring)
+    ${folder}/probing ${folder}/new_tags ${folder}/idle ${folder}/sleepy_ring ${folder}/relay_steps)
 stopline_python_tests(on_demand TIMEOUT 300)
 
 add_library(stopline_simulated_hosts STATIC simulated/simulated_hosts.cpp)
 target_link_libraries(stopline_simulated_hosts PUBLIC stopline_protocol stopline_trace_reader Qt6::Network
     PRIVATE stopline_process stopline_warnings stopline_sanitizers)
-add_executable(simulated_launcher simulated/simulated_launcher.cpp simulated/patterns.cpp)
+add_executable(simulated_launcher simulated/simulated_launcher.cpp simulated/patterns.cpp simulated/long_halo.cpp)
 target_link_libraries(simulated_launcher PRIVATE stopline_simulated_hosts stopline_warnings stopline_sanitizers)
 set_target_properties(simulated_launcher PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${folder})
 stopline_python_tests(many_ranks TIMEOUT 300)
+stopline_python_tests(partial_load TIMEOUT 300)
 
 stopline_window_test(folded_window_test folded_window_test.cpp ../daily/laptop_window.h)
 target_compile_definitions(folded_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs" PROGRAMS="${folder}")

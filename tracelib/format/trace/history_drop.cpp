@@ -148,7 +148,7 @@ bool HistoryTracker::take(std::uint32_t id, ByteReader& ids, std::uint64_t dicti
         flags = meaning.flags;
         if ((flags & (kPlain | kIsBegin)) == (kPlain | kIsBegin) && m_memory->start.callCount == 0) {
             if (meaning.count != 0) {
-                ++m_memory->start.counts[meaning.count - 1].count;
+                ++m_room.counts[meaning.count - 1].count;
             }
             m_memory->start.requests += (flags & kCreates) != 0 ? 1 : 0;
             m_memory->openSignature = id;

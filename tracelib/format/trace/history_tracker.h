@@ -14,9 +14,19 @@
 
 namespace stopline::trace {
 
+/// Holds the counts of a start and their hash table. The start's `countCount` says how many are used.
+struct CountRoom {
+    static constexpr std::uint32_t kCellsPerCount = 2;
+    StartCount* counts;
+    std::uint32_t* cells;
+    std::uint32_t most;
+};
+/// Replaces a full room by a larger one with the same counts. Returns false if there is none.
+using GrowCounts = bool (*)(void* context, CountRoom& room);
+
 /// In zeroed memory of the caller; pages that are never touched cost nothing.
 struct HistoryMemory {
-    static constexpr std::uint32_t kCells = 2 * HistoryStart::kMaxCounts;
+    static constexpr std::uint32_t kCells = CountRoom::kCellsPerCount * HistoryStart::kMaxCounts;
     /// What one event of a signature adds.
     struct Meaning {
         std::uint32_t count; ///< index in HistoryStart::counts plus one, 0: none
@@ -39,6 +49,10 @@ class HistoryTracker {
 
     /// `dictionary` is where the entries are; it may grow later. `memory` is zeroed, or holds a start to go on from.
     void open(const std::byte* dictionary, HistoryMemory* memory);
+    /// Does the same, but keeps the counts in `room` instead of the start's own array.
+    void open(const std::byte* dictionary, HistoryMemory* memory, const CountRoom& room, GrowCounts grow, void* growContext);
+    /// The dictionary has moved. It still begins with the same entries.
+    void setDictionary(const std::byte* dictionary) { m_dictionary = dictionary; }
 
     /// Takes in the events of a block, which is the next one: header and compressed bytes, `left` bytes in all from
     /// `block` on. `dictionaryBytes`: how much of the dictionary there is. `work` has kWorkBytes, aligned to 16. Returns
@@ -65,12 +79,17 @@ class HistoryTracker {
     void freed(RequestRef ref);
     void count(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag, std::int64_t by = 1);
     [[nodiscard]] std::uint32_t countOf(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag);
+    [[nodiscard]] std::uint32_t& cellOf(Counted what, std::uint32_t comm, std::int32_t peer, std::int32_t tag);
+    void indexCounts();
     void addRequest(const StartRequest& request);
     [[nodiscard]] StartRequest* requestOf(RequestRef ref);
     void forget(StartRequest* request);
 
     const std::byte* m_dictionary = nullptr;
     HistoryMemory* m_memory = nullptr;
+    CountRoom m_room{};
+    GrowCounts m_grow = nullptr;
+    void* m_growContext = nullptr;
 };
 
 } // namespace stopline::trace

@@ -159,7 +159,9 @@ class FindingAnalysis::Passes {
             if (const RankId rank(i); m_timeline.firstEvent(rank).value() > 1 || m_timeline.brokenOff(rank)) {
                 m_findings
                     .add(FindingKind::Incomplete,
-                         u"Some events are not in the history, and were not checked."_s,
+                         m_timeline.isPartial()
+                             ? u"The earlier events are not loaded yet, and were not checked."_s
+                             : u"Some events are not in the history, and were not checked."_s,
                          {m_evidence.side(rank, EventIndex(0), CodeAddress(0))})
                     .count = 1;
             }

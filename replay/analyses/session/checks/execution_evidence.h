@@ -27,6 +27,8 @@ class ExecutionEvidence {
     [[nodiscard]] CallFacts factsOf(CallRef call);
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const;
     void forget();
+    /// Drops only what refers to the timeline, when that is replaced within one execution.
+    void forgetTimeline() { m_forFacts.reset(); }
     /// Returns the number of events of all ranks together.
     [[nodiscard]] std::uint64_t events() const;
     /// Returns true if the rank, as it is shown now, is inside this call.

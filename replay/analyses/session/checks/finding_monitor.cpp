@@ -1,5 +1,6 @@
 #include "replay/analyses/session/checks/finding_monitor.h"
 
+#include "replay/analyses/checks/findings/hangs/deadlock_coverage.h"
 #include "replay/analyses/checks/findings/hangs/deadlocks.h"
 #include "replay/analyses/checks/findings/memory/repeated_errors.h"
 #include "replay/analyses/session/checks/execution_evidence.h"
@@ -20,8 +21,8 @@ constexpr int kShortestTickMs = 100;
 
 FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEvidence& evidence,
                                RaceFinder& races)
-    : m_ranks(core.ranks), m_evidence(evidence), m_follower(record.follower), m_races(races),
-      m_order(record.order) {
+    : m_ranks(core.ranks), m_evidence(evidence), m_follower(record.follower), m_loader(record.loader),
+      m_races(races), m_order(record.order) {
     m_watch.setInterval(kShortestTickMs);
     m_rest.setInterval(150); // the stop itself is shown first
     m_rest.setSingleShot(true);
@@ -33,7 +34,11 @@ FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEviden
     connect(&core.events, &SessionEvents::jobEnded, &m_rest, qOverload<>(&QTimer::start));
     connect(&core.events, &SessionEvents::timelineReplaced, this, [this] {
         m_analysis.reset();
-        m_evidence.forget();
+        if (m_loader.isReplacing()) {
+            m_evidence.forgetTimeline();
+        } else {
+            m_evidence.forget();
+        }
         m_analysed = 0;
         m_timedOut = false;
         m_all.clear();
@@ -72,12 +77,17 @@ void FindingMonitor::onTick() {
     }
 }
 
-void FindingMonitor::searchDeadlock() {
+bool FindingMonitor::searchDeadlock() {
     if (m_order.preparing()) {
-        return;
+        return true;
+    }
+    const Evidence evidence = m_evidence.collect();
+    if (!decidesDeadlock(evidence)) {
+        m_loader.loadEarlier([](bool /*isLoaded*/) {});
+        return false;
     }
     FindingList list;
-    const Deadlock hang = findDeadlock(m_evidence.collect(), list);
+    const Deadlock hang = findDeadlock(evidence, list);
     m_certain = !hang.probable && !hang.threadMayHelp;
     const bool outlookChanged = std::exchange(m_mayResolve, hang.mayResolve) != hang.mayResolve;
     const std::vector<Finding> found = list.sorted();
@@ -98,14 +108,14 @@ void FindingMonitor::searchDeadlock() {
     } else if (outlookChanged || m_inDeadlock != (standstill() != nullptr)) {
         publish();
     }
+    return true;
 }
 
 void FindingMonitor::onRest() {
     constexpr std::uint64_t kShortRecording = 500'000;
-    if (!watching() || m_evidence.events() == 0) {
+    if (!watching() || m_evidence.events() == 0 || !searchDeadlock()) {
         return;
     }
-    searchDeadlock();
     const bool crashed = std::ranges::any_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
         return rank->stopped() && rank->view().why == StopWhy::Signal;
     });
@@ -119,8 +129,14 @@ void FindingMonitor::update() {
     m_analysis.reset();
     m_wanted = m_reading = true;
     m_follower.refresh([this] {
-        m_reading = false;
-        request();
+        m_loader.loadAll([this](bool isLoaded) {
+            m_reading = false;
+            if (isLoaded && m_wanted) {
+                request();
+            } else {
+                cancel();
+            }
+        });
     });
 }
 
@@ -132,6 +148,9 @@ void FindingMonitor::request() {
 
 void FindingMonitor::cancel() {
     m_wanted = false;
+    if (m_reading) {
+        m_loader.cancel();
+    }
     m_analysis.reset();
     emit progressed();
 }

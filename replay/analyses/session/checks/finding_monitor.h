@@ -12,6 +12,7 @@ namespace stopline::replay {
 
 struct Core;
 class ExecutionEvidence;
+class PartialLoader;
 class RaceFinder;
 class RankTable;
 class RecordSystem;
@@ -56,7 +57,8 @@ class FindingMonitor final : public QObject, public FindingApi {
 
   private:
     void onTick();
-    void searchDeadlock();
+    /// Returns false if that needs earlier events. It then loads them, which leads to another search.
+    bool searchDeadlock();
     void onRest();
     void request();
     void start();
@@ -68,6 +70,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     const RankTable& m_ranks;
     ExecutionEvidence& m_evidence;
     TraceFollower& m_follower;
+    PartialLoader& m_loader;
     RaceFinder& m_races;
     const ReplayOrder& m_order;
 

@@ -92,9 +92,11 @@ Status ReferenceComparison::start() {
     m_error.clear();
     emit m_signals.comparisonChanged();
     m_record.follower.refresh([this, calls = m_worker.calls()] {
-        if (calls == m_worker.calls()) {
-            launch();
-        }
+        m_record.loader.loadAll([this, calls](bool /*isLoaded*/) {
+            if (calls == m_worker.calls()) {
+                launch();
+            }
+        });
     });
     return Unit{};
 }

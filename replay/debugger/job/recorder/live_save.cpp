@@ -127,7 +127,7 @@ void LiveSave::fetchRank() {
                 }
             });
     link()->requestRewind(agent::commands::SendModules());
-    link()->pull([this, fetch = QPointer(m_fetch.get())](bool ok) {
+    link()->pullWithStaging([this, fetch = QPointer(m_fetch.get())](bool ok) {
         if (fetch && ok) {
             onPulled();
         }

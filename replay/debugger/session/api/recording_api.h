@@ -7,6 +7,7 @@ namespace stopline::replay {
 
 class CommunicatorLog;
 struct OrderMarks;
+class PartialLoadApi;
 
 /// The recording of the execution on show.
 class RecordingApi : public Interface {
@@ -31,6 +32,8 @@ class RecordingApi : public Interface {
     /// While on, running ranks are read about twice a second.
     virtual void setFollowing(bool on) = 0;
     [[nodiscard]] virtual bool following() const = 0;
+    /// It is null for a session that always has all events.
+    [[nodiscard]] virtual PartialLoadApi* partialLoad() const { return nullptr; }
 };
 
 } // namespace stopline::replay

@@ -28,7 +28,8 @@ class SessionEvents : public QObject {
     void stopped();
     /// The timeline has grown.
     void timelineChanged();
-    /// RecordingApi::timeline() is another object, because of a new job, a branch or an opened file.
+    /// RecordingApi::timeline() is another object, because of a new job, a branch, an opened file or
+    /// another range of loaded events.
     void timelineReplaced();
     /// The point, its frontiers or the stopline have changed.
     void stoplineChanged();

@@ -15,6 +15,8 @@ class StoplineApi : public Interface {
     virtual void setStopline(Frontier which) = 0;
     virtual void setStopline(const Line& line) = 0;
     [[nodiscard]] virtual std::optional<Line> stopline() const = 0;
+    /// Returns true if the point or its frontiers are missing until earlier events are loaded.
+    [[nodiscard]] virtual bool lacksEvents() const { return false; }
 };
 
 } // namespace stopline::replay

@@ -80,6 +80,10 @@ bool RestartGuard::asks() const {
 }
 
 bool RestartGuard::allows() const {
+    // The order logs need all events, and the hosts lose theirs with the job.
+    if (m_recording.timeline().isPartial()) {
+        return false;
+    }
     return !m_agreed.isEmpty() ||
            (!forbidden() && expectedDeparture().isEmpty() && !asks() && !m_launchFiles.programChanged());
 }

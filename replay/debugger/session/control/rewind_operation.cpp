@@ -33,7 +33,8 @@ RewindOperation::RewindOperation(Core& core, RecordSystem& record, StopSystem& s
     : m_events(core.events), m_rewind(core.rewind), m_notices(core.notices),
       m_launchFiles(record.launchFiles), m_targets(stops.targets), m_history(record.history),
       m_order(record.order), m_departures(record.departures), m_planner(stops.planner),
-      m_tracker(stops.tracker), m_jobControl(jobs.jobControl), m_arrivals(stops.arrivals), m_guard(guard) {
+      m_tracker(stops.tracker), m_jobControl(jobs.jobControl), m_arrivals(stops.arrivals), m_guard(guard),
+      m_recording(record.recording), m_loader(record.loader) {
     connect(&m_rewind, &RewindControl::started, this, [this] {
         emit m_events.operationChanged();
         emit m_events.verbsChanged();
@@ -65,6 +66,49 @@ void RewindOperation::survey(std::function<void()> then, StartCause cause) {
     emit m_events.verbsChanged();
 }
 
+void RewindOperation::surveyAndLoad(Verb verb, const std::function<bool()>& isDecided,
+                                    const std::function<void()>& then) {
+    survey([this, verb, isDecided, then] {
+        if (isDecided()) {
+            then();
+        } else {
+            loadAsStep(verb, loadUntil(isDecided), then, nullptr);
+        }
+    });
+}
+
+void RewindOperation::surveyAndLoadAll(Verb verb, const std::function<void()>& then, StartCause cause) {
+    const auto load = [this, verb, then] {
+        if (m_recording.timeline().isPartial() || m_loader.isBusy()) {
+            loadAsStep(verb, m_loader.loadAll(), then, nullptr);
+        } else {
+            then();
+        }
+    };
+    survey(load, cause);
+}
+
+Task<> RewindOperation::loadUntil(std::function<bool()> isDecided) {
+    while (m_recording.timeline().isPartial() && !isDecided()) {
+        co_await m_loader.loadEarlier();
+    }
+    co_return Unit{};
+}
+
+void RewindOperation::loadAsStep(Verb verb, Task<> load, std::function<void()> then,
+                                 std::function<void(bool)> failed) {
+    runSteps(verb, std::move(load),
+             [this, next = std::move(then), failure = std::move(failed)](const Status& loaded) {
+                 if (loaded) {
+                     next();
+                     return;
+                 }
+                 m_loader.cancel();
+                 failBeforeMove(loaded.error(), failure);
+             });
+    setStepProgress(tr("loading earlier events"));
+}
+
 void RewindOperation::confirmEndOfJob(const QString& command, const std::function<void()>& then) {
     m_guard.askForCommand(command, [this, confirmed = m_rewind.survey(then)](bool yes) {
         yes ? confirmed() : cancelSurvey(tr("cancelled; the ranks stay where they are"));
@@ -75,7 +119,7 @@ void RewindOperation::surveyToEndJob(const QString& command, const std::function
                                      StartCause cause) {
     confirmEndOfJob(command, [this, then, cause] {
         if (!m_launchFiles.refusesProgram()) {
-            survey(then, cause);
+            surveyAndLoadAll(Verb::Replay, then, cause);
         }
     });
 }
@@ -184,6 +228,18 @@ void RewindOperation::setStepProgress(const QString& text) {
 }
 
 void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<void(bool)> done) {
+    if (!m_planner.decides(to)) {
+        m_history.close();
+        const auto move = [this, verb, to, done] {
+            if (const QString why = m_planner.whyNot(to); !why.isEmpty()) {
+                failBeforeMove(failure(why), done);
+            } else {
+                startAtOnce(verb, to, done);
+            }
+        };
+        loadAsStep(verb, loadUntil([this, to] { return m_planner.decides(to); }), move, done);
+        return;
+    }
     if (history() == nullptr) {
         startAtOnce(verb, std::move(to), std::move(done));
         return;
@@ -255,6 +311,9 @@ void RewindOperation::startWith(Rewinder& rewinder, Verb verb, std::vector<Targe
 
 void RewindOperation::cancel() {
     emit cancelling();
+    if (m_rewind.state() == RewindControl::State::Arriving) {
+        m_loader.cancel();
+    }
     if (m_order.preparing()) {
         cancelBeforeLaunch();
         return;
@@ -364,6 +423,21 @@ void RewindOperation::endMoveOfStep(bool ok, const QString& text) {
 
 /// The state stays Arriving meanwhile, which keeps other commands out.
 void RewindOperation::offerRestart(const QString& reason) {
+    if (m_recording.timeline().isPartial()) {
+        m_loader.loadAll([this, reason](bool isLoaded) {
+            if (m_rewind.state() != RewindControl::State::Arriving) {
+                return;
+            }
+            if (isLoaded && m_guard.allows()) {
+                moveTo(m_goal);
+            } else if (isLoaded && m_guard.negotiable()) {
+                offerRestart(reason);
+            } else {
+                finish(false, reason, m_verb);
+            }
+        });
+        return;
+    }
     m_guard.askForMove(reason, m_goal, [this, reason](bool yes) {
         if (m_rewind.state() == RewindControl::State::Arriving) {
             m_refused = m_refused && !yes;

@@ -20,6 +20,7 @@ namespace stopline::replay {
 class ArrivalHandler;
 class CommandTracker;
 struct Core;
+class CurrentRecording;
 class CutPlanner;
 class DepartureMonitor;
 class HistoryPast;
@@ -27,6 +28,7 @@ class JobControl;
 class JobSystem;
 class LaunchFiles;
 class Notices;
+class PartialLoader;
 class RankTargets;
 class RecordSystem;
 class ReplayOrder;
@@ -46,6 +48,10 @@ class RewindOperation : public QObject {
     /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
     /// refused or cancelled.
     void survey(std::function<void()> then, StartCause cause = StartCause::Move);
+    /// Works as survey() does, and then loads earlier events until `isDecided` holds or all are there.
+    void surveyAndLoad(Verb verb, const std::function<bool()>& isDecided, const std::function<void()>& then);
+    /// Works as survey() does, and then loads all events.
+    void surveyAndLoadAll(Verb verb, const std::function<void()>& then, StartCause cause = StartCause::Move);
     /// Calls `then` unless the user prefers to keep the live job; see RestartGuard::askForCommand().
     void confirmEndOfJob(const QString& command, const std::function<void()>& then);
     /// Calls confirmEndOfJob(), and then survey().
@@ -98,6 +104,9 @@ class RewindOperation : public QObject {
   private:
     /// Refuses a move that would end a protected job.
     bool keepsJob(const QString& move);
+    Task<> loadUntil(std::function<bool()> isDecided);
+    /// Runs a load of events as a step of the operation. If that fails, `failed` is called instead of `then`.
+    void loadAsStep(Verb verb, Task<> load, std::function<void()> then, std::function<void(bool)> failed);
     void moveTo(std::vector<Target> to);
     void onMoved(const RewindOutcome& outcome);
     void offerRestart(const QString& reason);
@@ -121,6 +130,8 @@ class RewindOperation : public QObject {
     JobControl& m_jobControl;
     ArrivalHandler& m_arrivals;
     RestartGuard& m_guard;
+    const CurrentRecording& m_recording;
+    PartialLoader& m_loader;
 
     Verb m_verb = Verb::Go;
     std::vector<Target> m_goal;

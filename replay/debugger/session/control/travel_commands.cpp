@@ -169,6 +169,9 @@ void TravelCommands::goAlone() {
 }
 
 std::optional<Cut> TravelCommands::rollbackTarget() const {
+    if (!m_planner.decidesOneCall(Verb::Rollback, m_focus.subject())) {
+        return std::nullopt;
+    }
     return m_planner.oneCall(Verb::Rollback, m_focus.subject());
 }
 
@@ -215,7 +218,8 @@ void TravelCommands::oneCall(Verb verb) {
         m_notices.refuse(m_rules.whyNot(verb));
         return;
     }
-    m_operation.survey([this, verb] {
+    const auto isDecided = [this, verb] { return m_planner.decidesOneCall(verb, m_focus.subject()); };
+    m_operation.surveyAndLoad(verb, isDecided, [this, verb] {
         const std::optional<Cut> goal = m_planner.oneCall(verb, m_focus.subject());
         if (!goal) {
             m_notices.refuse(m_rules.whyNot(verb));

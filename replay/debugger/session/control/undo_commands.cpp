@@ -88,6 +88,9 @@ std::optional<Cut> UndoCommands::undoTarget() const {
         m_history.done().back().execution != 0) { // of another execution there is nothing to draw
         return std::nullopt;
     }
+    if (!m_planner.decides(m_history.done().back().before)) {
+        return std::nullopt;
+    }
     return placesOf(m_planner.closed(m_history.done().back().before));
 }
 

@@ -129,7 +129,8 @@ CommandRefusal VerbRules::refusalOf(Verb verb) const {
     case Verb::Redo:
         return refusalUnless(!m_history.undone().empty(), NoDestination, u"there is nothing to redo"_s);
     case Verb::Rollback:
-        if (!m_planner.oneCall(Verb::Rollback, m_focus.subject())) {
+        if (!m_planner.oneCall(Verb::Rollback, m_focus.subject()) &&
+            m_planner.decidesOneCall(Verb::Rollback, m_focus.subject())) {
             return {NoDestination, whyNoEarlierCall()};
         }
         return {};

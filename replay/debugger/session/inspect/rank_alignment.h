@@ -25,6 +25,8 @@ class RankAlignment {
     [[nodiscard]] QString driftText(const QVector<RankId>& ranks) const;
     /// Returns the nearest cut for TravelApi::bring(), without the ranks that are already there.
     [[nodiscard]] std::vector<std::optional<Place>> moves() const;
+    /// See Alignment::isDecided().
+    [[nodiscard]] bool isDecided() const { return !m_alignment || m_alignment->isDecided(); }
 
   private:
     RankId m_shown;

@@ -70,8 +70,12 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
         m_files.watch(rank);
         stops.router.addLive(rank);
         checkpoints.watch(rank);
+        record.loader.watch(rank);
     });
-    QObject::connect(&jobControl, &JobControl::ending, [&stops] { stops.starter.endJob(); });
+    QObject::connect(&jobControl, &JobControl::ending, [&record, &stops] {
+        stops.starter.endJob();
+        record.loader.abandon();
+    });
     QObject::connect(&jobControl, &JobControl::over, [&record] { record.onJobOver(); });
     QObject::connect(&stops.inspector, &VariableInspector::assigned, &m_files, &JobFiles::noteAssignment);
 }

@@ -59,6 +59,9 @@ QString RaceFinder::noRacesText() const {
     if (!m_recording.hasEvents()) {
         return tr("nothing raced: nothing is recorded");
     }
+    if (m_recording.timeline().isPartial()) {
+        return tr("races are searched when all events are loaded; `refresh all` loads them");
+    }
     if (m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() > kMostRacingRanks) {
         return tr("races are not searched in a job of more than %1 ranks").arg(kMostRacingRanks);
     }
@@ -101,7 +104,7 @@ void RaceFinder::findSome() {
         return;
     }
     if (m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() <= kMostRacingRanks &&
-        !m_recording.edit().findRaces(kEventsPerSlice)) {
+        !m_recording.timeline().isPartial() && !m_recording.edit().findRaces(kEventsPerSlice)) {
         findSoon();
         return; // told when all is known: what is known of half of the events may be taken back
     }

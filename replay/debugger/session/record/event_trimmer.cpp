@@ -29,7 +29,8 @@ EventTrimmer::EventTrimmer(Core& core, CurrentRecording& recording, StoplineSele
 void EventTrimmer::check(RankId rank) {
     schedule();
     const quint64 first = m_recording.timeline().firstEvent(rank).value();
-    if (first > 1 && m_notices.firstTime(QStringLiteral("start %1").arg(rank.value()))) {
+    if (first > 1 && !m_recording.timeline().isPartial() &&
+        m_notices.firstTime(QStringLiteral("start %1").arg(rank.value()))) {
         m_notices.say(Severity::Info,
                       QStringLiteral("The history of rank %1 starts at event %2; older events are gone.")
                           .arg(rankText(rank))

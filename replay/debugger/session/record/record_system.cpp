@@ -6,8 +6,9 @@ RecordSystem::RecordSystem(Core& core)
     : sources(core, recording, opener), valueLogs(core, recording, opener), io(core, recording),
       launchFiles(core), history(core), selection(core, recording), order(core, recording),
       departures(core, recording, sources, order), executions(core, recording, sources, io, departures),
-      m_core(core), m_intake(core, recording, departures), follower(core, recording, departures, m_intake),
-      recordingApi(recording, opener, sources, valueLogs, order, follower),
+      loader(core, recording, selection), m_core(core), m_intake(core, recording, departures, loader),
+      follower(core, recording, departures, m_intake, loader),
+      recordingApi(recording, opener, sources, valueLogs, order, follower, loader),
       m_ends(core, recording, departures), m_trimmer(core, recording, selection, executions, follower) {
     QObject::connect(&core.job, &JobScope::begun, &m_trimmer, [this](const JobStart& how) { beginJob(how); });
     QObject::connect(&m_intake, &TraceIntake::pieceTaken, &m_trimmer, &EventTrimmer::check);

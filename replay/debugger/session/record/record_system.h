@@ -7,6 +7,7 @@
 #include "replay/debugger/session/record/event_trimmer.h"
 #include "replay/debugger/session/record/execution_store.h"
 #include "replay/debugger/session/record/launch_files.h"
+#include "replay/debugger/session/record/partial_loader.h"
 #include "replay/debugger/session/record/program_io.h"
 #include "replay/debugger/session/record/recording_opener.h"
 #include "replay/debugger/session/record/recording_service.h"
@@ -45,6 +46,7 @@ class RecordSystem {
     ReplayOrder order;
     DepartureMonitor departures;
     ExecutionStore executions;
+    PartialLoader loader;
 
   private:
     void beginJob(const JobStart& how);

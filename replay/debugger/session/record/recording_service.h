@@ -2,6 +2,7 @@
 
 #include "replay/debugger/session/api/recording_api.h"
 #include "replay/debugger/session/record/current_recording.h"
+#include "replay/debugger/session/record/partial_loader.h"
 #include "replay/debugger/session/record/recording_opener.h"
 #include "replay/debugger/session/record/replay_order.h"
 #include "replay/debugger/session/record/source_locator.h"
@@ -15,9 +16,9 @@ class RecordingService final : public RecordingApi {
   public:
     RecordingService(const CurrentRecording& recording, const RecordingOpener& opener,
                      const SourceLocator& sources, ValueLogs& valueLogs, const ReplayOrder& order,
-                     TraceFollower& follower)
+                     TraceFollower& follower, PartialLoader& loader)
         : m_recording(recording), m_opener(opener), m_sources(sources), m_valueLogs(valueLogs),
-          m_order(order), m_follower(follower) {}
+          m_order(order), m_follower(follower), m_loader(loader) {}
 
     const Timeline& timeline() const override { return m_recording.timeline(); }
     bool hasEvents() const override { return m_recording.hasEvents(); }
@@ -41,6 +42,7 @@ class RecordingService final : public RecordingApi {
     }
     void setFollowing(bool on) override { m_follower.setOn(on); }
     bool following() const override { return m_follower.on(); }
+    PartialLoadApi* partialLoad() const override { return &m_loader; }
 
   private:
     const CurrentRecording& m_recording;
@@ -49,6 +51,7 @@ class RecordingService final : public RecordingApi {
     ValueLogs& m_valueLogs;
     const ReplayOrder& m_order;
     TraceFollower& m_follower;
+    PartialLoader& m_loader;
 };
 
 } // namespace stopline::replay

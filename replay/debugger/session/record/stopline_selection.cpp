@@ -4,6 +4,8 @@
 #include "replay/debugger/session/core/core.h"
 #include "replay/debugger/session/record/current_recording.h"
 
+#include <limits>
+
 namespace stopline::replay {
 
 StoplineSelection::StoplineSelection(Core& core, const CurrentRecording& recording)
@@ -14,15 +16,51 @@ void StoplineSelection::setPoint(std::optional<Point> point) {
     m_past.reset();
     m_future.reset();
     if (point) {
-        m_past = m_recording.timeline().pastFrontier(*point);
-        m_future = m_recording.timeline().futureFrontier(*point);
+        m_pointBegin = m_recording.timeline().call(point->call).begin;
+        findFrontiers();
     }
     emit m_events.stoplineChanged();
     emit m_events.verbsChanged();
 }
 
+void StoplineSelection::findFrontiers() {
+    const Timeline& timeline = m_recording.timeline();
+    m_past = timeline.pastFrontier(*m_point);
+    m_future = timeline.futureFrontier(*m_point);
+    if (!timeline.decidesFrontiers(*m_point, *m_past, *m_future)) {
+        m_past.reset();
+        m_future.reset();
+    }
+}
+
 std::optional<Point> StoplineSelection::point() const {
-    return m_point;
+    const bool isUnloaded = m_point && m_pointBegin.value() != 0 &&
+                            m_pointBegin < m_recording.timeline().firstEvent(m_point->call.rank);
+    return isUnloaded ? std::nullopt : m_point;
+}
+
+bool StoplineSelection::lacksEvents() const {
+    return m_point && (!point() || !m_past);
+}
+
+void StoplineSelection::carryOver(const Timeline& former) {
+    const Timeline& timeline = m_recording.timeline();
+    const auto callOf = [&timeline](RankId rank, EventIndex begin) {
+        constexpr CallIndex kUnloaded{std::numeric_limits<std::uint32_t>::max()};
+        return timeline.callAt(rank, begin).value_or(CallRef{rank, kUnloaded});
+    };
+    for (std::optional<Line>* line : {&m_past, &m_future, &m_line}) {
+        for (Obstacle& obstacle : *line ? std::span((*line)->obstacles) : std::span<Obstacle>()) {
+            obstacle.call = callOf(obstacle.rank, (*line)->cut.at(std::size_t(obstacle.rank.value())).event);
+            obstacle.waitsFor = callOf(obstacle.waitsFor.rank, former.call(obstacle.waitsFor).begin);
+        }
+    }
+    if (m_point) {
+        m_point->call = callOf(m_point->call.rank, m_pointBegin);
+    }
+    if (point() && !m_past) {
+        findFrontiers();
+    }
 }
 
 std::optional<Line> StoplineSelection::frontier(Frontier which) const {

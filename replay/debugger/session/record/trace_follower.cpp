@@ -8,6 +8,7 @@
 #include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/departure_monitor.h"
+#include "replay/debugger/session/record/partial_loader.h"
 #include "replay/debugger/session/record/trace_intake.h"
 
 #include <algorithm>
@@ -25,9 +26,10 @@ constexpr int kTellMs = 250;      ///< between two looks at a timeline that is s
 } // namespace
 
 TraceFollower::TraceFollower(Core& core, const CurrentRecording& recording, DepartureMonitor& departures,
-                             TraceIntake& intake)
+                             TraceIntake& intake, PartialLoader& loader)
     : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_rewind(core.rewind),
-      m_recording(recording), m_departures(departures), m_intake(intake) {
+      m_recording(recording), m_departures(departures), m_intake(intake), m_loader(loader) {
+    connect(&loader, &PartialLoader::idle, this, &TraceFollower::takeSoon);
     connect(&m_timer, &QTimer::timeout, this, &TraceFollower::tick);
     m_rest.setSingleShot(true);
     connect(&m_rest, &QTimer::timeout, this, &TraceFollower::takeSoon);
@@ -51,7 +53,18 @@ void TraceFollower::setWatching(bool on) {
     setTimer();
 }
 
+bool TraceFollower::postpones(std::function<void()> request) {
+    if (!m_loader.isBusy() && m_postponed.empty()) {
+        return false;
+    }
+    m_postponed.push_back(std::move(request));
+    return true;
+}
+
 void TraceFollower::refresh(std::function<void()> done) {
+    if (postpones([this, done] { refresh(done); })) {
+        return;
+    }
     m_waiting.push_back(std::move(done));
     for (const RankProcess* rank : m_ranks.processes()) {
         if (rank->view().past && !rank->stopped()) {
@@ -65,7 +78,8 @@ void TraceFollower::refresh(std::function<void()> done) {
 
 void TraceFollower::lookAt(RankId rank) {
     RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || process->ended() || m_rewind.moving()) {
+    if (process == nullptr || process->ended() || m_rewind.moving() ||
+        postpones([this, rank] { lookAt(rank); })) {
         return;
     }
     process->look([this, guarded = QPointer<RankProcess>(process)] {
@@ -84,6 +98,9 @@ void TraceFollower::lookSoon() {
     constexpr int kShortestDelayMs = 20;
     QTimer::singleShot(std::max(kShortestDelayMs, m_ranks.count()), this, [this] {
         m_lookPending = false;
+        if (postpones([this] { lookSoon(); })) {
+            return;
+        }
         for (RankProcess* rank : m_ranks.processes()) {
             if (rank->view().phase == RankPhase::Running && !m_rewind.moving()) {
                 rank->look([this, guarded = QPointer<RankProcess>(rank)] {
@@ -98,7 +115,8 @@ void TraceFollower::lookSoon() {
 
 void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
     // The traces of a whole host arrive together, and would block the window.
-    const bool isTakenAtOnce = !m_gathered.isJobLarge() && !m_pending.contains(rank->rank().value());
+    const bool isTakenAtOnce =
+        m_loader.admits(*rank) && !m_gathered.isJobLarge() && !m_pending.contains(rank->rank().value());
     if (isTakenAtOnce) {
         bool grown = false;
         const std::uint64_t generation = m_generation;
@@ -119,7 +137,7 @@ void TraceFollower::takeIn(RankProcess* rank, std::function<void()> done) {
 }
 
 void TraceFollower::whenTaken(std::function<void()> done) {
-    if (m_pending.empty()) {
+    if (m_pending.empty() && !m_loader.isBusy()) {
         done();
         return;
     }
@@ -132,7 +150,7 @@ void TraceFollower::forget() {
     std::erase_if(m_pending, [](const auto& entry) { return entry.second.done.empty(); });
     m_untold = false;
     finished();
-    if (!m_pending.empty() || !m_whenTaken.empty()) {
+    if (!m_pending.empty() || !m_whenTaken.empty() || !m_postponed.empty()) {
         takeSoon();
     }
 }
@@ -152,7 +170,7 @@ void TraceFollower::setTimer() {
 }
 
 void TraceFollower::tick() {
-    if (m_fetching > 0 || !m_pending.empty()) {
+    if (m_fetching > 0 || !m_pending.empty() || m_loader.isBusy()) {
         return; // still at the last one
     }
     if (m_comparing && !m_ranks.liveProcesses().empty() &&
@@ -189,6 +207,7 @@ bool TraceFollower::fetch(const std::function<bool(RankProcess*)>& which) {
                 Pending& pending = m_pending[guarded->rank().value()];
                 pending.rank = guarded;
                 pending.isAnnounced = true;
+                (void)m_loader.admits(*guarded); // One load serves all answers that come together.
             }
             takeSoon();
         });
@@ -214,6 +233,9 @@ bool TraceFollower::onlyFollows() const {
 
 void TraceFollower::takeSome() {
     m_taking = false;
+    if (m_loader.isBusy()) {
+        return; // Its idle() leads here again.
+    }
     QElapsedTimer turn;
     turn.start();
     if (!m_told.isValid()) {
@@ -226,6 +248,9 @@ void TraceFollower::takeSome() {
         const QPointer<RankProcess> rank = m_pending[number].rank;
         const std::uint64_t generation = m_generation;
         const bool gone = !rank || m_ranks.live(rank->rank()) != rank;
+        if (!gone && !m_loader.admits(*rank)) {
+            return;
+        }
         const auto left = kTurn - std::chrono::milliseconds(turn.elapsed());
         const bool all = gone || m_intake.take(rank, kEventsAtOnce, left, m_untold);
         if (generation != m_generation) {
@@ -263,6 +288,9 @@ void TraceFollower::takeSome() {
     }
     for (const auto& done : std::exchange(m_whenTaken, {})) {
         done();
+    }
+    for (const auto& request : std::exchange(m_postponed, {})) {
+        request();
     }
 }
 

@@ -18,6 +18,7 @@ struct Core;
 class CurrentRecording;
 class DepartureMonitor;
 class GatheredSignals;
+class PartialLoader;
 class RankTable;
 class RewindControl;
 class SessionEvents;
@@ -29,7 +30,7 @@ class TraceFollower : public QObject {
     Q_OBJECT
   public:
     TraceFollower(Core& core, const CurrentRecording& recording, DepartureMonitor& departures,
-                  TraceIntake& intake);
+                  TraceIntake& intake, PartialLoader& loader);
 
     /// While on, running ranks are read about twice a second.
     void setOn(bool on);
@@ -70,6 +71,9 @@ class TraceFollower : public QObject {
     void tick();
     /// Returns false if there is no rank to ask.
     bool fetch(const std::function<bool(RankProcess*)>& which);
+    /// During a load, keeps the request until the pending traces are taken in, and returns true. A running
+    /// rank would otherwise make each load outdated before it ends.
+    bool postpones(std::function<void()> request);
     void takeSoon();
     /// True if the pending events are of running ranks, and nobody waits for them.
     [[nodiscard]] bool onlyFollows() const;
@@ -83,6 +87,7 @@ class TraceFollower : public QObject {
     const CurrentRecording& m_recording;
     DepartureMonitor& m_departures;
     TraceIntake& m_intake;
+    PartialLoader& m_loader;
 
     bool m_on = false;
     bool m_paused = false;
@@ -96,6 +101,7 @@ class TraceFollower : public QObject {
     int m_lastTaken = -1;             ///< This pending rank had the last turn.
     std::vector<std::function<void()>> m_whenTaken;
     std::vector<std::function<void()>> m_waiting;
+    std::vector<std::function<void()>> m_postponed;
     QTimer m_timer;
     QTimer m_rest;
     QElapsedTimer m_told;

@@ -6,6 +6,7 @@
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/departure_monitor.h"
+#include "replay/debugger/session/record/partial_loader.h"
 #include "replay/model/describe/call_words.h"
 #include "replay/model/describe/words.h"
 #include "replay/protocol/host/agent_guard.h"
@@ -15,8 +16,10 @@
 
 namespace stopline::replay {
 
-TraceIntake::TraceIntake(Core& core, CurrentRecording& recording, DepartureMonitor& departures)
-    : m_notices(core.notices), m_launch(core.launch), m_recording(recording), m_departures(departures) {}
+TraceIntake::TraceIntake(Core& core, CurrentRecording& recording, DepartureMonitor& departures,
+                         const PartialLoader& loader)
+    : m_notices(core.notices), m_launch(core.launch), m_recording(recording), m_departures(departures),
+      m_loader(loader) {}
 
 bool TraceIntake::take(RankProcess* rank, std::size_t most, std::chrono::microseconds budget, bool& grown) {
     const EventIndex before = m_recording.timeline().lastEvent(rank->rank());
@@ -25,7 +28,9 @@ bool TraceIntake::take(RankProcess* rank, std::size_t most, std::chrono::microse
         m_recording.edit().setSitesMoved(); // an interpreter's caches affect where it loads its MPI module
     }
     const QString error = m_recording.edit().read(rank->rank(), rank->link()->image(), most);
-    rank->link()->releaseBlocks(m_recording.get().blocksRead(rank->rank()));
+    if (!m_loader.needsBlocks()) {
+        rank->link()->releaseBlocks(m_recording.get().blocksRead(rank->rank()));
+    }
     const Recording::Taken taken = m_recording.edit().take(rank->rank(), budget);
     const bool all = taken.all && (!m_recording.get().behind(rank->rank()) || !error.isEmpty());
     if (all) {

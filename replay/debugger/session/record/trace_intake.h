@@ -15,12 +15,14 @@ class CurrentRecording;
 class DepartureMonitor;
 class LaunchSettings;
 class Notices;
+class PartialLoader;
 
 /// Decodes a live rank's trace into the recording and reports what is wrong with it. RecordSystem owns it.
 class TraceIntake : public QObject {
     Q_OBJECT
   public:
-    TraceIntake(Core& core, CurrentRecording& recording, DepartureMonitor& departures);
+    TraceIntake(Core& core, CurrentRecording& recording, DepartureMonitor& departures,
+                const PartialLoader& loader);
 
     /// Takes in a piece of the rank's image, and sets `grown` if the timeline has grown. Returns true if
     /// nothing is left.
@@ -38,6 +40,7 @@ class TraceIntake : public QObject {
     const LaunchSettings& m_launch;
     CurrentRecording& m_recording;
     DepartureMonitor& m_departures;
+    const PartialLoader& m_loader;
 };
 
 } // namespace stopline::replay

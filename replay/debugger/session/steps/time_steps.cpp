@@ -71,7 +71,8 @@ void TimeSteps::update(RankId rank, StepNeeds needs) {
     if (std::exchange(m_timeline, &timeline) != &timeline) {
         m_ranks.clear();
     }
-    if (rank.value() >= timeline.rankCount()) {
+    // A loop without a counter is numbered from the start of the run.
+    if (rank.value() >= timeline.rankCount() || timeline.isPartial()) {
         return;
     }
     OfRank& state = m_ranks.try_emplace(rank, m_session, rank).first->second;

@@ -131,8 +131,36 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
     });
 }
 
+bool CutPlanner::decides(const std::vector<Target>& to) const {
+    const Timeline& timeline = m_recording.timeline();
+    return !timeline.isPartial() ||
+           (timeline.decidesCut(placesOf(to)) && timeline.decidesCut(placesOf(closed(to))));
+}
+
+bool CutPlanner::decidesOneCall(Verb verb, RankId rank) const {
+    const Timeline& timeline = m_recording.timeline();
+    if (!timeline.isPartial()) {
+        return true;
+    }
+    const std::optional<Cut> goal = oneCall(verb, rank);
+    if (!goal) {
+        return verb == Verb::Forward || timeline.firstEvent(rank).value() == 1;
+    }
+    if (!timeline.decidesCut(*goal)) {
+        return false;
+    }
+    if (verb == Verb::Rollback) {
+        return true;
+    }
+    // The other ranks go to the past frontier of the call's end.
+    const std::optional<CallRef> call = timeline.callAt(rank, goal->at(std::size_t(rank.value())).event);
+    const Point end{.call = call.value(), .after = true};
+    return timeline.decidesCut(m_views.places()) &&
+           timeline.decidesFrontiers(end, timeline.pastFrontier(end), timeline.futureFrontier(end));
+}
+
 QString CutPlanner::whyNot(const std::vector<Target>& to) const {
-    if (hasWholeRun()) {
+    if (hasWholeRun() || !decides(to)) {
         return {};
     }
     for (const LoneRank& one : m_ranks.loneRanks()) {

@@ -45,10 +45,13 @@ class CutPlanner {
     [[nodiscard]] bool isParked(RankId rank) const { return m_parked.contains(rank); }
     /// See closeTargets().
     [[nodiscard]] std::vector<Target> closed(std::vector<Target> to) const;
-    /// Empty if the targets can be reached.
+    /// Empty if the targets can be reached, or if the loaded events do not decide that.
     [[nodiscard]] QString whyNot(const std::vector<Target>& to) const;
     /// The cut one call of `rank` away, if there is one. `verb` is Rollback or Forward.
     [[nodiscard]] std::optional<Cut> oneCall(Verb verb, RankId rank) const;
+    /// These two return false if earlier events have to be loaded before closed() or oneCall() is right.
+    [[nodiscard]] bool decides(const std::vector<Target>& to) const;
+    [[nodiscard]] bool decidesOneCall(Verb verb, RankId rank) const;
     [[nodiscard]] RewindRequest request(std::vector<Target> to) const;
 
     [[nodiscard]] Place placeOf(const Point& point) const;

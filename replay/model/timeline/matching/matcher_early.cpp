@@ -107,9 +107,8 @@ void CollectiveTable::addMissing(std::int32_t rank, CommIndex comm, std::int64_t
     CommView& view = data.views[comm.value()];
     view.collectiveCount = static_cast<std::uint32_t>(std::max<std::int64_t>(view.collectiveCount + count, 0));
     CommEntry& entry = m_data.commEntries[view.entry];
-    entry.missing.resize(entry.members.size(), 0);
-    std::uint32_t& missing = entry.missing[static_cast<std::size_t>(view.position)];
-    missing = static_cast<std::uint32_t>(std::max<std::int64_t>(missing + count, 0));
+    const auto member = static_cast<std::size_t>(view.position);
+    entry.setMissing(member, static_cast<std::uint32_t>(std::max<std::int64_t>(entry.missingOf(member) + count, 0)));
     missMembers(view.entry);
 }
 
@@ -117,8 +116,7 @@ void CollectiveTable::addMissing(std::int32_t rank, CommIndex comm, std::int64_t
 void CollectiveTable::missAll(const CommView& view) {
     CommEntry& entry = m_data.commEntries[view.entry];
     if (view.position >= 0) {
-        entry.missing.resize(entry.members.size(), 0);
-        entry.missing[static_cast<std::size_t>(view.position)] = kNone;
+        entry.setMissing(static_cast<std::size_t>(view.position), kNone);
         missMembers(view.entry);
     }
 }
@@ -144,8 +142,8 @@ void CollectiveTable::addMissingWorld(std::int32_t rank, bool finalize, std::uin
     RankData& data = m_data.rank(rank);
     (finalize ? data.finalizeCount : data.initCount) += count;
     CommEntry& entry = m_data.commEntries[finalize ? 1 : 0];
-    entry.missing.resize(entry.members.size(), 0);
-    entry.missing[static_cast<std::size_t>(rank)] += count;
+    const auto member = static_cast<std::size_t>(rank);
+    entry.setMissing(member, entry.missingOf(member) + count);
     missMembers(finalize ? 1 : 0);
 }
 

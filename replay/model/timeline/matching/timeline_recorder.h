@@ -13,7 +13,7 @@ class Recorder {
 
     DetailsId addDetails(std::int32_t rank, trace::EventDetails details);
     CommIndex addComm(std::int32_t rank, std::shared_ptr<const trace::CommInfo> info);
-    void setStart(std::int32_t rank, const trace::HistoryStart& start);
+    void setStart(std::int32_t rank, const trace::StartState& start);
     void missMessages(std::int32_t rank, std::uint32_t comm, std::int32_t peer, std::int32_t tag, bool sends,
                       std::int64_t count);
     void addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures);

@@ -80,4 +80,19 @@ void TimelineData::addJob(const JobRanks& job) {
     touchAll();
 }
 
+std::optional<Request> TimelineData::namedRequest(std::int32_t rankId, std::size_t made, trace::RequestRef ref) const {
+    const RankData& data = rank(rankId);
+    if (ref.back < made) {
+        return data.requests[made - 1 - ref.back];
+    }
+    if (data.early == nullptr || ref.back >= trace::RequestRef::kUnknown) {
+        return std::nullopt;
+    }
+    const auto found = data.early->open.find(data.early->requests + made - ref.back);
+    if (found == data.early->open.end() || found->second.request.target == kNone) {
+        return std::nullopt;
+    }
+    return found->second.request;
+}
+
 } // namespace stopline::replay

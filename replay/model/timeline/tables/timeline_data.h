@@ -126,8 +126,13 @@ struct CommEntry {
     std::unordered_map<std::uint32_t, std::uint32_t> apart;
     std::vector<std::uint32_t> missing; ///< by member: how many of its parts are missing; empty: none of any
     bool epochsMissing = false;         ///< of some member of the window calls that open or close epochs are missing
-    [[nodiscard]] bool isMissing(std::uint32_t ordinal) const {
-        return std::any_of(missing.begin(), missing.end(), [ordinal](std::uint32_t count) { return ordinal < count; });
+    std::uint32_t mostMissing = 0;      ///< This is the largest number in `missing`.
+    [[nodiscard]] bool isMissing(std::uint32_t ordinal) const { return ordinal < mostMissing; }
+    [[nodiscard]] std::uint32_t missingOf(std::size_t member) const { return missing.empty() ? 0 : missing[member]; }
+    void setMissing(std::size_t member, std::uint32_t count) {
+        missing.resize(members.size(), 0);
+        const bool falls = count < std::exchange(missing[member], count);
+        mostMissing = falls ? std::ranges::max(missing) : std::max(mostMissing, count);
     }
 };
 
@@ -185,6 +190,7 @@ struct EarlyHistory {
     std::uint64_t messages = 0; ///< taken by matched probes
     std::uint32_t comms = 0;
     bool incomplete = false;
+    bool isDoubtful = false; ///< A later call has dealt with an earlier message that the start does not name.
     std::vector<trace::StartCall> calls; ///< begun and not ended
     std::unordered_map<std::uint64_t, EarlyRequest> open; ///< by serial
 };
@@ -309,6 +315,9 @@ struct TimelineData {
         RankData& data = rank(rankId);
         data.touched = std::min(data.touched, data.events.beginOf(call));
     }
+    /// Returns the request that a call names when the rank has made `made` of them since its start. There is nothing for an
+    /// unknown one, and for one from before the start, unless that is persistent and has been started since.
+    [[nodiscard]] std::optional<Request> namedRequest(std::int32_t rankId, std::size_t made, trace::RequestRef ref) const;
     /// The call belongs to something of which another rank's part is missing.
     void noteMissing(std::int32_t rankId, std::uint32_t call) {
         RankData& data = rank(rankId);

@@ -232,8 +232,8 @@ class Waits {
                 continue; // makes nobody wait
             }
             const std::size_t before = m_found.size();
-            if (ref.back < known.size()) {
-                request(known[known.size() - 1 - ref.back]);
+            if (const std::optional<Request> named = m_data.namedRequest(m_rank, known.size(), ref)) {
+                request(*named);
             }
             if (any && m_found.size() == before) { // this one may be complete
                 m_found.clear();

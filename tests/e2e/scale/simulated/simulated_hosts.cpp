@@ -5,6 +5,7 @@
 #include "replay/protocol/messages.h"
 #include "replay/protocol/relay_protocol.h"
 #include "replay/protocol/staging_transfer.h"
+#include "replay/protocol/trace_frame.h"
 #include "replay/protocol/tracer_protocol.h"
 
 #include <QCoreApplication>
@@ -63,6 +64,18 @@ std::string answerToPull(const trace::RankImage& image, int rank, const messages
     header.commsBytes = add(image.comms, pull.comms);
     header.blocksBytes = add(image.blocks, pull.blocks);
     return std::string(reinterpret_cast<const char*>(&header), sizeof header) + parts;
+}
+
+std::string traceOf(Job& job, int rank, const messages::Pull& pull) {
+    if (pull.recentEvents == 0) {
+        return answerToPull(job.wholeImageOf(rank), rank, pull);
+    }
+    const trace::TraceExcerpt excerpt = job.excerptOf(rank, pull.knownEvents, pull.recentEvents).value();
+    messages::Pull withoutBlocks = pull;
+    withoutBlocks.blocks = job.imageOf(rank).blocks.size();
+    return agent::withExcerpt(
+        answerToPull(job.imageOf(rank), rank, withoutBlocks), pull,
+        {.start = excerpt.start, .blocks = excerpt.blocks, .lastEvent = excerpt.lastEvent});
 }
 
 /// A relay with its agents. The number of an agent is its rank.
@@ -167,7 +180,7 @@ class Host : public QObject {
             if (const std::string_view values = m_job.valuesOf(rank).substr(pull.values); !values.empty()) {
                 send(rank, Channel::Values, values);
             }
-            send(rank, Channel::Trace, answerToPull(m_job.imageOf(rank), rank, pull));
+            send(rank, Channel::Trace, traceOf(m_job, rank, pull));
         } else if (frame.channel() == Channel::Command) {
             obey(rank, agent::Command::decode(body));
         } else if (frame.channel() == Channel::Data && agent::takeDataHeader(body, header)) {
@@ -228,6 +241,19 @@ class Host : public QObject {
 };
 
 } // namespace
+
+std::optional<trace::TraceExcerpt> Job::excerptOf(int rank, std::uint64_t known, std::uint64_t most) {
+    const trace::RankImage& image = imageOf(rank);
+    const auto text = [](const std::vector<std::byte>& part) {
+        return std::string_view(reinterpret_cast<const char*>(part.data()), part.size());
+    };
+    const auto blocksFrom = [&](std::uint64_t position) {
+        return trace::CopiedBlocks{position, std::string(text(image.blocks).substr(position)), {}};
+    };
+    return trace::TraceExcerpter().excerpt(
+        {headerOf(image), text(image.staging), text(image.dictionary), blocksFrom}, known, most,
+        agent::kMaxFrameBytes);
+}
 
 void packImage(trace::RankImage& image) {
     const std::string packed = agent::packStaging(

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/reader/reader.h"
+#include "tracelib/reader/trace_excerpter.h"
 
 #include <chrono>
 #include <string>
@@ -21,6 +22,11 @@ class Job {
     virtual bool advance(std::chrono::milliseconds time) = 0;
     /// The rank's trace, after packImage(). An odd count of events means that the rank is inside a call.
     [[nodiscard]] virtual const trace::RankImage& imageOf(int rank) = 0;
+    /// Returns the same with all its blocks, for a job whose imageOf() leaves them out.
+    [[nodiscard]] virtual const trace::RankImage& wholeImageOf(int rank) { return imageOf(rank); }
+    /// Works as TraceExcerpter::excerpt() does. By default, it uses that on imageOf().
+    [[nodiscard]] virtual std::optional<trace::TraceExcerpt> excerptOf(int rank, std::uint64_t known,
+                                                                       std::uint64_t most);
     /// The number of events that each rank reports beyond those of its image.
     [[nodiscard]] virtual std::uint64_t untracedEvents() const { return 0; }
     /// The rank's value log, which holds its check records.

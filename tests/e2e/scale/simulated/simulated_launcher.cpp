@@ -8,11 +8,13 @@
 //   hang    the last rank waits for a message, and the others wait for it in MPI_Finalize
 //   linger  rank 0 goes on making calls for 8 s while the others wait in MPI_Finalize, and then all exit
 //   busy    as hang, but each rank reports 10,000 further calls per second, which its trace lacks
+// The pattern `long-halo` is that of long_halo.h, and always ends with a hang.
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 #include "tests/e2e/scale/simulated/patterns.h"
 
 #include "replay/protocol/peek_protocol.h"
 #include "replay/protocol/wire.h"
+#include "tests/e2e/scale/simulated/long_halo.h"
 #include "tests/e2e/scale/simulated/simulated_hosts.h"
 
 #include <QCoreApplication>
@@ -145,6 +147,10 @@ int main(int argc, char** argv) {
     const std::map<std::string, End> ends{
         {"exit", End::Exit}, {"hang", End::Hang}, {"linger", End::Linger}, {"busy", End::Busy}};
     const auto end = ends.find(words.last().toStdString());
+    if (words.value(words.size() - 3) == u"long-halo" && ranks > 2 && rounds > 0) {
+        simulated::LongHalo halo(ranks, std::uint64_t(rounds));
+        return simulated::playHosts(halo);
+    }
     if (ranks < 2 || pattern == nullptr || rounds < 1 || end == ends.end()) {
         std::fputs("usage: simulated_launcher -n RANKS ... PATTERN ROUNDS exit|hang|linger|busy\n", stderr);
         return 2;

@@ -1,7 +1,7 @@
 // A mapping that keeps a bounded part of the blocks: what is read of it, and what is known of what is gone.
 #include "tests/unit/tracelib/format/image.h"
 
-#include "tracelib/format/history_start.h"
+#include "tracelib/reader/start_state.h"
 
 #include <gtest/gtest.h>
 
@@ -112,14 +112,12 @@ class Program {
     TimeNs m_time = 0;
 };
 
-HistoryStart& startOf(const RankReader& reader) {
-    static HistoryStart none{};
-    return reader.start() == nullptr ? none : const_cast<HistoryStart&>(*reader.start());
+StartState startOf(const RankReader& reader) {
+    return reader.start() == nullptr ? StartState() : *reader.start();
 }
 
-std::int64_t countIn(const HistoryStart& start, Counted what, std::int32_t peer, std::int32_t tag) {
-    for (std::uint32_t i = 0; i < start.countCount; ++i) {
-        const StartCount& c = start.counts[i];
+std::int64_t countIn(const StartState& start, Counted what, std::int32_t peer, std::int32_t tag) {
+    for (const StartCount& c : start.counts) {
         if (c.what == what && c.comm == 0 && c.peer == peer && c.tag == tag) {
             return static_cast<std::int64_t>(c.count);
         }
@@ -166,10 +164,10 @@ TEST(Ring, KeepsTheLatestEventsAndCountsTheOthers) {
     for (std::uint64_t call = 1; 2 * call < first; ++call) {
         before.step(again.recorder);
     }
-    const HistoryStart& start = *reader.start();
-    EXPECT_EQ(start.incomplete, 0U);
+    const StartState& start = *reader.start();
+    EXPECT_FALSE(start.isIncomplete);
     if (first % 2 == 1) {
-        EXPECT_EQ(start.callCount, 0U);
+        EXPECT_EQ(start.calls.size(), 0U);
         EXPECT_EQ(start.requests, before.requests);
         for (std::int32_t peer = 0; peer < 3; ++peer) {
             for (std::int32_t tag = 0; tag < 5; ++tag) {
@@ -178,9 +176,9 @@ TEST(Ring, KeepsTheLatestEventsAndCountsTheOthers) {
             }
         }
         EXPECT_EQ(countIn(start, Counted::Collective, kNoPeer, kNoTag), before.barriers);
-        EXPECT_EQ(start.requestCount, before.pending.size());
+        EXPECT_EQ(start.open.size(), before.pending.size());
     } else {
-        EXPECT_EQ(start.callCount, 1U);
+        EXPECT_EQ(start.calls.size(), 1U);
     }
 }
 
@@ -198,7 +196,7 @@ TEST(Ring, CountsAreRightWhereverTheHistoryStarts) {
         }
         RankReader reader;
         ASSERT_EQ(reader.update(bounded.image()), "");
-        const HistoryStart& start = startOf(reader);
+        const StartState start = startOf(reader);
         if (start.firstEvent % 2 != 1) {
             continue; // none yet, or in the middle of a call
         }
@@ -207,7 +205,7 @@ TEST(Ring, CountsAreRightWhereverTheHistoryStarts) {
             before.step(again.recorder);
         }
         ASSERT_EQ(start.requests, before.requests);
-        ASSERT_EQ(start.requestCount, before.pending.size());
+        ASSERT_EQ(start.open.size(), before.pending.size());
         for (std::int32_t peer = 0; peer < 3; ++peer) {
             for (std::int32_t tag = 0; tag < 5; ++tag) {
                 ASSERT_EQ(countIn(start, Counted::Send, peer, tag), before.sends[peer][tag]);

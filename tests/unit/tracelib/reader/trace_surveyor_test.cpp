@@ -1,3 +1,4 @@
+#include "tracelib/reader/start_state.h"
 #include "tracelib/reader/trace_surveyor.h"
 
 #include "tests/unit/tracelib/format/image.h"
@@ -58,14 +59,14 @@ class SurveyedRank {
 
 /// Returns the first event after the last bookmark.
 std::uint64_t expectAllSendsCounted(const std::vector<std::string>& bookmarks) {
-    const auto start = std::make_unique<HistoryStart>();
+    StartState start;
     for (const std::string& bookmark : bookmarks) {
-        EXPECT_TRUE(unpackStart(std::as_bytes(std::span(bookmark)), *start));
-        EXPECT_NE(start->position, 0U);
-        EXPECT_EQ(start->countCount, 1U);
-        EXPECT_EQ(start->counts[0].count, start->firstEvent / 2);
+        start = StartState::unpack(std::as_bytes(std::span(bookmark))).value();
+        EXPECT_NE(start.position, 0U);
+        EXPECT_EQ(start.counts.size(), 1U);
+        EXPECT_EQ(start.counts.at(0).count, start.firstEvent / 2);
     }
-    return start->firstEvent;
+    return start.firstEvent;
 }
 
 TEST(TraceSurveyor, BookmarksCountTheEarlierSendsAcrossTheEndOfTheRing) {

@@ -131,7 +131,7 @@ Status SearchOperation::beginTask(Verb verb, Task<Destinations> task, std::optio
             }
         });
     };
-    m_operation.survey([this, revives, work, whole, asksRanks] {
+    m_operation.surveyAndLoadAll(verb, [this, revives, work, whole, asksRanks] {
         if (asksRanks && history() != nullptr && !m_ranks.alive()) {
             std::vector<PastNeed> needs;
             for (const RankId rank : history()->usualRanks()) {

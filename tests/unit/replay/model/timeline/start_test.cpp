@@ -4,6 +4,7 @@
 
 #include "tracelib/format/trace/history_tracker.h"
 #include "tracelib/reader/reader.h"
+#include "tracelib/reader/start_state.h"
 
 #include <gtest/gtest.h>
 
@@ -16,10 +17,8 @@
 namespace stopline::replay::test {
 namespace {
 
-using trace::HistoryStart;
-
 /// What is known of a rank's first events when the rest starts with event `first`.
-std::unique_ptr<HistoryStart> startOf(const RankTrace& rank, std::uint64_t first) {
+trace::StartState startOf(const RankTrace& rank, std::uint64_t first) {
     struct Free {
         void operator()(void* memory) const { std::free(memory); }
     };
@@ -32,9 +31,7 @@ std::unique_ptr<HistoryStart> startOf(const RankTrace& rank, std::uint64_t first
     }
     std::vector<std::byte> packed(trace::packedStartBytes(tracker.start()));
     trace::packStart(tracker.start(), packed.data());
-    auto start = std::make_unique<HistoryStart>();
-    EXPECT_TRUE(trace::unpackStart(packed, *start));
-    return start;
+    return trace::StartState::unpack(packed).value();
 }
 
 /// The events of all ranks from `first` on, in a random interleaving.
@@ -62,8 +59,8 @@ Timeline loadFrom(const Trace& trace, const std::vector<std::uint64_t>& first, R
         if (!begun[rank]) {
             begun[rank] = true;
             const auto start = startOf(trace.ranks[rank], first[rank]);
-            incomplete = incomplete || start->incomplete != 0;
-            timeline.setStart(id, *start);
+            incomplete = incomplete || start.isIncomplete;
+            timeline.setStart(id, start);
         }
         const TraceEvent& event = trace.ranks[rank].events[next[rank]++ - 1];
         timeline.addEvent(id, timeline.addDetails(id, event.details), event.time, event.pollFailures);
