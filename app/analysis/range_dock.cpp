@@ -92,7 +92,8 @@ bool RangeDock::work(Deadline deadline) {
 void RangeDock::showCaption(const QString& state) {
     const QString range = m_diagram->rangeText();
     const QString hint = range.isEmpty() ? tr("Drag to select a range.") : QString();
-    const QString all = m_session.recording().timeline().isPartial() ? tr("Loaded events") : tr("Whole run");
+    const bool isPartial = m_diagram->timeline() != nullptr && m_diagram->timeline()->isPartial();
+    const QString all = isPartial ? tr("Loaded events") : tr("Whole run");
     m_caption->setText(tr("%1%2. %3")
                            .arg(range.isEmpty() ? all : range,
                                 m_diagram->filter().active() ? tr(", filtered") : QString(),

@@ -5,6 +5,7 @@
 #include "app/batch/undo_guard.h"
 #include "app/dispatch/front_end_state.h"
 #include "app/dispatch/gdb_words.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 
 #include <QAbstractEventDispatcher>
 #include <QEventLoop>
@@ -248,6 +249,9 @@ void ScriptRunner::endJob() {
         return;
     }
     m_aborted = false;
+    if (replay::PartialLoadApi* loader = m_dispatcher.session().recording().partialLoad()) {
+        loader->leaveEvents();
+    }
     ScriptLine kill = m_dispatcher.line(u"kill"_s);
     kill.within = 20s;
     if (perform(kill, Output::Hidden).error) {

@@ -9,6 +9,7 @@
 #include "app/serve/verb_rules.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/analyses/session/api/finding_api.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/debugger/session/api/past_values_api.h"
 #include "replay/debugger/session/api/scan_api.h"
 
@@ -259,6 +260,9 @@ Task<> RequestPerformer::endRun(Context& c, int code) {
     const RankApi& ranks = m_session.ranks();
     co_await c.untilAtMost([&] { return !ranks.jobExists() || ranks.anyoneLives(); }, kPatience);
     if (!jobIsGone(m_session)) {
+        if (PartialLoadApi* loader = m_session.recording().partialLoad()) {
+            loader->leaveEvents();
+        }
         m_session.control().kill();
         const bool ended = co_await c.untilAtMost([this] { return jobIsGone(m_session); }, kPatience);
         if (!ended) {

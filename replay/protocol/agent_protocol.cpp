@@ -8,7 +8,7 @@
 namespace stopline::agent {
 
 static_assert(std::endian::native == std::endian::little, "frames are little-endian and copied as they are");
-static_assert(sizeof(TraceHeader) == 88);
+static_assert(sizeof(TraceHeader) == 104);
 
 std::string encodeFrameHeader(Channel channel, const FrameAddress& address, std::uint32_t length) {
     FrameHeader header{};

@@ -220,15 +220,26 @@ bool Alignment::isDecided() const {
     if (!m_timeline->isPartial()) {
         return true;
     }
-    const auto isEarly = [this](MessageIndex index) {
-        return m_timeline->messages()[index.value()].state == MessageState::Early;
-    };
+    if (m_back.unmet != 0) {
+        return false;
+    }
+    bool usesMessages = false;
+    for (std::size_t rank = 0; rank < m_partners.size(); ++rank) {
+        const RankId id{std::int32_t(rank)};
+        if (placeAt(id, m_partners[rank].step) < m_timeline->reachableFrom(id)) {
+            return false;
+        }
+        usesMessages = usesMessages || m_partners[rank].earliest != m_partners[rank].latest;
+    }
+    std::vector<CallRef> ownCalls;
     for (std::uint32_t call = m_first; call < m_first + m_ownSites.size(); ++call) {
-        if (std::ranges::any_of(m_timeline->messagesOf({m_moment.call.rank, CallIndex{call}}), isEarly)) {
+        ownCalls.push_back({m_moment.call.rank, CallIndex{call}});
+        const std::optional<CollectiveIndex> collective = m_timeline->collectiveOf(ownCalls.back());
+        if (collective && m_timeline->collectives()[collective->value()].early) {
             return false;
         }
     }
-    return m_back.unmet == 0;
+    return !usesMessages || m_timeline->decidesWaits(ownCalls);
 }
 
 Line Alignment::nearestCut() const {

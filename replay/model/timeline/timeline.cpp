@@ -1,6 +1,7 @@
 #include "replay/model/timeline/causality/data_order.h"
 #include "replay/model/timeline/matching/cut_messages.h"
 #include "replay/model/timeline/timeline_impl.h"
+#include "tracelib/reader/start_state.h"
 
 #include <algorithm>
 #include <future>

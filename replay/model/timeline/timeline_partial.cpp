@@ -8,11 +8,38 @@ namespace stopline::replay {
 
 namespace {
 
+bool receivesProbedMessage(const trace::EventDetails& details) {
+    const trace::CallClass kind = trace::functionClass(details.function);
+    return kind == trace::CallClass::Mrecv || kind == trace::CallClass::Imrecv;
+}
+
+/// Returns true if the rank receives a probed message whose probe or send lies before a start. The floors do
+/// not cover such a receive.
+bool receivesEarlyProbedMessage(const Timeline& timeline, const TimelineData& data, RankId rank) {
+    const auto isEarly = [&](MessageIndex index) {
+        return timeline.messages()[index.value()].state == MessageState::Early;
+    };
+    const std::uint32_t calls =
+        timeline.anyDetails(rank, receivesProbedMessage) ? timeline.callCount(rank) : 0;
+    for (std::uint32_t call = 0; call < calls; ++call) {
+        if (receivesProbedMessage(data.beginSample(rank.value(), call))) {
+            const std::vector<MessageIndex> messages = timeline.messagesOf({rank, CallIndex(call)});
+            if (messages.empty() || std::ranges::any_of(messages, isEarly)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /// Returns true if the counts before the start tell all that the later calls depend on.
 bool startsSuffice(const Timeline& timeline, const TimelineData& data) {
     const auto isWindow = [](const auto& comm) { return comm->kind == trace::CommKind::Window; };
     for (std::int32_t number = 0; number < data.rankCount(); ++number) {
         const RankData& rank = data.rank(number);
+        if (receivesEarlyProbedMessage(timeline, data, RankId(number))) {
+            return false;
+        }
         const EarlyHistory* early = rank.early.get();
         if (early != nullptr &&
             (early->incomplete || early->isDoubtful || !early->calls.empty() ||

@@ -1,4 +1,5 @@
 """Stops that load only the last events of each rank. The argument names one test."""
+import itertools
 import re
 import sys
 import unittest
@@ -24,22 +25,21 @@ class Tests(Case):
     maxDiff = None
 
     def logged(self, verbs: str, *job: object) -> tuple[str, list[int]]:
-        """Returns the script's output, and the first event of rank 0 in each load that has started late."""
+        """Returns the script's output, and the first loaded event of rank 0 whenever that has changed."""
         log = self.folder / "log"
         log.unlink(missing_ok=True)
         output = self.script(verbs, "--debug-log", log, "--wait", 100, *job)
-        return output, [int(event) for event in re.findall(r"load: rank 0 starts at event (\d+)", log.read_text())]
+        starts = re.findall(r"load: rank 0 starts at event (\d+)", log.read_text())
+        return output, [int(event) for event, _ in itertools.groupby(["1", *starts])][1:]
 
     def compared(self, verbs: str, *job: object) -> tuple[str, list[int]]:
-        """Runs the script with a full and with a partial load. The result begins at the first late start."""
+        """Runs the script with a full and with a partial load."""
         self.environment["STOPLINE_RECENT_EVENTS"] = "0"
         full, starts = self.logged(verbs, *job)
         self.assertEqual(starts, [])
         self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
         partial, starts = self.logged(verbs, *job)
         self.assertEqual(partial, full)
-        while starts[:1] == [1]:
-            del starts[0]
         return partial, starts
 
     def test_moves_in_the_loaded_range(self) -> None:
@@ -93,7 +93,7 @@ class Tests(Case):
                                      "stopline past", *simulated(512, "long-halo", 100_000))
         self.assertIn("[511] main solver.c:31\n", output)
         self.assertIn("[511] after 1199990 MPI_Allreduce", output)
-        self.assertEqual(set(starts), {1_196_103})
+        self.assertEqual(starts, [1_196_103])
 
 
 unittest.main()

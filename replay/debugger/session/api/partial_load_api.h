@@ -22,6 +22,8 @@ class PartialLoadApi : public Interface {
     virtual void cancel() = 0;
     /// While the result exists, a job that loads all events goes on doing so.
     [[nodiscard]] virtual std::shared_ptr<void> keepAll() = 0;
+    /// Call it before a job is killed at the end of a session. Its end then loads no earlier events.
+    virtual void leaveEvents() = 0;
 };
 
 } // namespace stopline::replay

@@ -258,6 +258,11 @@ void PartialLoader::cancel() {
     tellWaiters(false);
 }
 
+void PartialLoader::leaveEvents() {
+    cancel();
+    m_isEnding = true;
+}
+
 void PartialLoader::start(const std::vector<RankProcess*>& fetched) {
     STOPLINE_LOG("load: reading anew, with ", fetched.size(), " ranks to fetch");
     m_quiet.stop();

@@ -37,6 +37,7 @@ class PartialLoader final : public QObject, public PartialLoadApi {
     Task<> loadAll() override;
     void cancel() override;
     [[nodiscard]] std::shared_ptr<void> keepAll() override { return m_keepAll; }
+    void leaveEvents() override;
 
     /// These two work as the tasks do. `done` may be called at once.
     void loadEarlier(Done done);

@@ -279,7 +279,6 @@ std::uint32_t Matcher::startMatched(std::int32_t rank, std::uint32_t call, CommI
     const std::uint32_t entry = m_data.commEntry(rank, comm);
     if (const RankData& data = m_data.rank(rank); data.early != nullptr && message.back < trace::RequestRef::kUnknown &&
                                                   message.back >= data.messagesTaken) {
-        data.early->isDoubtful = true;
         return kNone; // taken before the start of the history
     }
     for (MatchedMessage& matched : m_data.rank(rank).matched) {

@@ -79,8 +79,12 @@ FindingSide CheckResults::side(const trace::CallMark& mark) const {
 }
 
 bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
-    if (!evidence.lastCall(rank) ||
-        evidence.arguments({rank, CallIndex(0)}).function == trace::FunctionId::Init) {
+    const auto isPlainInit = [](const trace::EventDetails& details) {
+        return details.function == trace::FunctionId::Init;
+    };
+    // A partial timeline lacks the first call, but has its details.
+    if (!evidence.lastCall(rank) || isPlainInit(evidence.arguments({rank, CallIndex(0)})) ||
+        (evidence.timeline.isPartial() && evidence.timeline.anyDetails(rank, isPlainInit))) {
         return false;
     }
     bool checked = false;

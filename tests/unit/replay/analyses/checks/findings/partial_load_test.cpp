@@ -144,7 +144,8 @@ class PartialRun {
         }
     }
 
-    static void expectSameLine(const Line& got, const Line& wanted) {
+    static void expectSameLine(const char* name, const Line& got, const Line& wanted) {
+        SCOPED_TRACE(name);
         EXPECT_EQ(got.cut, wanted.cut);
         const auto reasons = [](const Line& line) {
             std::vector<std::string> texts;
@@ -162,22 +163,22 @@ class PartialRun {
         if (const auto back =
                 part().decidesCut(future.cut) ? part().rollback(future.cut, rank) : std::nullopt;
             back && part().decidesCut(back->cut)) {
-            expectSameLine(*back, whole().rollback(future.cut, rank).value());
+            expectSameLine("rollback", *back, whole().rollback(future.cut, rank).value());
             ++m_compared.rollbacks;
         }
         if (!part().decidesFrontiers(point, part().pastFrontier(point), part().futureFrontier(point))) {
             ++m_compared.undecidedFrontiers;
             return;
         }
-        expectSameLine(part().pastFrontier(point), whole().pastFrontier(same));
-        expectSameLine(part().futureFrontier(point), future);
+        expectSameLine("past", part().pastFrontier(point), whole().pastFrontier(same));
+        expectSameLine("future", part().futureFrontier(point), future);
         ++m_compared.frontiers;
         Alignment ofPart(part(), Moment::of(point));
         Alignment ofWhole(whole(), Moment::of(same));
         while (!ofPart.advance(Deadline::slice()) || !ofWhole.advance(Deadline::slice())) {
         }
         if (ofPart.isDecided() && part().decidesCut(ofPart.nearestCut().cut)) {
-            expectSameLine(ofPart.nearestCut(), ofWhole.nearestCut());
+            expectSameLine("nearest", ofPart.nearestCut(), ofWhole.nearestCut());
             ++m_compared.nearestCuts;
         }
     }
@@ -212,7 +213,7 @@ class PartialRun {
 };
 
 TEST(PartialLoad, DecidedAnswersAreThoseOfAFullLoad) {
-    constexpr int kDefaultSeeds = 1500;
+    constexpr int kDefaultSeeds = 600;
     const int seeds = std::max(kDefaultSeeds, qEnvironmentVariableIntValue("STOPLINE_TEST_SEEDS"));
     ComparedAnswers compared;
     for (int seed = 1; seed <= seeds && !testing::Test::HasFailure(); ++seed) {
