@@ -71,7 +71,8 @@ def measure(build: Path, ranks: int, steps: int) -> dict[str, float]:
             prompt = Prompt(process)
             prompt.perform("run", "wait running")
             costs = {"start": prompt.lap()}
-            prompt.perform(f"wait events {ranks - 1} {last_step}", "pause", "stacks")
+            # The prompt asks for the gdb of rank 0, which is not simulated.
+            prompt.perform(f"wait events {ranks - 1} {last_step}", "pause", f"stacks 1-{ranks - 1}")
             prompt.await_line(rf"\[{ranks - 1}\] main solver.c:31")
             prompt.await_line(rf"Deadlock: .*rank {ranks - 1} waits in MPI_Recv")
             costs[VERDICT] = prompt.lap()

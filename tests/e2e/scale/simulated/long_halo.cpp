@@ -77,7 +77,9 @@ LongHalo::LongHalo(int ranks, std::uint64_t steps) : m_steps(steps) {
     }
 }
 
-bool LongHalo::advance(std::chrono::milliseconds /*time*/) {
+bool LongHalo::advance(std::chrono::milliseconds time) {
+    constexpr std::chrono::seconds kTimeToAskForExcerpts{10};
+    m_givesAllEvents = m_givesAllEvents || time > kTimeToAskForExcerpts;
     m_lastEvent = kEventsOfInit + m_steps * kEventsPerStep + 1;
     for (trace::RankImage& image : m_images) {
         haloHeader(image).eventCount = m_lastEvent;
@@ -110,6 +112,11 @@ std::string LongHalo::blocksFrom(int rank, std::uint64_t first) const {
 
 const trace::RankImage& LongHalo::wholeImageOf(int rank) {
     m_whole = imageOf(rank);
+    // A real job does not make all its events while a pull is on its way.
+    if (!m_givesAllEvents) {
+        haloHeader(m_whole).eventCount = 0;
+        return m_whole;
+    }
     const std::string blocks = blocksFrom(rank, 1);
     m_whole.blocks.assign_range(std::as_bytes(std::span(blocks)));
     haloHeader(m_whole).blockLength = blocks.size();

@@ -27,6 +27,7 @@ class LongHalo final : public Job {
     std::vector<trace::RankImage> m_images;        ///< They have no events.
     std::vector<std::vector<std::uint32_t>> m_ids; ///< These are the ids of MPI_Init, one step and the end.
     trace::RankImage m_whole;
+    bool m_givesAllEvents = false; ///< At first, only excerpts have events.
 };
 
 } // namespace stopline::simulated

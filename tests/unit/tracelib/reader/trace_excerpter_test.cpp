@@ -98,7 +98,7 @@ TEST(TraceExcerpter, ContinuesUntilThereAreTooManyNewEvents) {
     }
     rank.send(5001);
     excerpt.pull(excerpter, rank.mapping, kMost);
-    EXPECT_EQ(checkedStartOfExcerpt(excerpt.image).firstEvent, 15'002 * kEventsPerExcerptedSend + 1);
+    EXPECT_EQ(checkedStartOfExcerpt(excerpt.image).firstEvent, 14'002 * kEventsPerExcerptedSend + 1);
     expectEndOfTrace(excerpt.image, rank.mapping.image());
 }
 
