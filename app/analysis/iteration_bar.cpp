@@ -140,7 +140,7 @@ void IterationBar::present(std::shared_ptr<const Iterations> iterations, const s
                              Qt::ToolTipRole);
     }
     if (loops.empty()) {
-        m_loops->addItem(tr("no loop"));
+        m_loops->addItem(m_session.recording().timeline().isPartial() ? tr("not loaded") : tr("no loop"));
     }
     m_loops->setCurrentIndex(loops.empty() ? 0 : int(m_loop));
     m_loops->setToolTip(m_loops->currentData(Qt::ToolTipRole).toString());

@@ -203,6 +203,9 @@ void StepBar::present() {
         m_loops->setText(tr("of ?"));
         m_loops->setToolTip(
             tr("<p>The loop has no counter that can be read. Click to count its passes.</p>"));
+    } else if (m_session.recording().timeline().isPartial()) {
+        m_loops->setText(tr("not loaded"));
+        m_loops->setToolTip(tr("Time steps need all events. Whole run in the diagram loads them."));
     } else {
         m_loops->setText(isBusy ? tr("of …") : tr("no loop"));
         m_loops->setToolTip(steps.problem(view.rank).toHtmlEscaped());

@@ -16,7 +16,7 @@ from pathlib import Path
 STEPS_PER_MINUTE = 100_000  # A step has 6 calls, and a rank makes 10,000 calls per second.
 EVENTS_PER_STEP = 12
 MOST_GROWTH = 1.5
-PATIENCE_SECONDS = 1200
+PATIENCE_SECONDS = 600
 VERDICT = "pause, stacks and verdict"
 STOPLINE = "stopline in the last step"
 TARGETS = {VERDICT: 1, STOPLINE: 2}
@@ -71,8 +71,9 @@ def measure(build: Path, ranks: int, steps: int) -> dict[str, float]:
             prompt = Prompt(process)
             prompt.perform("run", "wait running")
             costs = {"start": prompt.lap()}
-            # The prompt asks for the gdb of rank 0, which is not simulated.
-            prompt.perform(f"wait events {ranks - 1} {last_step}", "pause", f"stacks 1-{ranks - 1}")
+            # The prompt asks for the gdb of the first rank that stops, and no gdb is simulated.
+            prompt.perform(f"wait events {ranks - 1} {last_step}", "focus 0", "pause", "focus all", "pause",
+                           f"stacks 1-{ranks - 1}")
             prompt.await_line(rf"\[{ranks - 1}\] main solver.c:31")
             prompt.await_line(rf"Deadlock: .*rank {ranks - 1} waits in MPI_Recv")
             costs[VERDICT] = prompt.lap()
@@ -80,8 +81,6 @@ def measure(build: Path, ranks: int, steps: int) -> dict[str, float]:
             prompt.await_line(rf"\[{ranks - 1}\] after {last_step - 1} MPI_Allreduce")
             costs[STOPLINE] = prompt.lap()
             costs["peak memory"] = prompt.megabytes()
-            process.terminate()
-            process.communicate()
         finally:
             limit.cancel()
             process.kill()
