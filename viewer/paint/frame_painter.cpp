@@ -348,9 +348,9 @@ void FramePainter::paintOverview(QPainter& painter, const FrameLayout& frame, co
         painter.setFont(m_font);
         painter.setPen(m_palette.weakText);
         painter.drawText(QRect(8, frame.overview.top(), frame.labels.width() - 14, frame.overview.height()),
-                         Qt::AlignLeft | Qt::AlignVCenter, u"whole run"_s);
+                         Qt::AlignLeft | Qt::AlignVCenter,
+                         std::ranges::any_of(geometry.rows, &RowMarks::isPartial) ? u"loaded events"_s : u"whole run"_s);
     }
-    Q_UNUSED(geometry)
 }
 
 void FramePainter::paintLens(QPainter& painter, const QRect& area, const Lens& lens) const {
