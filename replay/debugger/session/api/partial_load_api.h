@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/debugger/session/api/interface.h"
+#include "replay/debugger/session/api/session_types.h"
 
 #include <memory>
 
