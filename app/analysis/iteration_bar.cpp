@@ -89,6 +89,10 @@ void IterationBar::noteGrowth() {
 }
 
 bool IterationBar::find(Deadline deadline) {
+    if (m_session.recording().timeline().isPartial()) { // Iterations are numbered from the start of the run.
+        present(nullptr, {});
+        return true;
+    }
     if (const StepLoop* loop = m_session.timeSteps().chosen(m_rank); loop != nullptr && !isVisible()) {
         // Of a long run, the ruler has the part around the rank that replays have scanned.
         const Timeline& timeline = m_session.recording().timeline();
@@ -136,7 +140,7 @@ void IterationBar::present(std::shared_ptr<const Iterations> iterations, const s
                              Qt::ToolTipRole);
     }
     if (loops.empty()) {
-        m_loops->addItem(tr("no loop"));
+        m_loops->addItem(m_session.recording().timeline().isPartial() ? tr("not loaded") : tr("no loop"));
     }
     m_loops->setCurrentIndex(loops.empty() ? 0 : int(m_loop));
     m_loops->setToolTip(m_loops->currentData(Qt::ToolTipRole).toString());

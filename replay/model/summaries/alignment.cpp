@@ -216,6 +216,32 @@ Place Alignment::placeAt(RankId rank, Step step) const {
                       : m_timeline->placeOf({{rank, CallIndex{std::uint32_t(step / 2)}}, step % 2 == 1});
 }
 
+bool Alignment::isDecided() const {
+    if (!m_timeline->isPartial()) {
+        return true;
+    }
+    if (m_back.unmet != 0) {
+        return false;
+    }
+    bool usesMessages = false;
+    for (std::size_t rank = 0; rank < m_partners.size(); ++rank) {
+        const RankId id{std::int32_t(rank)};
+        if (placeAt(id, m_partners[rank].step) < m_timeline->reachableFrom(id)) {
+            return false;
+        }
+        usesMessages = usesMessages || m_partners[rank].earliest != m_partners[rank].latest;
+    }
+    std::vector<CallRef> ownCalls;
+    for (std::uint32_t call = m_first; call < m_first + m_ownSites.size(); ++call) {
+        ownCalls.push_back({m_moment.call.rank, CallIndex{call}});
+        const std::optional<CollectiveIndex> collective = m_timeline->collectiveOf(ownCalls.back());
+        if (collective && m_timeline->collectives()[collective->value()].early) {
+            return false;
+        }
+    }
+    return !usesMessages || m_timeline->decidesWaits(ownCalls);
+}
+
 Line Alignment::nearestCut() const {
     STOPLINE_ASSERT(m_partner == m_partners.size(), "an alignment is complete before it is used");
     const Point point{m_moment.call, m_moment.side != Moment::Side::Before};
