@@ -1,5 +1,6 @@
 #include "gdbmi/gdb/gdb_commands.h"
 
+#include "gdbmi/base/tasks/call_after.h"
 #include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
@@ -31,10 +32,7 @@ QString seconds(qint64 ms) {
 
 } // namespace
 
-CommandQueue::CommandQueue(QObject* parent) : QObject(parent) {
-    m_timer.setSingleShot(true);
-    connect(&m_timer, &QTimer::timeout, this, &CommandQueue::checkTimes);
-}
+CommandQueue::CommandQueue(QObject* parent) : QObject(parent) {}
 
 void CommandQueue::setAdmission(std::function<std::optional<Error>(const Command&)> admission) {
     m_admission = std::move(admission);
@@ -172,7 +170,8 @@ void CommandQueue::pump() {
 
 void CommandQueue::transmit(Command command) {
     Sent sent;
-    sent.token = m_nextToken++;
+    sent.token = m_sharedTokens != nullptr ? m_sharedTokens->tokenFor(command.text, m_nextToken) : m_nextToken;
+    m_nextToken = sent.token + 1;
     const QByteArray line = QByteArray::number(static_cast<qulonglong>(sent.token)) + command.text + '\n';
     sent.command = std::move(command);
     sent.since.start();
@@ -265,7 +264,6 @@ void CommandQueue::close(const Error& error) {
     }
     endDeferral();
     m_closed = error;
-    m_timer.stop();
     for (Sent& sent : m_sent) {
         failLater(std::move(sent.command), error);
     }
@@ -309,11 +307,18 @@ void CommandQueue::armTimer() {
             consider(m_watchdog.count() - elapsed);
         }
     }
-    // A timer that fires too early does no harm, and Qt searches the list of all timers for each change.
-    if (next >= 0 && (!m_timer.isActive() || m_timerDue.remainingTime() > next)) {
-        m_timerDue.setRemainingTime(next);
-        m_timer.start(static_cast<int>(std::min<qint64>(next, 3600000)));
+    // A check that comes too early does no harm, so most requests need no new one.
+    if (next < 0 || (!m_nextCheck.isForever() && m_nextCheck.remainingTime() <= next)) {
+        return;
     }
+    const std::chrono::milliseconds delay(std::min<qint64>(next, 3600000));
+    m_nextCheck.setRemainingTime(delay, Qt::PreciseTimer);
+    callAfter(delay, this, [this, due = m_nextCheck] {
+        if (due == m_nextCheck) {
+            m_nextCheck = QDeadlineTimer(QDeadlineTimer::Forever);
+            checkTimes();
+        }
+    });
 }
 
 void CommandQueue::checkTimes() {

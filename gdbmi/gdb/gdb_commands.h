@@ -7,6 +7,7 @@
 #include "gdbmi/mi/mi_record.h"
 #include "gdbmi/base/tasks/result.h"
 #include "gdbmi/gdb/deferred.h"
+#include "gdbmi/gdb/shared_tokens.h"
 
 #include <QByteArray>
 #include <QDeadlineTimer>
@@ -60,6 +61,7 @@ class CommandQueue : public QObject {
     [[nodiscard]] std::chrono::milliseconds watchdog() const { return m_watchdog; }
     /// Asked for each command when it is about to be sent; an error fails it unsent.
     void setAdmission(std::function<std::optional<Error>(const Command&)> admission);
+    void shareTokens(SharedTokens& tokens) { m_sharedTokens = &tokens; }
 
     void post(Command command);
     /// As post, before all that waits: for the next step of something already begun.
@@ -125,8 +127,8 @@ class CommandQueue : public QObject {
     std::vector<Sent> m_sent; ///< one, or two with an urgent one; more only while gdb is silent
     std::vector<Late> m_late;
     std::optional<Error> m_closed;
-    QTimer m_timer;
-    QDeadlineTimer m_timerDue;
+    QDeadlineTimer m_nextCheck{QDeadlineTimer::Forever}; ///< checkTimes() will be called at this time.
+    SharedTokens* m_sharedTokens = nullptr;
     std::chrono::milliseconds m_deadline{20000};
     std::chrono::milliseconds m_watchdog{5000};
     std::uint64_t m_nextToken = 1;

@@ -53,7 +53,16 @@ bool hasRuntimeName(const QString& path) {
         "libmpi_(mpifh|usempi|cxx|abi)|libmpich|"
         "lib(mpi|mpicxx|mpifort|open-pal|open-rte|prrte|hwloc|fabric|uc[cmpst]|ibverbs|rdmacm|efa|mlx5|psm2|numa|"
         "stdc[+][+]|gcc_s|gfortran|quadmath|gomp|atomic|[alt]san|ubsan|xml2|icu(uc|data)|iconv|lzma|z|udev)[.]so)"));
-    return names.match(path.section(u'/', -1)).hasMatch();
+    // All ranks of a job ask about the same few paths.
+    constexpr qsizetype kMostKnown = 4096;
+    thread_local QHash<QString, bool> known;
+    if (const auto found = known.constFind(path); found != known.cend()) {
+        return *found;
+    }
+    if (known.size() == kMostKnown) {
+        known.clear();
+    }
+    return known[path] = names.match(path.section(u'/', -1)).hasMatch();
 }
 
 bool isSanitizerFrame(const Frame& frame) {
@@ -91,7 +100,7 @@ QByteArray notSystemPattern() {
 }
 
 bool isCxxLibrary(const QString& path) {
-    return path.section(u'/', -1).startsWith(QLatin1StringView("libstdc++.so"));
+    return QStringView(path).sliced(path.lastIndexOf(u'/') + 1).startsWith(u"libstdc++.so");
 }
 
 void LibraryList::clear() {
@@ -115,16 +124,23 @@ const Library* LibraryList::find(const QString& path) const {
 }
 
 void LibraryList::loaded(const Record& notification) {
-    const QString path = pathOf(notification);
+    QString path = pathOf(notification);
     if (path.isEmpty()) {
         return;
     }
-    unloaded(notification);
-    m_libraries.append({path, notification["symbols-loaded"].text() == "1"});
+    const bool hasSymbols = notification["symbols-loaded"].text() == "1";
+    const Library* listed = find(path);
+    // A list from expect() stays shared with the other ranks while gdb only confirms it.
+    if (listed == nullptr || listed->symbolsLoaded != hasSymbols) {
+        unloaded(notification);
+        m_libraries.append({path, hasSymbols});
+    } else {
+        path = listed->path;
+        m_runtimeCode.remove(path);
+    }
     if (hasRuntimeName(path) && !path.contains(u"/libstopline-")) {
         for (const Value& range : notification["ranges"].children()) {
-            m_runtimeCode[path] = {toText(range["from"].text()).toULongLong(nullptr, 16),
-                                   toText(range["to"].text()).toULongLong(nullptr, 16)};
+            m_runtimeCode[path] = {range["from"].toUnsigned().value_or(0), range["to"].toUnsigned().value_or(0)};
         }
     }
 }

@@ -263,6 +263,11 @@ void GdbSession::post(Command command) {
     m_impl->queue.post(std::move(command));
 }
 
+void GdbSession::shareDialogue() {
+    m_impl->queue.shareTokens(SharedTokens::ofThisThread());
+    m_impl->reader.shareLines(ParsedLines::ofThisThread());
+}
+
 void GdbSession::defer(const QVector<Library>& libraries, std::function<void()> wanted) {
     m_impl->libraries.expect(libraries);
     m_impl->queue.defer(std::move(wanted));

@@ -232,6 +232,8 @@ class GdbSession : public QObject {
     void loadCxxLibrary();
     /// Makes attach() open this core file in place of a process.
     void useCore(const QString& program, const QString& core);
+    /// For one of many gdbs that get the same requests; see SharedTokens and ParsedLines.
+    void shareDialogue();
     /// Sets requests aside until endDeferral(), for a process that gets its gdb only when somebody needs it. The first
     /// request calls `wanted`. Until gdb attaches, the process is taken to have these libraries.
     void defer(const QVector<Library>& libraries, std::function<void()> wanted);

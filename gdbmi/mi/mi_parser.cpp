@@ -146,14 +146,18 @@ class LineParser {
                 return fail("unknown result class");
             }
         }
+        std::vector<Value> results;
         while (!atEnd()) {
             if (peek() != ',') {
                 return fail("expected a comma");
             }
             ++m_at;
-            if (!parseNamedOrBare(record.results.emplace_back(), 0)) {
+            if (!parseNamedOrBare(results.emplace_back(), 0)) {
                 return false;
             }
+        }
+        if (!results.empty()) {
+            record.results = Results(std::move(results));
         }
         return true;
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/mi/mi_record.h"
+#include "gdbmi/mi/parsed_lines.h"
 
 #include <cstddef>
 #include <string>
@@ -26,6 +27,9 @@ inline constexpr std::size_t kMaxLineBytes = std::size_t{256} << 20;
 class LineReader {
   public:
     explicit LineReader(std::size_t maxLineBytes = kMaxLineBytes) : m_maxLineBytes(maxLineBytes) {}
+
+    /// From now on, a line that another such reader has just had is not parsed again.
+    void shareLines(ParsedLines& lines) { m_shared = &lines; }
 
     /// Calls `sink(Record&&)` for every line that this chunk ends; LF and CR LF both end one. Empty lines
     /// give none. The sink may not feed this reader.
@@ -63,18 +67,19 @@ class LineReader {
 
   private:
     template <typename Sink>
-    static void deliver(std::string_view line, Sink& sink) {
+    void deliver(std::string_view line, Sink& sink) {
         if (!line.empty() && line.back() == '\r') {
             line.remove_suffix(1);
         }
         if (!line.empty()) {
-            sink(parseLine(line));
+            sink(m_shared != nullptr ? m_shared->parse(line) : parseLine(line));
         }
     }
     void keep(std::string_view part);
     [[nodiscard]] Record tooLong(std::string_view line) const;
 
     std::size_t m_maxLineBytes;
+    ParsedLines* m_shared = nullptr;
     std::string m_kept;
     bool m_tooLong = false;
 };

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,6 +58,23 @@ class Value {
     Kind m_kind = Kind::Null;
 };
 
+/// The results of a record. Its copies share them.
+class Results {
+  public:
+    Results() = default;
+    explicit Results(std::vector<Value> values)
+        : m_values(std::make_shared<const std::vector<Value>>(std::move(values))) {}
+
+    [[nodiscard]] std::size_t size() const { return m_values ? m_values->size() : 0; }
+    [[nodiscard]] bool empty() const { return size() == 0; }
+    [[nodiscard]] const Value* begin() const { return m_values ? m_values->data() : nullptr; }
+    [[nodiscard]] const Value* end() const { return begin() + size(); }
+    [[nodiscard]] const Value& operator[](std::size_t index) const { return (*m_values)[index]; }
+
+  private:
+    std::shared_ptr<const std::vector<Value>> m_values;
+};
+
 enum class RecordType : std::uint8_t {
     Result,        ///< ^  the answer to a request
     ExecAsync,     ///< *  running, stopped
@@ -78,7 +96,7 @@ struct Record {
     std::string name;                            ///< class as written: "done", "stopped", "library-loaded"
     std::string text;  ///< of a stream; of a Malformed one the line as received (at most kMalformedTextBytes)
     std::string error; ///< of a Malformed one: what is wrong, with the column
-    std::vector<Value> results;
+    Results results;
 
     /// First result of that name, or the null value.
     [[nodiscard]] const Value& operator[](std::string_view resultName) const;

@@ -147,7 +147,13 @@ void Session::readGdb() {
         m_lastStateTime = 0;
         sendState();
     }
-    m_window.send(Channel::Mi, bytes);
+    // The relay merges equal frames, and reads end at any place.
+    for (std::string_view rest = bytes; !rest.empty();) {
+        const std::size_t lineEnd = m_window.isRelayed() ? rest.find('\n') : std::string_view::npos;
+        const std::size_t length = lineEnd == std::string_view::npos ? rest.size() : lineEnd + 1;
+        m_window.send(Channel::Mi, rest.substr(0, length));
+        rest.remove_prefix(length);
+    }
 }
 
 void Session::readGdbErrors() {

@@ -21,31 +21,31 @@ std::string RelayControl::encode() const {
 void FrameMerger::add(std::uint32_t agent, Channel channel, std::string_view body) {
     constexpr std::size_t kLongestCompared = 64 << 10;
     const bool compared = body.size() <= kLongestCompared;
-    std::size_t& firstAllowed = m_firstAllowed[agent];
-    const auto equal = compared ? m_latestByBody.find(body) : m_latestByBody.end();
-    if (equal != m_latestByBody.end() && equal->second >= firstAllowed &&
-        m_entries[equal->second].channel == channel) {
-        m_entries[equal->second].agents.push_back(agent);
-        firstAllowed = equal->second + 1;
+    std::size_t& nextLayer = m_nextLayer[agent];
+    const auto equal = compared ? m_compared.lower_bound({channel, body, nextLayer}) : m_compared.end();
+    if (equal != m_compared.end() && equal->second->channel == channel && equal->second->body == body) {
+        equal->second->agents.push_back(agent);
+        nextLayer = equal->second->layer + 1;
         return;
     }
-    m_entries.push_back({channel, std::string(body), {agent}});
+    m_entries.push_back(
+        {.channel = channel, .body = std::string(body), .layer = nextLayer++, .agents = {agent}});
     m_bytes += sizeof(FrameHeader) + body.size();
-    firstAllowed = m_entries.size();
-    if (compared) {
-        m_latestByBody[m_entries.back().body] = m_entries.size() - 1;
+    if (Entry& entry = m_entries.back(); compared) {
+        m_compared[{channel, entry.body, entry.layer}] = &entry;
     }
 }
 
 std::string FrameMerger::take() {
+    m_compared.clear();
+    m_nextLayer.clear();
+    std::ranges::stable_sort(m_entries, {}, &Entry::layer);
     std::string pairs;
     for (const Entry& entry : m_entries) {
         pairs += encodeFrame(kRelayChannel, {}, entryBytes<std::uint32_t>(entry.agents));
         pairs += encodeFrameHeader(entry.channel, {}, std::uint32_t(entry.body.size()));
         pairs += entry.body;
     }
-    m_latestByBody.clear();
-    m_firstAllowed.clear();
     m_entries.clear();
     m_bytes = 0;
     return pairs;

@@ -48,7 +48,7 @@ struct RelayControl {
 }
 
 /// Collects frames for the connection, and keeps equal ones once. Each agent's frames stay in order. The
-/// relay and the debugger's HostLink each own one for the frames that they send.
+/// RelayOutbox and the debugger's HostLink each own one for the frames that they send.
 class FrameMerger {
   public:
     void add(std::uint32_t agent, Channel channel, std::string_view body);
@@ -58,18 +58,22 @@ class FrameMerger {
     [[nodiscard]] std::string take();
 
   private:
+    /// The entries leave in the order of their layers, and the frames of one agent have ascending layers. So
+    /// an agent's frame can join an equal one even after a frame that no other agent has.
     struct Entry {
         Channel channel;
         std::string body;
+        std::size_t layer = 0;
         std::vector<std::uint32_t> agents;
     };
     std::deque<Entry> m_entries;
-    std::unordered_map<std::string_view, std::size_t> m_latestByBody;
-    std::unordered_map<std::uint32_t, std::size_t> m_firstAllowed; ///< the entry after an agent's last one
+    /// The key is an entry's channel, body and layer.
+    std::map<std::tuple<Channel, std::string_view, std::size_t>, Entry*> m_compared;
+    std::unordered_map<std::uint32_t, std::size_t> m_nextLayer; ///< The key is an agent.
     std::size_t m_bytes = 0;
 };
 
-/// Collects the progress of a host's ranks, so that the debugger gets one frame for all of them. The relay
+/// Collects the progress of a host's ranks, so that the debugger gets one frame for all of them. RelayOutbox
 /// owns it. Only the latest progress of a rank counts, so these frames are in no ResendLog.
 class HostStatus {
   public:

@@ -3,7 +3,7 @@
 #include "gdbmi/base/process/descriptors.h"
 #include "replay/protocol/host/agent_hold.h"
 #include "replay/protocol/link_timeout.h"
-#include "replay/protocol/rewind_protocol.h"
+#include "replay/protocol/relay_outbox.h"
 
 #include <algorithm>
 #include <cstring>
@@ -21,11 +21,8 @@ namespace stopline::agent {
 
 namespace {
 
-bool isPeekFrame(const Frame& frame) {
-    std::string_view body = frame.body;
-    DataHeader header{};
-    return frame.channel() == Channel::Data && takeDataHeader(body, header) &&
-           header.kind == DataHeader::Kind::Peek;
+RelayOutbox::Time relayTime() {
+    return RelayOutbox::Time(monotonicNs());
 }
 
 class HostRelay {
@@ -44,15 +41,12 @@ class HostRelay {
   private:
     /// The agents' frames wait in the agents while this much waits for the debugger.
     static constexpr std::size_t kQueueLimit = 1 << 20;
-    /// An answer to a peek waits this long for its equals.
-    static constexpr std::int64_t kMergeNs = 50'000'000;
     static constexpr int kPartingMs = 5000;
 
     struct Agent {
         std::unique_ptr<Connection> connection;
         bool admitted = false; ///< it has shown the secret
         bool dismissed = false;
-        int openPeeks = 0;
     };
 
     static pollfd waitOf(const Connection& connection, bool reads) {
@@ -77,21 +71,18 @@ class HostRelay {
         if (waits[1].revents != 0) {
             acceptAgents();
         }
-        const auto peeks = [](const auto& agent) { return agent.second.openPeeks > 0; };
-        if (m_merger.bytes() > 0 && (monotonicNs() >= m_due || std::ranges::none_of(m_agents, peeks))) {
-            m_debugger.sendEncoded(m_merger.take());
-        }
-        if (!m_status.empty() && monotonicNs() >= m_statusDue) {
-            // An agent's progress is newer than its other frames.
-            m_debugger.sendEncoded(m_merger.take() + m_status.take());
+        if (std::string due = m_outbox.takeDue(relayTime()); !due.empty()) {
+            m_debugger.sendEncoded(std::move(due));
         }
     }
 
     [[nodiscard]] int timeoutMs() const {
-        constexpr std::int64_t kNever = INT64_MAX;
-        const std::int64_t due =
-            std::min(m_merger.bytes() > 0 ? m_due : kNever, m_status.empty() ? kNever : m_statusDue);
-        return due == kNever ? -1 : int(std::max<std::int64_t>(due - monotonicNs(), 0) / 1'000'000 + 1);
+        const std::optional<RelayOutbox::Time> due = m_outbox.nextDue();
+        if (!due) {
+            return -1;
+        }
+        const RelayOutbox::Time left = std::max(*due - relayTime(), RelayOutbox::Time(0));
+        return int(std::chrono::ceil<std::chrono::milliseconds>(left).count());
     }
 
     /// Returns true if the frame is only for the host's status.
@@ -101,11 +92,7 @@ class HostRelay {
         if (control.progress.empty()) {
             return false;
         }
-        if (m_status.empty()) {
-            m_statusDue =
-                monotonicNs() + std::chrono::nanoseconds(HostStatus::periodOfJob(m_jobSize)).count();
-        }
-        m_status.set(number, control.progress.front());
+        m_outbox.setProgress(number, control.progress.front(), relayTime());
         return true;
     }
 
@@ -129,6 +116,7 @@ class HostRelay {
             return false;
         }
         m_jobSize = std::max(m_jobSize, int(hello->size));
+        m_outbox.setJobSize(m_jobSize);
         return true;
     }
 
@@ -141,23 +129,12 @@ class HostRelay {
                 (frame.channel() != Channel::Hello || !admit(frame.body))) {
                 return false;
             }
-            if (takeProgress(number, frame)) {
-                continue;
+            if (!takeProgress(number, frame)) {
+                m_outbox.add(number, frame.channel(), frame.body, relayTime());
             }
-            const bool answersPeek = isPeekFrame(frame);
-            agent.openPeeks -= answersPeek ? 1 : 0;
-            if (!answersPeek) {
-                m_due = 0;
-            } else if (m_merger.bytes() == 0) {
-                m_due = monotonicNs() + kMergeNs;
-            }
-            m_status.release(number, m_merger);
-            m_merger.add(number, frame.channel(), frame.body);
         }
         if (!open && agent.admitted) {
-            m_status.release(number, m_merger);
-            m_merger.add(number, kRelayChannel, relayEnd());
-            m_due = 0;
+            m_outbox.addEnd(number);
         }
         if (agent.dismissed && agent.connection->queued() == 0) {
             ::shutdown(agent.connection->fd(), SHUT_WR);
@@ -179,6 +156,7 @@ class HostRelay {
             }
             for (const std::uint32_t number : m_splitter.agentsOf(frame)) {
                 if (const auto agent = m_agents.find(number); agent != m_agents.end()) {
+                    m_outbox.noteRequest(number, frame, relayTime());
                     pass(frame, agent->second);
                 }
             }
@@ -189,7 +167,6 @@ class HostRelay {
     }
 
     static void pass(const Frame& frame, Agent& agent) {
-        agent.openPeeks += isPeekFrame(frame) ? 1 : 0;
         agent.dismissed = agent.dismissed || isRelayEnd(frame);
         agent.connection->send(frame.channel(), frame.body);
         if (agent.dismissed && agent.connection->queued() == 0) {
@@ -199,7 +176,7 @@ class HostRelay {
 
     /// Closing a socket with unread bytes would drop the unsent ones.
     void leaveDebugger() {
-        m_debugger.sendEncoded(m_merger.take());
+        m_debugger.sendEncoded(m_outbox.takeAll());
         m_debugger.flushFor(kPartingMs);
         ::shutdown(m_debugger.fd(), SHUT_WR);
         for (pollfd wait{m_debugger.fd(), POLLIN, 0};
@@ -225,11 +202,8 @@ class HostRelay {
     Connection& m_debugger;
     std::map<std::uint32_t, Agent> m_agents;
     std::uint32_t m_nextNumber = 0;
-    FrameMerger m_merger;
+    RelayOutbox m_outbox;
     FrameSplitter m_splitter;
-    std::int64_t m_due = 0; ///< when the merged frames must leave
-    HostStatus m_status;
-    std::int64_t m_statusDue = 0;
     int m_jobSize = 0;
     bool m_answered = false;
     bool m_configured = false;

@@ -1,8 +1,8 @@
 #include "replay/debugger/job/rank_pause.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/tasks/call_after.h"
 #include "gdbmi/gdb/rank_conditions.h"
-#include "replay/debugger/job/call_after.h"
 #include "replay/debugger/job/rank_process.h"
 #include "replay/debugger/link/agent_socket.h"
 

@@ -141,6 +141,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
 }
 
 void RankProcess::useTracer() {
+    m_gdb->shareDialogue();
     m_tracer = new AgentTracer(*m_link, this);
     connect(m_tracer, &AgentTracer::seized, this, [this] {
         deferGdb(m_tracer->libraries());

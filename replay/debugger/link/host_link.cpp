@@ -27,6 +27,9 @@ void HostLink::receive(std::string_view bytes) {
                 continue;
             }
         }
+        if (!numbers.empty() && frame.channel() == Channel::Mi) {
+            STOPLINE_LOG("a relay passes one line of ", numbers.size(), " gdbs");
+        }
         for (const std::uint32_t number : numbers) {
             const auto agent = m_agents.find(number);
             agent != m_agents.end() ? agent->second->take(frame) : m_greeter(*this, number, frame);

@@ -1,6 +1,7 @@
 #include "replay/protocol/relay_protocol.h"
 
 #include "replay/protocol/messages.h"
+#include "replay/protocol/relay_outbox.h"
 
 #include <gtest/gtest.h>
 
@@ -31,9 +32,73 @@ TEST(RelayProtocol, EqualFramesTravelOnceAndInOrder) {
     merger.add(2, Channel::Data, "b");
     merger.add(1, Channel::Data, "a"); // it must follow this agent's b
     merger.add(3, Channel::Mi, "a");
-    EXPECT_EQ(pairsText(merger.take()), "0,2:a 1,2:b 1:a 3:a");
+    EXPECT_EQ(pairsText(merger.take()), "0,2:a 1:b 3:a 2:b 1:a");
     EXPECT_EQ(merger.bytes(), 0U);
     EXPECT_EQ(merger.take(), "");
+}
+
+TEST(RelayProtocol, FramesMergeAfterDistinctAndRepeatedOnes) {
+    FrameMerger merger;
+    for (const std::uint32_t agent : {0U, 1U, 2U}) {
+        merger.add(agent, Channel::State, "pid" + std::to_string(agent));
+        for (const char* line : {"done", "prompt", "stopped", "prompt"}) {
+            merger.add(agent, Channel::Mi, line);
+        }
+    }
+    EXPECT_EQ(pairsText(merger.take()),
+              "0:pid0 1:pid1 2:pid2 0,1,2:done 0,1,2:prompt 0,1,2:stopped 0,1,2:prompt");
+}
+
+/// The agents 0 and 1 of a host, whose gdbs have each got one request at time zero.
+class TwoAskedGdbs {
+  public:
+    explicit TwoAskedGdbs(int jobSize) {
+        Frame request{{}, "7-exec-next\n"};
+        request.header.channel = std::uint8_t(Channel::Mi);
+        outbox.setJobSize(jobSize);
+        outbox.noteRequest(0, request, {});
+        outbox.noteRequest(1, request, {});
+    }
+
+    /// Returns the pairs that leave at that time.
+    std::string say(std::uint32_t agent, std::initializer_list<const char*> lines, RelayOutbox::Time now) {
+        for (const char* line : lines) {
+            outbox.add(agent, Channel::Mi, line, now);
+        }
+        return pairsText(outbox.takeDue(now));
+    }
+
+    RelayOutbox outbox;
+};
+
+TEST(RelayOutbox, AnAnswerWaitsForTheOtherGdbsOfALargeJob) {
+    using namespace std::chrono_literals;
+    TwoAskedGdbs large(33);
+    EXPECT_EQ(large.say(0, {"7^done", "(gdb)"}, 1ms), "");
+    EXPECT_EQ(large.outbox.nextDue(), RelayOutbox::Time(51ms));
+    EXPECT_EQ(large.say(1, {"7^done"}, 2ms), "");
+    EXPECT_EQ(large.say(1, {"(gdb)"}, 3ms), "0,1:7^done 0,1:(gdb)");
+    EXPECT_EQ(large.outbox.nextDue(), std::nullopt);
+    EXPECT_EQ(TwoAskedGdbs(32).say(0, {"7^done", "(gdb)"}, 1ms), "0:7^done 0:(gdb)");
+}
+
+TEST(RelayOutbox, AStopWaitsForTheOthersOfAStep) {
+    using namespace std::chrono_literals;
+    TwoAskedGdbs host(33);
+    EXPECT_EQ(host.say(0, {"*running", "(gdb)", "*stopped"}, 1ms), "");
+    EXPECT_EQ(host.say(1, {"*running", "(gdb)"}, 2ms), "");
+    EXPECT_EQ(host.say(1, {"*stopped"}, 3ms), "0,1:*running 0,1:(gdb) 0,1:*stopped");
+}
+
+TEST(RelayOutbox, ASilentGdbDelaysTheOthersOnlyForAWhile) {
+    using namespace std::chrono_literals;
+    TwoAskedGdbs host(33);
+    EXPECT_EQ(host.say(0, {"(gdb)"}, 1ms), "");
+    EXPECT_EQ(host.say(0, {}, 50ms), "");
+    EXPECT_EQ(host.say(0, {}, 51ms), "0:(gdb)");
+    host.outbox.add(0, Channel::Output, "text", 60ms);
+    EXPECT_EQ(host.say(0, {}, 60ms), "0:text");
+    EXPECT_EQ(host.say(0, {"~"}, 2s), "0:~");
 }
 
 TEST(RelayProtocol, AStatusHasTheLatestProgressOfEachAgent) {

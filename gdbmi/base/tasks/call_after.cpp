@@ -1,14 +1,13 @@
-#include "replay/debugger/job/call_after.h"
+#include "gdbmi/base/tasks/call_after.h"
 
 #include <QCoreApplication>
-#include <QDeadlineTimer>
 #include <QPointer>
 #include <QTimer>
 
-#include <deque>
+#include <algorithm>
 #include <map>
 
-namespace stopline::replay {
+namespace stopline {
 
 namespace {
 
@@ -21,44 +20,48 @@ class DelayQueue : public QTimer {
     }
 
     void add(std::chrono::milliseconds delay, QObject* context, std::function<void()> call) {
-        m_calls.push_back({QDeadlineTimer(delay, Qt::PreciseTimer), context, std::move(call)});
-        if (!isActive()) {
-            start(int(m_calls.front().due.remainingTime()));
+        const auto added = m_calls.emplace(Clock::now() + delay, Call{context, std::move(call)});
+        if (added == m_calls.begin() || !isActive()) {
+            waitForFirst();
         }
     }
 
   private:
+    using Clock = std::chrono::steady_clock;
     struct Call {
-        QDeadlineTimer due;
         QPointer<QObject> context;
         std::function<void()> call;
     };
 
+    void waitForFirst() {
+        start(std::chrono::ceil<std::chrono::milliseconds>(
+            std::max(m_calls.begin()->first - Clock::now(), Clock::duration::zero())));
+    }
+
+    /// Calls that are added meanwhile wait for the next turn of the event loop.
     void callDue() {
-        while (!m_calls.empty() && m_calls.front().due.hasExpired()) {
-            const Call next = std::move(m_calls.front());
-            m_calls.pop_front();
+        for (const Clock::time_point now = Clock::now(); !m_calls.empty() && m_calls.begin()->first < now;) {
+            const Call next = std::move(m_calls.extract(m_calls.begin()).mapped());
             if (next.context) {
                 next.call();
             }
         }
         if (!m_calls.empty()) {
-            start(int(m_calls.front().due.remainingTime()));
+            waitForFirst();
         }
     }
 
-    std::deque<Call> m_calls;
+    std::multimap<Clock::time_point, Call> m_calls;
 };
 
 } // namespace
 
 void callAfter(std::chrono::milliseconds delay, QObject* context, std::function<void()> call) {
-    static std::map<std::chrono::milliseconds, QPointer<DelayQueue>> queues;
-    QPointer<DelayQueue>& queue = queues[delay];
+    static QPointer<DelayQueue> queue;
     if (!queue) {
         queue = new DelayQueue(QCoreApplication::instance());
     }
     queue->add(delay, context, std::move(call));
 }
 
-} // namespace stopline::replay
+} // namespace stopline
