@@ -21,6 +21,8 @@ namespace {
 /// A rank that dies with its agent is gone a moment after it, on a busy machine some more.
 constexpr int kDyingMs = 1500;
 constexpr int kDyingStepMs = 10;
+/// The recorder of a larger job keeps only the used bytes of each rank's buffers.
+constexpr int kMostRanksWithWholeBuffers = 32;
 
 void setProgress(RankStatus& status, const messages::Progress& progress) {
     status.event = EventIndex{progress.event};
@@ -90,6 +92,10 @@ const trace::RankImage& AgentLink::image() const {
 }
 void AgentLink::releaseBlocks(std::uint64_t upTo) {
     trace::releaseBlocks(m_impl->image, upTo);
+    if (m_impl->packsStaging && m_impl->image.blocks.empty()) {
+        m_impl->image.blocks.shrink_to_fit();
+        m_impl->image.staging.shrink_to_fit();
+    }
 }
 
 const RewindState& AgentLink::rewindState() const {
@@ -127,7 +133,7 @@ void AgentLink::configure(const RankConfig& config) {
         m_impl->send(Channel::Config, wire::encode(*m_impl->pastConfig));
         return;
     }
-    m_impl->packsStaging = config.deferGdb;
+    m_impl->packsStaging = config.deferGdb || (config.record && hello().size > kMostRanksWithWholeBuffers);
     m_impl->resumable = config.record;
     m_impl->address.incarnation = config.incarnation.value();
     m_impl->sendInParts(Channel::Order, bytesView(config.order));

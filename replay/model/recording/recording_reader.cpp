@@ -45,6 +45,20 @@ void assign(std::vector<std::byte>& to, std::string_view bytes) {
     append(to, bytes);
 }
 
+/// The whole staging areas of a large job would take gigabytes.
+void dropUnusedStaging(trace::RankImage& image) {
+    if (image.header.size() < sizeof(trace::MappingHeader)) {
+        return;
+    }
+    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(image.header.data());
+    const std::ptrdiff_t front = header.stagedIds.load();
+    const std::ptrdiff_t back = header.stagedTimes.load();
+    if (front + back <= std::ssize(image.staging)) {
+        image.staging.erase(image.staging.begin() + front, image.staging.end() - back);
+        image.staging.shrink_to_fit();
+    }
+}
+
 /// Parts that are streams: behind a damaged piece nothing fits any more.
 constexpr bool continues(ChunkType type) {
     return type == ChunkType::Dictionary || type == ChunkType::Comms || type == ChunkType::Stops ||
@@ -325,6 +339,9 @@ class Parser {
         case ChunkType::Staging:
             if (bytes.size() == trace::kStagingBytes) {
                 assign(one.image.staging, bytes);
+                if (m_blocks == BlocksIn::Skipped) {
+                    dropUnusedStaging(one.image);
+                }
                 one.ended = true;
             }
             break;

@@ -1,5 +1,6 @@
 #include "replay/model/recording/recording_writer.h"
 
+#include "replay/model/recording/sparse_zlib.h"
 #include "tracelib/format/history_start.h"
 
 #include <zlib.h>
@@ -19,6 +20,10 @@ namespace {
 
 /// Below this, compression gains nothing.
 constexpr std::size_t kWorthCompressing = 64;
+/// A job's end leaves a few seconds for all ranks. zlib needs 0.1 ms for any chunk, and up to 2 ms for a staging
+/// area. So the staging areas and the small chunks of further ranks only lose their zeros.
+constexpr std::int32_t kRanksFullyCompressed = 256;
+constexpr std::size_t kSmallChunkBytes = 2048;
 /// Kept back on the disk for the last chunks: staging areas, exits, call sites.
 constexpr off_t kReserveBytes = 256 * 1024;
 constexpr off_t kEndBytes = 8 * 1024; // two pages: the chunk that ends a file takes less than one, and may lie across
@@ -35,20 +40,23 @@ std::string folderOf(const std::string& path) {
     return slash == std::string::npos ? "." : slash == 0 ? "/" : path.substr(0, slash);
 }
 
-/// The staging area without what is left in it of earlier events: that only takes room.
+/// The whole staging area, without what is left in it of earlier events: that only takes room. It is empty if
+/// the image has none.
 std::string usedStaging(const trace::RankImage& image) {
     const auto word = [&image](std::size_t offset) {
         std::uint32_t value = 0;
         std::memcpy(&value, image.header.data() + offset, sizeof value);
         return std::size_t{value};
     };
-    std::string bytes(reinterpret_cast<const char*>(image.staging.data()), image.staging.size());
+    const std::string_view staged(reinterpret_cast<const char*>(image.staging.data()), image.staging.size());
     const std::size_t ids = word(offsetof(trace::MappingHeader, stagedIds));
     const std::size_t times = word(offsetof(trace::MappingHeader, stagedTimes));
-    if (ids + times <= bytes.size()) {
-        std::fill(bytes.begin() + static_cast<std::ptrdiff_t>(ids),
-                  bytes.end() - static_cast<std::ptrdiff_t>(times), '\0');
+    if (ids + times > staged.size() || staged.size() > trace::kStagingBytes) {
+        return std::string(staged.size() == trace::kStagingBytes ? staged : std::string_view());
     }
+    std::string bytes(trace::kStagingBytes, '\0');
+    staged.copy(bytes.data(), ids);
+    staged.copy(bytes.data() + bytes.size() - times, times, staged.size() - times);
     return bytes;
 }
 
@@ -193,9 +201,18 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     header.rawBytes = static_cast<std::uint32_t>(bytes.size());
     std::string packed;
     std::string_view stored = bytes;
+    const bool isHurried =
+        rank >= kRanksFullyCompressed && (type == ChunkType::Staging || bytes.size() <= kSmallChunkBytes);
+    if (isHurried && type == ChunkType::Staging) {
+        packed = sparseZlibStream(bytes);
+        if (packed.size() < bytes.size()) {
+            header.codec = static_cast<std::uint32_t>(ChunkCodec::Zlib);
+            stored = packed;
+        }
+    }
     // Message contents are large and mostly floating-point numbers: zlib would be slow and gain little.
     // A save has no time for compressing code.
-    if (type != ChunkType::Blocks && type != ChunkType::DataContents && type != ChunkType::ImageData &&
+    if (!isHurried && type != ChunkType::Blocks && type != ChunkType::DataContents && type != ChunkType::ImageData &&
         type != ChunkType::CodeData && bytes.size() >= kWorthCompressing) {
         uLongf size = compressBound(static_cast<uLong>(bytes.size()));
         packed.resize(size);
@@ -370,9 +387,10 @@ bool RecordingWriter::addImage(std::int32_t rank, const trace::RankImage& image,
     if ((last || !(written == before)) && image.header.size() >= sizeof(trace::MappingHeader)) {
         all = add(ChunkType::Header, rank, view(image.header, 0, image.header.size())) && all;
         // A header cancels the staging area before it, whose events may be in no block yet.
-        if ((last || written.stagedFrom == written.nextEvent) && image.staging.size() == trace::kStagingBytes) {
+        const std::string staging = last || written.stagedFrom == written.nextEvent ? usedStaging(image) : std::string();
+        if (!staging.empty()) {
             written.stagedFrom = written.nextEvent;
-            all = add(ChunkType::Staging, rank, usedStaging(image)) && all;
+            all = add(ChunkType::Staging, rank, staging) && all;
         }
     }
     return all;

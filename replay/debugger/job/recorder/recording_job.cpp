@@ -16,6 +16,7 @@
 #include "replay/debugger/job/recorder/recording_job_rank.h"
 #include "replay/debugger/job/recorder/recording_room.h"
 #include "replay/debugger/job/scattered_search.h"
+#include "replay/debugger/link/agent_socket.h"
 #include "replay/protocol/host/buffer_reuse.h"
 #include "replay/protocol/trace_piece.h"
 #include "replay/protocol/wire.h"
@@ -38,8 +39,6 @@ namespace stopline::replay {
 
 namespace {
 
-/// Ranks are fetched no faster than one in this time.
-constexpr int kFetchStepMs = 5;
 /// So long after the launcher's end is waited for the last words of agents.
 constexpr int kPatienceMs = 4000;
 constexpr std::uint64_t kNegligibleFileBytes = 1 << 20;
@@ -63,7 +62,8 @@ bool toldToEnd(int waitStatus) {
 
 RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installation, const QString& file,
                            QObject* parent)
-    : QObject(parent), m_spec(spec), m_installation(installation), m_file(file) {
+    : QObject(parent), m_spec(spec), m_installation(installation), m_file(file),
+      m_fetch(std::bind_front(&RecordingJob::fetchRunning, this)) {
     m_installation.gdb.clear();
     m_launcher.process().setProcessChannelMode(QProcess::ForwardedChannels);
     connect(&m_launcher, &JobLauncher::agentConnected, this, &RecordingJob::onAgent);
@@ -74,11 +74,14 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
         emit said(QStringLiteral("the launcher %1 could not be started: %2").arg(launcher, reason));
         onLauncherFinished();
     });
-    connect(&m_fetch, &QTimer::timeout, this, &RecordingJob::fetchNext);
     connect(&m_launcherWatch, &LauncherWatch::deadlocked, this, &RecordingJob::onLauncherDeadlocked);
     connect(&m_outages, &OutageWatch::said, this, &RecordingJob::said);
     m_patience.setSingleShot(true);
     connect(&m_patience, &QTimer::timeout, this, [this] {
+        if (agent::AgentSocket::isInputDelayed()) { // the last words of a large job are still being read
+            m_patience.start(kPatienceMs);
+            return;
+        }
         for (const auto& rank : m_ranks) {
             if (rank != nullptr && !rank->complete) {
                 rank->faults += "its end was not told within " + std::to_string(kPatienceMs / 1000) +
@@ -290,12 +293,13 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     if (m_ranks.size() < size) {
         m_ranks.resize(size);
         writeJob();
-        m_fetch.start(std::max<int>(kFetchStepMs, m_fetchMs / static_cast<int>(size)));
+        m_fetch.start(size);
     }
     m_ranks[static_cast<std::size_t>(number)] = std::make_unique<Rank>();
     Rank& rank = *m_ranks[static_cast<std::size_t>(number)];
     rank.number = number;
     rank.link = link;
+    m_fetch.add(number, hello.host);
     add(ChunkType::Rank, number,
         encodeFileFields({{"job", QString::number(hello.job, 16).toStdString()},
                           {"rank", std::to_string(hello.rank)},
@@ -412,37 +416,34 @@ void RecordingJob::sayFault(const QString& text) {
     }
 }
 
-/// A rank at a time, so that what is fetched together is little.
-void RecordingJob::fetchNext() {
-    for (std::size_t tried = 0; tried < m_ranks.size(); ++tried) {
-        Rank* rank = m_ranks[m_nextFetch++ % m_ranks.size()].get();
-        if (rank == nullptr || rank->fetching || rank->ending || rank->complete || rank->link.isNull() ||
-            !rank->link->connected() || rank->link->status().pid == 0) {
-            continue;
-        }
-        if (rank->unwritten && rank->link->image().blocks.size() > kMostUnwrittenBytes) {
-            keep(*rank, false); // until the file has room, further events wait in the rank's own buffer
-            return;
-        }
-        rank->fetching = true;
-        fetch(*rank, [this, rank](bool ok) {
-            rank->fetching = false;
-            if (ok && !rank->ending && !rank->complete) {
-                const auto& bytes = rank->link->image().header;
-                const auto* header = bytes.size() >= sizeof(trace::MappingHeader) ? reinterpret_cast<const trace::MappingHeader*>(bytes.data()) : nullptr;
-                const bool keepsStaged = header != nullptr && m_flight && m_flight->history() &&
-                                         rank->stagedEvents.isDue({.time = std::chrono::milliseconds(m_clock.elapsed()),
-                                                                   .events = header->eventCount.load(),
-                                                                   .firstStaged = header->stagedFirst.load(),
-                                                                   .ranks = m_ranks.size()});
-                keep(*rank, keepsStaged);
-                if (header != nullptr) {
-                    emit fetched(RankId(rank->number), EventIndex(header->eventCount.load()), header->insideCall.load() != 0);
-                }
-            }
-        });
-        return;
+bool RecordingJob::fetchRunning(std::int32_t number) {
+    Rank* rank = rankOf(number);
+    if (rank->fetching || rank->ending || rank->complete || rank->link.isNull() || !rank->link->connected() ||
+        rank->link->status().pid == 0) {
+        return false;
     }
+    if (rank->unwritten && rank->link->image().blocks.size() > kMostUnwrittenBytes) {
+        keep(*rank, false); // until the file has room, further events wait in the rank's own buffer
+        return true;
+    }
+    rank->fetching = true;
+    fetch(*rank, [this, rank](bool ok) {
+        rank->fetching = false;
+        if (ok && !rank->ending && !rank->complete) {
+            const auto& bytes = rank->link->image().header;
+            const auto* header = bytes.size() >= sizeof(trace::MappingHeader) ? reinterpret_cast<const trace::MappingHeader*>(bytes.data()) : nullptr;
+            const bool keepsStaged = header != nullptr && m_flight && m_flight->history() &&
+                                     rank->stagedEvents.isDue({.time = std::chrono::milliseconds(m_clock.elapsed()),
+                                                               .events = header->eventCount.load(),
+                                                               .firstStaged = header->stagedFirst.load(),
+                                                               .ranks = m_ranks.size()});
+            keep(*rank, keepsStaged);
+            if (header != nullptr) {
+                emit fetched(RankId(rank->number), EventIndex(header->eventCount.load()), header->insideCall.load() != 0);
+            }
+        }
+    });
+    return true;
 }
 
 void RecordingJob::fetch(Rank& rank, std::function<void(bool)> then) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/debugger/link/agent_link.h"
+#include "replay/debugger/job/recorder/fetch_rounds.h"
 #include "replay/debugger/job/recorder/flight_options.h"
 #include "replay/debugger/job/recorder/outage_watch.h"
 #include "replay/debugger/job/launch/input_tee.h"
@@ -60,7 +61,7 @@ class RecordingJob : public QObject {
     /// The job can change nothing outside this store; see containment::runContained(). Before start().
     void contain(const QString& store, const QString& report);
     /// How often each rank is fetched. Before start().
-    void setFetchPeriod(int milliseconds) { m_fetchMs = milliseconds; }
+    void setFetchPeriod(int milliseconds) { m_fetch.setPeriod(std::chrono::milliseconds(milliseconds)); }
     /// The job's output goes to output() and no longer to ours. Before start().
     void captureOutput();
     /// Writes all that has been fetched, and returns the path under which the unfinished file can be read.
@@ -104,7 +105,7 @@ class RecordingJob : public QObject {
     struct Rank;
 
     void onAgent(agent::AgentLink* link);
-    void fetchNext();
+    bool fetchRunning(std::int32_t number);
     void fetch(Rank& rank, std::function<void(bool)> then);
     void onFault(Rank& rank, const QString& code, const QString& text, const QString& remedy);
     void onEnded(Rank& rank);
@@ -140,9 +141,7 @@ class RecordingJob : public QObject {
     QStringList m_supervisor; ///< The command under which the launcher runs, if there is one.
     JobTable m_jobs;
     std::vector<std::unique_ptr<Rank>> m_ranks; ///< by row; null: has not come
-    std::size_t m_nextFetch = 0;
-    int m_fetchMs = 1000;
-    QTimer m_fetch;
+    FetchRounds m_fetch;
     QTimer m_patience; ///< for ranks that are still on their way when the launcher has ended
     LauncherWatch m_launcherWatch;
     OutageWatch m_outages;
