@@ -33,7 +33,7 @@ QString nextStepForJobState(UsesAll session) {
         return {};
     }
     const auto inPhase = [&ranks](QVector<RankId> among, std::initializer_list<RankPhase> phases) {
-        among.removeIf([&](RankId rank) { return std::ranges::count(phases, ranks.rank(rank).phase) == 0; });
+        among.removeIf([&](RankId rank) { return std::ranges::count(phases, ranks.brief(rank).phase) == 0; });
         return among;
     };
     if (ranks.jobExists() &&
@@ -58,7 +58,7 @@ bool readsStoppedRanks(const QString& verb) {
 
 bool hasStoppedRank(UsesAll session) {
     return std::ranges::any_of(focusRanks(session), [session](RankId rank) {
-        return session.ranks().rank(rank).phase == RankPhase::Stopped;
+        return session.ranks().brief(rank).phase == RankPhase::Stopped;
     });
 }
 

@@ -193,7 +193,7 @@ Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
     finishActions();
     // A script shows them once for the whole focus, so that its output does not depend on timing.
     const auto runs = [this](RankId rank) {
-        return m_dispatcher.session().ranks().rank(rank).phase == replay::RankPhase::Running;
+        return m_dispatcher.session().ranks().brief(rank).phase == replay::RankPhase::Running;
     };
     if (output == Output::Shown && std::ranges::none_of(focusRanks(m_dispatcher.session()), runs)) {
         m_actor.showDisplays();

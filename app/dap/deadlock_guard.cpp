@@ -25,7 +25,7 @@ void DeadlockGuard::check() {
     }
     const auto runs = [session](RankId rank) {
         return rank.value() < session.ranks().rankCount() &&
-               session.ranks().rank(rank).phase == RankPhase::Running;
+               session.ranks().brief(rank).phase == RankPhase::Running;
     };
     if (deadlock == nullptr || !m_pausing || m_adapter.config.noDebug ||
         std::ranges::none_of(deadlock->ranks, runs)) {

@@ -147,7 +147,7 @@ bool StopReporter::busy() const {
 }
 
 bool StopReporter::moving(RankId rank) const {
-    const RankPhase phase = m_session.ranks().rank(rank).phase;
+    const RankPhase phase = m_session.ranks().brief(rank).phase;
     if (phase == RankPhase::Stopped) {
         return m_adapter.dispatcher.tracker().resuming(rank);
     }
@@ -196,7 +196,7 @@ void StopReporter::report() {
     const QVector<RankId> ranks = threadRanks(m_session);
     const bool allAtRest = std::ranges::none_of(ranks, std::bind_front(&StopReporter::moving, this));
     const bool anyStopped = std::ranges::any_of(
-        ranks, [this](RankId rank) { return m_session.ranks().rank(rank).phase == RankPhase::Stopped; });
+        ranks, [this](RankId rank) { return m_session.ranks().brief(rank).phase == RankPhase::Stopped; });
     // An exit is no stop while others run, or while the last output is still to come.
     const bool showsEnded = allAtRest && (anyStopped || !m_session.ranks().jobExists());
     QVector<RankView> stops;

@@ -118,7 +118,7 @@ void Invocation::reportSlowGdb(RankId rank) {
     if (m_finished || !m_context.session.control().operation().isEmpty()) {
         return;
     }
-    if (m_context.session.ranks().rank(rank).silent) {
+    if (m_context.session.ranks().brief(rank).silent) {
         m_slowRank = rank;
         emit progressed(QStringLiteral("waiting for the gdb of rank ") + rankText(rank));
     } else if (m_slowRank == rank) {

@@ -78,7 +78,7 @@ void ReplyTrust::finish() {
         if (const replay::Trust execution = m_ledger->ofExecution(rank); execution.isDoubtful()) {
             add(execution);
         }
-        if (ranks.rank(rank).past) {
+        if (ranks.brief(rank).past) {
             // A rank that is merely unchecked says nothing about the answer of a search.
             if (const replay::Trust shown = m_ledger->ofPast(rank); !m_hasSearched || shown.isDoubtful()) {
                 add(shown);

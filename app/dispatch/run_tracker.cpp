@@ -52,7 +52,7 @@ void RunTracker::expectLaunch() {
 void RunTracker::expectResume() {
     clearResume();
     for (const RankId rank : focusRanks(m_session)) {
-        if (m_session.ranks().rank(rank).phase == RankPhase::Stopped) {
+        if (m_session.ranks().brief(rank).phase == RankPhase::Stopped) {
             m_resuming.insert(rank);
             m_moved << rank;
         }
@@ -90,7 +90,7 @@ bool RunTracker::neverBegan() const {
         return false;
     }
     const QVector<RankId> all = allRanks(m_session);
-    const auto ended = [this](RankId rank) { return hasEnded(m_session.ranks().rank(rank).phase); };
+    const auto ended = [this](RankId rank) { return hasEnded(m_session.ranks().brief(rank).phase); };
     return !m_session.ranks().jobExists() || (!all.isEmpty() && std::ranges::all_of(all, ended));
 }
 
@@ -108,7 +108,7 @@ void RunTracker::noteRank(RankId rank) {
     if (showsPreviousJob()) {
         return;
     }
-    const RankView view = m_session.ranks().rank(rank);
+    const RankBrief view = m_session.ranks().brief(rank);
     const RankPhase phase = view.phase;
     // A rank that a signal ended before it was seen running was taken down with a failed launch.
     m_begun = m_begun || phase == RankPhase::Running || phase == RankPhase::Holding ||

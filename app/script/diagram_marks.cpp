@@ -46,9 +46,11 @@ diagramRows(Uses<RankApi, RecordingApi, UndoApi, CheckpointApi, FindingApi> sess
     const auto& stops = session.history().stops();
     const HistoryApi* history = session.savedRanks() != nullptr ? session.savedRanks()->history() : nullptr;
     std::map<RankId, std::vector<EventIndex>> checkpoints = session.checkpoints().checkpointEventsByRank();
+    const Finding* const deadlock = session.findings().deadlock();
     std::vector<viewer::RowState> rows;
+    rows.reserve(std::size_t(session.ranks().rankCount()));
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
-        const RankView view = withDeadlock(session.ranks().rank(RankId{i}), session.findings().deadlock());
+        const RankView view = withDeadlock(session.ranks().rank(RankId{i}), deadlock);
         viewer::RowState row;
         row.place = view.place;
         row.mark = view.phase == RankPhase::Stopped ? markOf(view.why) : viewer::StopMark::None;

@@ -67,7 +67,7 @@ void RequestPerformer::start(ServedRequest& request, const Script& script) {
 
 void RequestPerformer::showDisplays() {
     const auto runs = [this](RankId rank) {
-        return m_session.ranks().rank(rank).phase == RankPhase::Running;
+        return m_session.ranks().brief(rank).phase == RankPhase::Running;
     };
     const bool isReadOnly = current() != nullptr && current()->asked.readOnly;
     if (!isReadOnly && std::ranges::none_of(focusRanks(m_session), runs)) {

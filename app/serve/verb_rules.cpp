@@ -24,7 +24,7 @@ QString whySearchWouldAct(UsesAll session) {
         return why + u". A read-only request starts no job; the verbs `run` and `replay` do."_s;
     }
     const auto runs = [session](RankId rank) {
-        return session.ranks().rank(rank).phase == RankPhase::Running;
+        return session.ranks().brief(rank).phase == RankPhase::Running;
     };
     if (std::ranges::any_of(allRanks(session), runs)) {
         return u"a read-only request does not pause the job. Use the verb `pause` first."_s;

@@ -44,10 +44,12 @@ void SourceView::updateMarks() {
         QMap<int, QVector<int>> byLine;
         QSet<int> strong;
         for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+            const RankPhase phase = m_session.ranks().brief(RankId{rank}).phase;
+            if (phase != RankPhase::Stopped && phase != RankPhase::Holding) {
+                continue;
+            }
             const RankView view = m_session.ranks().rank(RankId{rank});
-            const bool stands = view.phase == RankPhase::Stopped || view.phase == RankPhase::Holding;
-            if (!stands || !view.location.known() ||
-                !sameSourceFile(view.location.file, editor->debugPath())) {
+            if (!view.location.known() || !sameSourceFile(view.location.file, editor->debugPath())) {
                 continue;
             }
             byLine[view.location.line] << rank;

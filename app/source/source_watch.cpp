@@ -93,7 +93,7 @@ void SourceWatch::check() {
 }
 
 bool SourceWatch::noteProcess(RankId rank) {
-    const qint64 pid = m_session.ranks().rank(rank).pid;
+    const qint64 pid = m_session.ranks().brief(rank).pid;
     const auto known = m_processes.constFind(rank.value());
     if (pid == (known == m_processes.cend() ? 0 : known->pid)) {
         return false;
@@ -123,7 +123,7 @@ void SourceWatch::noteProcesses() {
 
 void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
     const auto process = m_processes.find(rank.value());
-    if (process == m_processes.end() || process->pid != m_session.ranks().rank(rank).pid ||
+    if (process == m_processes.end() || process->pid != m_session.ranks().brief(rank).pid ||
         process->libraries.contains(file) || !m_session.ranks().rank(rank).host.isEmpty()) {
         return;
     }
@@ -152,7 +152,7 @@ bool SourceWatch::newerThanProgramOf(RankId rank, const QString& file) const {
     const auto process = m_processes.constFind(rank.value());
     const auto stamp = m_files.constFind(file);
     // Whoever asks may have heard of a new process before this has.
-    if (process == m_processes.cend() || process->pid != m_session.ranks().rank(rank).pid ||
+    if (process == m_processes.cend() || process->pid != m_session.ranks().brief(rank).pid ||
         stamp == m_files.cend()) {
         return false;
     }

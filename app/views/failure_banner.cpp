@@ -107,6 +107,10 @@ QString FailureBanner::failureText() const {
         return crash->text;
     }
     for (int rank = 0; rank < m_session.ranks().rankCount() && !m_session.ranks().isExternal(); ++rank) {
+        const RankBrief brief = m_session.ranks().brief(RankId(rank));
+        if (brief.phase != RankPhase::Stopped || !isErrorStop(brief.why)) {
+            continue;
+        }
         const RankView view = m_session.ranks().rank(RankId(rank));
         if (!view.past && stoppedByFailure(view)) {
             const auto own = std::ranges::find_if(all, [&view](const Finding& one) {

@@ -30,9 +30,11 @@ FollowingDock::FollowingDock(const QString& title, const QString& name, Access s
     connect(m_session.events(), &SessionEvents::operationChanged, this,
             [this] { m_due.start(kGatherStopsMs); });
     connect(m_session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
-        const RankView view = m_session.ranks().rank(rank);
-        const QString state = u"%1 %2 %3"_s.arg(int(view.phase)).arg(view.thread).arg(view.pid);
-        if (std::exchange(m_states[rank.value()], state) != state) {
+        const RankBrief view = m_session.ranks().brief(rank);
+        const std::tuple state(view.phase, view.thread, view.pid);
+        const auto index = std::size_t(rank.value());
+        m_states.resize(std::max(m_states.size(), index + 1));
+        if (std::exchange(m_states[index], state) != state) {
             m_outdated = true;
             m_due.start(kGatherStopsMs);
         }

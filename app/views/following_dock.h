@@ -52,7 +52,8 @@ class FollowingDock : public QDockWidget {
     Access m_session;
     Look* m_look;
     QTimer m_due;
-    QHash<int, QString> m_states; ///< It is indexed by rank.
+    /// It has the phase, the thread and the pid of each rank.
+    std::vector<std::optional<std::tuple<replay::RankPhase, int, qint64>>> m_states;
     TaskGroup m_requests;
     bool m_onScreen = false;
     bool m_outdated = true;

@@ -81,7 +81,7 @@ Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session
 /// decision waits a moment: ranks that run into the same breakpoint do so within milliseconds, and the shown
 /// one then stays.
 void Look::noteStop(RankId rank) {
-    const RankView view = m_session.ranks().rank(rank);
+    const RankBrief view = m_session.ranks().brief(rank);
     if (view.phase != RankPhase::Stopped) {
         m_stopped.remove(rank.value());
         m_candidates.remove(rank.value());

@@ -100,7 +100,7 @@ QString JourneyWords::end() {
     QVector<QPair<QString, QVector<int>>> moved; // by where they are now
     bool started = false;
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
-        started = started || m_session.ranks().rank(RankId{rank}).phase != RankPhase::NotStarted;
+        started = started || m_session.ranks().brief(RankId{rank}).phase != RankPhase::NotStarted;
         const QString now = where(rank, m_before.value(rank));
         if (now.isEmpty()) {
             stayed << rank;

@@ -41,12 +41,12 @@ void LiveRanks::tick() {
     int looks = 0;
     for (int i = 0; i < count; ++i) {
         const RankId rank{i};
-        const RankView view = m_session.ranks().live(rank);
+        const RankBrief view = m_session.ranks().liveBrief(rank);
         Seen& seen = m_seen[static_cast<std::size_t>(i)];
         anyMoves = anyMoves || moves(view.phase);
         const bool same =
             seen.place == view.place && seen.phase == view.phase && seen.insideMpi == view.insideMpi;
-        const bool named = !view.callName.isEmpty();
+        const bool named = (same && seen.named) || (view.place.inside && !m_session.ranks().live(rank).callName.isEmpty());
         differs = differs || !same || named != seen.named;
         if (!same) {
             seen = {view.place, view.phase, view.insideMpi, named, false};

@@ -363,8 +363,10 @@ void MainWindow::scheduleStrip() {
 
 void MainWindow::updateStrip() {
     RankStrip::Content content;
+    const Finding* const deadlock = m_session.findings().deadlock();
+    content.ranks.reserve(m_session.ranks().rankCount());
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
-        content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), m_session.findings().deadlock());
+        content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), deadlock);
         if (isBetweenTries(m_session.recording().timeline(), content.ranks.last())) {
             content.ranks.last().callName.clear();
         }

@@ -41,6 +41,16 @@ std::optional<Spine> GeometryBuilder::spineOf(std::uint32_t index) const {
     if (filter.tag || (filter.comm && filter.comm != source.commId)) {
         return std::nullopt;
     }
+    // Every run has MPI_Init and MPI_Finalize. Reading the calls of all their members takes long in a large job.
+    const trace::CallClass kind = trace::functionClass(source.function);
+    const bool isUsual = kind == trace::CallClass::Init || kind == trace::CallClass::Finalize;
+    bool isUneventful = isUsual && !source.mismatch;
+    for (std::size_t m = 0; isUneventful && m < source.members.size(); ++m) {
+        isUneventful = m_model.knows(source.arrived[m]);
+    }
+    if (isUneventful) {
+        return std::nullopt;
+    }
     Spine spine{{}, true, source.mismatch, false, index};
     double first = HUGE_VAL;
     double last = -HUGE_VAL;
@@ -64,9 +74,7 @@ std::optional<Spine> GeometryBuilder::spineOf(std::uint32_t index) const {
             spine.dots.push_back(dot);
         }
     }
-    // Every run has MPI_Init and MPI_Finalize, and a collective of one member is only a box.
-    const trace::CallClass kind = trace::functionClass(source.function);
-    const bool plain = spine.dots.size() < 2 || kind == trace::CallClass::Init || kind == trace::CallClass::Finalize;
+    const bool plain = spine.dots.size() < 2 || isUsual; // A collective of one member is only a box.
     if (spine.dots.empty() || last < 0 || first > m_scene.view.width || (plain && spine.complete && !spine.mismatch)) {
         return std::nullopt;
     }

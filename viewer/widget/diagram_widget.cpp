@@ -160,8 +160,8 @@ const replay::CallFilter& DiagramWidget::filter() const {
 
 void DiagramWidget::setIterations(std::shared_ptr<const replay::Iterations> iterations, bool areTimeSteps) {
     m_impl->showsTimeSteps = areTimeSteps;
-    m_impl->iterations = std::move(iterations);
-    if (m_impl->fit && m_impl->fitTo == FitTo::Recent) {
+    const bool hadNone = std::exchange(m_impl->iterations, std::move(iterations)) == nullptr;
+    if (!(hadNone && m_impl->iterations == nullptr) && m_impl->fit && m_impl->fitTo == FitTo::Recent) {
         m_impl->applyFit();
     }
     m_impl->invalidate();

@@ -45,7 +45,7 @@ OpenMessagesModel::OpenMessagesModel(Access session, QObject* parent)
     m_ended.setInterval(100);
     connect(&m_ended, &QTimer::timeout, this, &OpenMessagesModel::reload);
     connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
-        const RankPhase phase = m_session.ranks().rank(rank).phase;
+        const RankPhase phase = m_session.ranks().brief(rank).phase;
         if (phase == RankPhase::Exited || phase == RankPhase::Lost || phase == RankPhase::Failed) {
             m_ended.start();
         }

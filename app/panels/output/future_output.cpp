@@ -112,7 +112,7 @@ Task<> FutureOutput::findBorders() {
     std::map<Stream, qsizetype> borders;
     for (const auto& entry : m_lines) {
         const RankId rank = entry.first.first;
-        if (rank.value() < 0 || !m_session.ranks().rank(rank).past) {
+        if (rank.value() < 0 || !m_session.ranks().brief(rank).past) {
             continue;
         }
         const Timeline& timeline = m_session.recording().timeline();

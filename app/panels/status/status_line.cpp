@@ -85,7 +85,7 @@ void StatusLine::fill() {
     for (int rank = 0; rank < count; ++rank) {
         // Of ranks that run, what they have recorded and nobody has read yet counts as well.
         const quint64 read = rank < timeline.rankCount() ? timeline.lastEvent(RankId{rank}).value() : 0;
-        events += qMax<quint64>(read, m_session.ranks().live(RankId{rank}).place.event.value());
+        events += qMax<quint64>(read, m_session.ranks().liveBrief(RankId{rank}).place.event.value());
     }
     m_events->setText(tr("%1 events").arg(QLocale().toString(events)));
     int live = 0;
@@ -94,7 +94,7 @@ void StatusLine::fill() {
     bool trouble = false;
     QVector<int> silent;
     for (int rank = 0; rank < count; ++rank) {
-        const RankView view = m_session.ranks().rank(RankId{rank});
+        const RankBrief view = m_session.ranks().brief(RankId{rank});
         if (view.phase == RankPhase::NotStarted || view.phase == RankPhase::Exited) {
             continue;
         }

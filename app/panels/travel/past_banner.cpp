@@ -165,10 +165,11 @@ void PastBanner::refresh() {
     QVector<RankId> differing;
     bool inexact = false;
     for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
-        const replay::RankView view = m_session.ranks().rank(RankId(i));
-        if (view.past) {
-            past << RankId(i);
+        if (!m_session.ranks().brief(RankId(i)).past) {
+            continue;
         }
+        const replay::RankView view = m_session.ranks().rank(RankId(i));
+        past << RankId(i);
         inexact = inexact || (replay::mayDiffer(view) && view.build == 0);
         if (!view.difference.isEmpty()) {
             differing << RankId(i);

@@ -23,7 +23,7 @@ QString refusedBreakpoint(Uses<BreakpointApi> session) {
 
 QVector<RankId> endedOnTheWay(const Context& c) {
     QVector<RankId> ranks = c.tracker().moved();
-    ranks.removeIf([&c](RankId rank) { return !hasEnded(c.session.ranks().rank(rank).phase); });
+    ranks.removeIf([&c](RankId rank) { return !hasEnded(c.session.ranks().brief(rank).phase); });
     return ranks;
 }
 
@@ -41,7 +41,7 @@ std::optional<Status> stopOutcome(const Context& c, const QVector<RankId>& ranks
     }
     bool anyStopped = false;
     for (const RankId rank : wanted) {
-        const RankPhase phase = c.session.ranks().rank(rank).phase;
+        const RankPhase phase = c.session.ranks().brief(rank).phase;
         if (phase == RankPhase::Stopped && !c.tracker().resuming(rank)) {
             anyStopped = true;
         } else if (!hasEnded(phase)) {
@@ -69,7 +69,7 @@ LastMessage::LastMessage(const Context& c) {
 
 QVector<RankId> awaitedRanks(Uses<RankApi> session, QVector<RankId> ranks) {
     ranks.removeIf([session](RankId rank) {
-        return session.ranks().rank(rank).phase == RankPhase::NotStarted &&
+        return session.ranks().brief(rank).phase == RankPhase::NotStarted &&
                (rankText(rank).contains(u':') || session.ranks().alone().value_or(rank) != rank);
     });
     return ranks;
@@ -90,7 +90,7 @@ Task<> awaitLaunch(Context& c) {
         }
         const QVector<RankId> all = awaitedRanks(c.session, allRanks(c.session));
         return !c.tracker().launching() && !all.isEmpty() && std::ranges::all_of(all, [&c](RankId rank) {
-            const RankPhase phase = c.session.ranks().rank(rank).phase;
+            const RankPhase phase = c.session.ranks().brief(rank).phase;
             return phase != RankPhase::NotStarted && phase != RankPhase::Starting;
         });
     };
@@ -104,7 +104,7 @@ Task<> awaitStop(Context& c, QVector<RankId> ranks, Ending ending) {
         outcome = stopOutcome(c, ranks, ending);
         return outcome.has_value();
     });
-    listRanks(c, allRanks(c.session));
+    co_await listAllRanksInTurns(c);
     co_await outcome.value();
     co_await checkLaunchBegan(c);
     // If some ranks have stopped, the script decides whether all of them had to.

@@ -36,8 +36,9 @@ bool lacksDirection(const ScriptLine& line) {
 
 /// No breakpoint, signal or pause has ended the last step of a rank.
 bool stepWasComplete(const Context& c) {
-    return std::ranges::all_of(
-        c.tracker().moved(), [&c](RankId rank) { return c.session.ranks().rank(rank).why == StopWhy::Step; });
+    return std::ranges::all_of(c.tracker().moved(), [&c](RankId rank) {
+        return c.session.ranks().brief(rank).why == StopWhy::Step;
+    });
 }
 
 Task<> repeatStep(Context& c, int count, std::function<void()> step) {

@@ -62,7 +62,7 @@ bool phasesReached(Uses<RankApi, ControlApi> session, const QVector<RankId>& ran
     }
     const QVector<RankId> awaited = awaitedRanks(session, ranks.isEmpty() ? focusRanks(session) : ranks);
     return !awaited.isEmpty() &&
-           std::ranges::all_of(awaited, [&](RankId rank) { return test(session.ranks().rank(rank).phase); });
+           std::ranges::all_of(awaited, [&](RankId rank) { return test(session.ranks().brief(rank).phase); });
 }
 
 Task<> waitForRunning(Context& c, QVector<RankId> ranks) {

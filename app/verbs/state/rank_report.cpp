@@ -73,7 +73,7 @@ Task<> lookAtRunning(Context& c, QVector<RankId> ranks) {
     if (!c.session.control().operation().isEmpty()) {
         co_return Unit{}; // the operation reads the traces, and nobody else may
     }
-    const auto runs = [&c](RankId rank) { return c.session.ranks().rank(rank).phase == RankPhase::Running; };
+    const auto runs = [&c](RankId rank) { return c.session.ranks().brief(rank).phase == RankPhase::Running; };
     std::set<RankId> asked;
     const QObject receiver;
     QObject::connect(c.session.events(), &SessionEvents::rankChanged, &receiver,
@@ -108,6 +108,19 @@ void listRanks(Context& c, const QVector<RankId>& ranks) {
     for (const RankId rank : ranks) {
         list << rankJson(c.session.recording().timeline(), shownView(c.session, rank));
     }
+}
+
+Task<> listAllRanksInTurns(Context& c) {
+    constexpr int kRanksAtOnce = 2048;
+    QJsonArray list;
+    for (int rank = 0; rank < c.session.ranks().rankCount(); ++rank) {
+        list << rankJson(c.session.recording().timeline(), shownView(c.session, RankId(rank)));
+        if (rank % kRanksAtOnce == kRanksAtOnce - 1) {
+            co_await c.sleep(std::chrono::milliseconds(1));
+        }
+    }
+    c.reply.list(u"ranks") = list;
+    co_return Unit{};
 }
 
 Task<> reportAllRanks(Context& c) {

@@ -15,6 +15,8 @@ Task<> lookAtRunning(Context& c, QVector<RankId> ranks);
 [[nodiscard]] QString whereText(const Context& c, RankId rank);
 /// Sets the list "ranks" in the data.
 void listRanks(Context& c, const QVector<RankId>& ranks);
+/// The same for all ranks. The window reacts meanwhile if the job is large.
+Task<> listAllRanksInTurns(Context& c);
 /// Prints and lists all ranks, after a look at the running ones.
 Task<> reportAllRanks(Context& c);
 

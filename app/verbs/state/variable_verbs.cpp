@@ -159,6 +159,10 @@ Task<> printVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};
     for (qsizetype i = 0; i < ranks.size(); ++i) {
+        // Each task that ends without waiting leaves frames on the stack until this one waits.
+        if (constexpr qsizetype kRanksAtOnce = 512; i % kRanksAtOnce == kRanksAtOnce - 1) {
+            co_await c.sleep(std::chrono::milliseconds(1));
+        }
         if (const Result<EvaluatedValue>& answer = answers[std::size_t(i)]) {
             QJsonObject object =
                 printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});

@@ -53,7 +53,7 @@ QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std:
 bool standsStill(const Context& c, bool failed) {
     const QVector<RankId> ranks = allRanks(c.session);
     const auto resumes = [&c](RankId rank) {
-        return c.tracker().resuming(rank) || c.session.ranks().rank(rank).phase == RankPhase::Starting;
+        return c.tracker().resuming(rank) || c.session.ranks().brief(rank).phase == RankPhase::Starting;
     };
     const auto hasFailed = [&c](RankId rank) { return stoppedByFailure(c.session.ranks().rank(rank)); };
     return c.session.ranks().allStopped() && !c.tracker().launching() &&

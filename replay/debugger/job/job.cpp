@@ -1,8 +1,10 @@
 #include "replay/debugger/job/job.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/process/proc_files.h"
 #include "replay/debugger/job/agent_tracer.h"
 #include "replay/debugger/job/launch/launch_plan.h"
+#include "replay/debugger/job/rank_turns.h"
 #include "replay/debugger/job/scattered_search.h"
 #include "replay/debugger/job/stored/lone_agents.h"
 #include "replay/debugger/job/stored/lone_ranks.h"
@@ -125,6 +127,21 @@ Job::~Job() {
     }
     m_launcher.endAndWait(kTerminateMs);
     m_launcher.removeSessionDirectory();
+}
+
+void Job::deleteInTurns() {
+    STOPLINE_ASSERT(m_over, "the ranks of a job that is over need no further command");
+    if (m_ranks.size() <= kRanksPerTurn) {
+        deleteLater();
+        return;
+    }
+    const auto remove = [this](RankProcess& rank) {
+        m_ranks[std::size_t(rank.rank().value())] = nullptr;
+        rank.disconnect(this);
+        rank.link()->disconnect(this);
+        delete &rank;
+    };
+    QTimer::singleShot(0, this, [this, remove] { visitInTurns(m_ranks, this, remove, [this] { deleteLater(); }); });
 }
 
 void Job::start() {

@@ -41,6 +41,8 @@ class Job : public QObject {
 
     /// Starts the launcher; failures come by failed(), from the event loop.
     void start();
+    /// Like deleteLater(), for a job that is over. The ranks of a large one take several turns of the event loop.
+    void deleteInTurns();
     [[nodiscard]] Incarnation incarnation() const { return m_incarnation; }
     /// Null until that rank has connected.
     [[nodiscard]] RankProcess* rank(RankId rank) const;

@@ -6,27 +6,34 @@
 #include <QTimer>
 
 #include <deque>
-#include <memory>
+#include <utility>
 
 namespace stopline::replay {
 
-namespace {
-
-struct RankVisits {
+struct DueVisits {
     std::deque<QPointer<RankProcess>> due;
     QPointer<QObject> context;
     std::function<void(RankProcess&)> visit;
-};
+    std::function<void()> done;
 
-void visitSomeRanks(const std::shared_ptr<RankVisits>& visits) {
-    constexpr int kRanksPerTurn = 256;
-    for (int count = 0; count < kRanksPerTurn && visits->context && !visits->due.empty(); ++count) {
-        const QPointer<RankProcess> process = visits->due.front();
-        visits->due.pop_front();
-        if (process) {
-            visits->visit(*process);
+    void visitFirst(std::size_t most) {
+        for (std::size_t count = 0; count < most && context && !due.empty(); ++count) {
+            const QPointer<RankProcess> process = due.front();
+            due.pop_front();
+            if (process) {
+                visit(*process);
+            }
+        }
+        if (context && due.empty() && done) {
+            std::exchange(done, nullptr)();
         }
     }
+};
+
+namespace {
+
+void visitSomeRanks(const std::shared_ptr<DueVisits>& visits) {
+    visits->visitFirst(kRanksPerTurn);
     if (visits->context && !visits->due.empty()) {
         QTimer::singleShot(0, visits->context, [visits] { visitSomeRanks(visits); });
     }
@@ -34,10 +41,20 @@ void visitSomeRanks(const std::shared_ptr<RankVisits>& visits) {
 
 } // namespace
 
-void visitInTurns(const std::vector<RankProcess*>& processes, QObject* context,
-                  std::function<void(RankProcess&)> visit) {
-    visitSomeRanks(std::make_shared<RankVisits>(RankVisits{
-        .due = {processes.begin(), processes.end()}, .context = context, .visit = std::move(visit)}));
+void RankTurns::finish() const {
+    if (const std::shared_ptr<DueVisits> visits = m_visits.lock()) {
+        visits->visitFirst(visits->due.size());
+    }
+}
+
+RankTurns visitInTurns(const std::vector<RankProcess*>& processes, QObject* context,
+                       std::function<void(RankProcess&)> visit, std::function<void()> done) {
+    const auto visits = std::make_shared<DueVisits>(DueVisits{.due = {processes.begin(), processes.end()},
+                                                              .context = context,
+                                                              .visit = std::move(visit),
+                                                              .done = std::move(done)});
+    visitSomeRanks(visits);
+    return RankTurns(visits);
 }
 
 } // namespace stopline::replay

@@ -87,6 +87,34 @@ struct RankView {
     QString signalName{}; ///< The signal that has stopped the rank, such as "SIGSEGV". Empty at other stops.
 };
 
+/// The fields of a RankView that need neither a text nor the timeline. A pass over all ranks of a large job
+/// should read these if they suffice.
+struct RankBrief {
+    RankPhase phase = RankPhase::NotStarted;
+    StopWhy why = StopWhy::None;
+    Place place;
+    bool insideMpi = false;
+    int thread = 1;
+    qint64 pid = 0;
+    qint64 gdbPid = 0;
+    int exitSignal = 0;
+    bool silent = false;
+    bool past = false;
+
+    [[nodiscard]] static RankBrief of(const RankView& view) {
+        return {.phase = view.phase,
+                .why = view.why,
+                .place = view.place,
+                .insideMpi = view.insideMpi,
+                .thread = view.thread,
+                .pid = view.pid,
+                .gdbPid = view.gdbPid,
+                .exitSignal = view.exitSignal,
+                .silent = view.silent,
+                .past = view.past};
+    }
+};
+
 /// Returns a text such as "stopped at breakpoint", "running", "waiting in MPI" or "exited with code 1".
 [[nodiscard]] QString stateText(const RankView& view);
 /// "may differ from the live run since event 7: it sends ..."; empty if no difference has been seen.

@@ -7,8 +7,19 @@
 namespace stopline::replay {
 
 QString functionText(trace::FunctionId function) {
-    const std::string_view name = trace::functionName(function);
-    return QString::fromLatin1(name.data(), qsizetype(name.size()));
+    const auto textOf = [](trace::FunctionId id) {
+        const std::string_view name = trace::functionName(id);
+        return QString::fromLatin1(name.data(), qsizetype(name.size()));
+    };
+    // The view of each rank has such a text.
+    static const std::vector<QString> texts = [&textOf] {
+        std::vector<QString> all(std::size_t(trace::FunctionId::Count));
+        for (std::size_t id = 0; id < all.size(); ++id) {
+            all[id] = textOf(trace::FunctionId(id));
+        }
+        return all;
+    }();
+    return std::size_t(function) < texts.size() ? texts[std::size_t(function)] : textOf(function);
 }
 
 namespace {

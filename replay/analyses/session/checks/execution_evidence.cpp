@@ -212,6 +212,12 @@ Evidence ExecutionEvidence::collect() {
     // The addresses are those of the file that the job replays, or else of the job.
     if (m_opener.file() != nullptr) {
         useRecordedSites(evidence, *m_opener.file());
+    } else {
+        evidence.rankWithSameCode = [this,
+                                     first = std::map<const SourceLines*, RankId>()](RankId rank) mutable {
+            const SourceLines* lines = m_sources.linesOf(rank);
+            return lines != nullptr ? first.try_emplace(lines, rank).first->second : rank;
+        };
     }
     addLinesOfJob(evidence);
     const LoadedRecording* opened = m_valueLogs.endedJob();

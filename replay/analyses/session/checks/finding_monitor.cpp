@@ -64,7 +64,8 @@ void FindingMonitor::onTick() {
     took.start();
     const bool news = m_evidence.observe();
     // A tick looks at every rank, and must leave most of the time to the traces of a large job.
-    m_watch.setInterval(std::max(kShortestTickMs, 5 * int(took.elapsed())));
+    constexpr int kPeriodPerWork = 20;
+    m_watch.setInterval(std::max(kShortestTickMs, kPeriodPerWork * int(took.elapsed())));
     if (news) {
         m_follower.refresh([this] { searchDeadlock(); });
     } else if (m_inDeadlock != (standstill() != nullptr)) {

@@ -12,6 +12,10 @@ class RankApi : public Interface {
     /// It is 0 until the first Run has counted the ranks.
     [[nodiscard]] virtual int rankCount() const = 0;
     [[nodiscard]] virtual RankView rank(RankId rank) const = 0;
+    /// A part of rank(), which is much quicker to get.
+    [[nodiscard]] virtual RankBrief brief(RankId id) const { return RankBrief::of(rank(id)); }
+    /// The same part of live().
+    [[nodiscard]] virtual RankBrief liveBrief(RankId id) const { return RankBrief::of(live(id)); }
     /// As rank(), with the agent's latest report for a rank that runs. No signal announces those reports.
     [[nodiscard]] virtual RankView live(RankId rank) const = 0;
     /// Reads the trace of one rank into the timeline without stopping it.

@@ -38,7 +38,7 @@ struct Focus {
     }
     [[nodiscard]] bool all() const { return !rank && group.isEmpty(); }
     [[nodiscard]] bool contains(RankId one) const {
-        return rank ? *rank == one : group.isEmpty() || group.contains(one);
+        return rank ? *rank == one : group.isEmpty() || std::binary_search(group.begin(), group.end(), one);
     }
     friend bool operator==(const Focus&, const Focus&) = default;
 };

@@ -20,6 +20,7 @@
 #include "replay/debugger/session/stops/rank_starter.h"
 #include "replay/debugger/session/stops/rank_targets.h"
 #include "replay/debugger/session/stops/run_to_line.h"
+#include "replay/debugger/session/stops/stop_handler.h"
 #include "replay/debugger/session/stops/stop_system.h"
 
 #include <QPointer>
@@ -38,6 +39,11 @@ RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, Re
       m_starter(stops.starter), m_rules(rules), m_operation(operation), m_past(past),
       m_inspector(stops.inspector) {
     m_tracker.setSequel([this] { return continuesInHistory(); });
+    connect(&stops.stopHandler, &StopHandler::stopping, this, [this](const RankProcess* rank) {
+        if (stoppedByFailure(rank->view())) {
+            m_resuming.finish(); // The failure may pause all other ranks.
+        }
+    });
 }
 
 bool RunControl::entersNextSpan(Verb verb, const std::function<void()>& then) {
@@ -87,6 +93,7 @@ void RunControl::continueRun() {
 }
 
 void RunControl::pause() {
+    m_resuming.finish();
     emit pausing();
     m_isContinuing = false;
     m_operation.cancelSurvey(tr("cancelled; the ranks stay where they are"));
@@ -137,6 +144,7 @@ void RunControl::runTo(const QString& file, int line) {
 }
 
 void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resume, const Prepare& prepare) {
+    m_resuming.finish();
     if (const QString why = m_rules.whyNot(verb); !why.isEmpty()) {
         m_notices.say(Severity::Warning, why, {});
         return;
@@ -173,11 +181,7 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
             }
             m_isContinuing = verb == Verb::Continue;
             m_starter.setPauseNewRanks(false);
-            for (const auto& rank : *ready) {
-                if (rank && rank->stopped() && m_past.leaveStop(rank, verb, repeat)) {
-                    resume(rank);
-                }
-            }
+            resumeInTurns({ready->begin(), ready->end()}, verb, resume, repeat);
         });
         for (RankProcess* rank : m_focus.processes()) {
             if (!rank->stopped()) {
@@ -200,6 +204,30 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
         }
         all();
     });
+}
+
+void RunControl::resumeInTurns(const std::vector<RankProcess*>& ranks, Verb verb,
+                               const std::function<void(RankProcess*)>& resume,
+                               const std::function<void()>& repeat) {
+    // The first ranks may stop again while the last ones look as if they had done so too.
+    const auto suspension = std::make_shared<std::shared_ptr<bool>>();
+    const auto leave = [this, verb, resume, repeat, suspension](RankProcess& rank) {
+        const bool isOvertaken =
+            *suspension && (m_rules.busy() || rank.leaving() || m_ranks.current(rank.rank()) != &rank);
+        if (!isOvertaken && rank.stopped() && m_past.leaveStop(&rank, verb, repeat)) {
+            resume(&rank);
+        }
+    };
+    const auto isDone = std::make_shared<bool>(false);
+    m_resuming = visitInTurns(ranks, this, leave, [this, suspension, isDone] {
+        *isDone = true;
+        if (std::exchange(*suspension, nullptr) != nullptr && !m_rules.busy()) {
+            m_tracker.noteStop();
+        }
+    });
+    if (!*isDone) {
+        *suspension = m_tracker.suspend();
+    }
 }
 
 void RunControl::prepareStepOut(RankProcess* rank, std::function<void(const Refusal&)> answer) {

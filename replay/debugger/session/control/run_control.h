@@ -4,6 +4,7 @@
 #include <QString>
 
 #include "replay/debugger/job/rank_process.h"
+#include "replay/debugger/job/rank_turns.h"
 #include "replay/debugger/job/rank_view.h"
 #include "replay/debugger/session/api/session_types.h"
 
@@ -49,6 +50,9 @@ class RunControl : public QObject {
     /// Asks a rank's gdb something before the rank resumes.
     using Prepare = std::function<void(RankProcess*, std::function<void(const Refusal&)>)>;
     void resumeCommand(Verb verb, std::function<void(RankProcess*)> resume, const Prepare& prepare = {});
+    /// `repeat` gives the command again.
+    void resumeInTurns(const std::vector<RankProcess*>& ranks, Verb verb,
+                       const std::function<void(RankProcess*)>& resume, const std::function<void()>& repeat);
     /// Gives the ranks of the focus that stand at the end of their span of a long history the next span, and
     /// then calls `then`. Returns false if there is no such rank.
     bool entersNextSpan(Verb verb, const std::function<void()>& then);
@@ -70,6 +74,7 @@ class RunControl : public QObject {
     RewindOperation& m_operation;
     PastRunner& m_past;
     const InspectorApi& m_inspector;
+    RankTurns m_resuming;         ///< The next command must find all ranks of this one resumed.
     bool m_isContinuing = false;  ///< The command under way is Continue, and has not been paused.
     bool m_isSameCommand = false; ///< The next resumption belongs to that command.
 };

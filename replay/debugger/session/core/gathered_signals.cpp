@@ -50,6 +50,9 @@ void GatheredSignals::flush() {
     if (due.testFlag(Signal::VerbsChanged)) {
         emit m_events.verbsChanged();
     }
+    if (due.testFlag(Signal::BreakpointsChanged)) {
+        emit m_events.breakpointsChanged();
+    }
     m_timer.setInterval(std::max(kShortestGatheringMs, kGatheringPerSending * int(sending.elapsed())));
 }
 

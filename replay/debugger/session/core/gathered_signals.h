@@ -11,7 +11,7 @@ class SessionEvents;
 /// receivers look at all ranks, so in a large job one signal stands for many ranks. Core owns it.
 class GatheredSignals {
   public:
-    enum class Signal : std::uint8_t { TimelineChanged = 1, VerbsChanged = 2 };
+    enum class Signal : std::uint8_t { TimelineChanged = 1, VerbsChanged = 2, BreakpointsChanged = 4 };
 
     GatheredSignals(SessionEvents& events, const RankTable& ranks);
 

@@ -69,7 +69,22 @@ ExecutionOutcome::Standing ExecutionOutcome::standing() const {
     bool anyEnded = false;
     bool anyFree = false;
     bool anyRuns = false;
+    const auto noteLiving = [&](RankId rank, const RankBrief& state) {
+        anyRuns = anyRuns || state.phase != RankPhase::Stopped;
+        if (state.insideMpi) {
+            inside << rank;
+        } else {
+            anyFree = true;
+        }
+    };
     for (int i = 0; i < m_ranks.count(); ++i) {
+        // Most ranks of a large job run or are paused, and need no text.
+        if (const RankBrief brief = m_views.brief(RankId(i));
+            brief.phase == RankPhase::Running ||
+            (brief.phase == RankPhase::Stopped && brief.why == StopWhy::Paused)) {
+            noteLiving(RankId(i), brief);
+            continue;
+        }
         const RankView view = m_views.view(RankId(i));
         const bool endedBadly = view.phase == RankPhase::Exited
                                     ? (view.exitSignal != 0 || view.exitCode != 0) && !view.endedWithJob
@@ -81,12 +96,7 @@ ExecutionOutcome::Standing ExecutionOutcome::standing() const {
         if (isOver(view) || stoppedByFailure(view) || view.phase == RankPhase::NotStarted) {
             continue;
         }
-        anyRuns = anyRuns || view.phase != RankPhase::Stopped;
-        if (view.insideMpi) {
-            inside << view.rank;
-        } else {
-            anyFree = true;
-        }
+        noteLiving(view.rank, RankBrief::of(view));
     }
     QStringList parts;
     for (const auto& [what, who] : bad) {
@@ -109,11 +119,11 @@ ExecutionOutcome::Standing ExecutionOutcome::standing() const {
         parts << saidOf(inside,
                         inside.size() == 1 ? QStringLiteral("waits in MPI") : QStringLiteral("wait in MPI"));
         for (const RankId rank : inside) {
-            if (const QString held = m_executions.heldText(rank, m_views.view(rank).place.event);
+            if (const QString held = m_executions.heldText(rank, m_views.brief(rank).place.event);
                 !held.isEmpty()) {
                 parts << QStringLiteral("rank %1 event %2 is %3")
                              .arg(rankText(rank))
-                             .arg(m_views.view(rank).place.event.value())
+                             .arg(m_views.brief(rank).place.event.value())
                              .arg(held);
             }
         }

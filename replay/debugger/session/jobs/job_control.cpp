@@ -125,7 +125,7 @@ void JobControl::release(bool shown) {
         m_outcome.noteEnd();
     }
     if (old->over()) {
-        old->deleteLater();
+        old->deleteInTurns();
         return;
     }
     // Its over_() deletes it; nothing of it is listened to any more.
@@ -228,7 +228,7 @@ void JobControl::listenTo(Job* started, bool replay) {
     });
     connect(started, &Job::over_, this, [this, started](const QString& summary) {
         if (m_ranks.job() != started) {
-            started->deleteLater();
+            started->deleteInTurns();
             return;
         }
         m_follower.whenTaken(
@@ -237,7 +237,7 @@ void JobControl::listenTo(Job* started, bool replay) {
                     if (m_ranks.job() == guarded) {
                         onOver(summary);
                     }
-                    guarded->deleteLater();
+                    guarded->deleteInTurns();
                 }
             });
     });

@@ -21,6 +21,16 @@ bool mayContain(const QString& text, const QRegularExpression& pattern) {
     return !match.isValid() || match.hasMatch();
 }
 
+bool hasFortranRuntime(const QVector<mi::Library>& libraries) {
+    static const QRegularExpression runtime(u"fortran|libifcore|libflang|libmpi_mpifh|libmpi(ch)?fort"_s);
+    const auto isFortran = [](const mi::Library& library) { return library.path.contains(runtime); };
+    thread_local std::pair<QVector<mi::Library>, bool> last; // The ranks of a large job share their list.
+    if (!last.first.isSharedWith(libraries)) {
+        last = {libraries, std::ranges::any_of(libraries, isFortran)};
+    }
+    return last.second;
+}
+
 } // namespace
 
 Language::Language(const Traits& traits)
@@ -96,9 +106,7 @@ const Language& languageOfHandle(const QString& handle) {
 }
 
 void findLanguage(FrameContext in, LanguageId known, const std::function<void(const Language&)>& then) {
-    static const QRegularExpression runtime(u"fortran|libifcore|libflang|libmpi_mpifh|libmpi(ch)?fort"_s);
-    const auto isFortran = [](const mi::Library& library) { return library.path.contains(runtime); };
-    if (known != LanguageId::Unknown || std::ranges::none_of(in.gdb.libraries(), isFortran)) {
+    if (known != LanguageId::Unknown || !hasFortranRuntime(in.gdb.libraries())) {
         then(languageOf({0, known}));
         return;
     }

@@ -33,7 +33,7 @@ class MadeEvents {
   public:
     MadeEvents(const RankViews& views, bool jobExists, const Timeline& timeline) : m_timeline(timeline) {
         for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
-            m_last.push_back(jobExists ? lastOf(views.view(RankId(i))) : kAll);
+            m_last.push_back(jobExists ? lastOf(RankId(i), views.brief(RankId(i))) : kAll);
             m_allMade = m_allMade && m_last.back() >= timeline.lastEvent(RankId(i)).value();
         }
     }
@@ -50,11 +50,11 @@ class MadeEvents {
   private:
     static constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
 
-    std::uint64_t lastOf(const RankView& view) const {
+    std::uint64_t lastOf(RankId rank, const RankBrief& view) const {
         const std::uint64_t event = view.place.event.value();
         const bool stands = view.phase == RankPhase::Stopped || view.phase == RankPhase::Holding;
         // One that stands before a call has recorded its begin without having made it.
-        return stands && !view.place.inside && event > 0 && m_timeline.isBegin(view.rank, view.place.event)
+        return stands && !view.place.inside && event > 0 && m_timeline.isBegin(rank, view.place.event)
                    ? event - 1
                    : event;
     }

@@ -113,7 +113,7 @@ std::optional<Race> RaceExplorer::nextRecordedRace() const {
         if (!m_focus.get().contains(rank)) {
             continue;
         }
-        const Place now = lives ? m_views.view(rank).place : Place{};
+        const Place now = lives ? m_views.brief(rank).place : Place{};
         // Asked for with each change of a rank: by bisection.
         const auto at = std::partition_point(
             m_raceFinder.found().begin(), m_raceFinder.found().end(), [&](const Race& race) {

@@ -10,6 +10,8 @@
 #include "replay/model/recording/loaded_recording.h"
 #include "replay/model/recording/python_sites.h"
 
+#include <QSysInfo>
+
 namespace stopline::replay {
 
 SourceLocator::SourceLocator(Core& core, CurrentRecording& recording, const RecordingOpener& opener)
@@ -62,7 +64,7 @@ QString SourceLocator::moduleWithoutLines(RankId rank, CodeAddress address) cons
 
 const SourceLines* SourceLocator::linesOf(RankId rank) const {
     const auto lines = m_symbols.find(rank);
-    return lines != m_symbols.end() && lines->second.loaded() ? &lines->second : nullptr;
+    return lines != m_symbols.end() && lines->second->loaded() ? lines->second.get() : nullptr;
 }
 
 SourceLocation SourceLocator::sourceOf(CallRef call) const {
@@ -75,17 +77,23 @@ SourceLocation SourceLocator::sourceOf(CallRef call) const {
 }
 
 void SourceLocator::loadLines(RankProcess* rank) {
-    SourceLines& lines = m_symbols[rank->rank()];
-    if (lines.loaded()) {
+    if (linesOf(rank->rank()) != nullptr) {
         return;
     }
-    if (rank->view().host.isEmpty()) {
-        lines.loadProcess(rank->view().pid);
+    const std::string& modules = rank->link()->modules();
+    if (rank->view().host.isEmpty() &&
+        (modules.empty() || rank->link()->hello().host == QSysInfo::machineHostName())) {
+        (m_symbols[rank->rank()] = std::make_shared<SourceLines>())->loadProcess(rank->view().pid);
         return;
     }
-    for (const CodeModule& module : parseModules(rank->link()->modules())) {
-        lines.addModule(module.begin, module.end, module.offset, module.path, module.build);
+    std::shared_ptr<SourceLines>& lines = m_symbolsByModules[modules];
+    if (!lines) {
+        lines = std::make_shared<SourceLines>();
+        for (const CodeModule& module : parseModules(modules)) {
+            lines->addModule(module.begin, module.end, module.offset, module.path, module.build);
+        }
     }
+    m_symbols[rank->rank()] = lines;
 }
 
 QString SourceLocator::program(RankId rank) const {
@@ -111,6 +119,7 @@ void SourceLocator::onProgramReplaced(RankId rank, const QString& path, bool rec
 
 void SourceLocator::forgetSymbols() {
     m_symbols.clear();
+    m_symbolsByModules.clear();
     m_sites.clear();
 }
 

@@ -47,7 +47,9 @@ class SourceLocator {
     const RecordingOpener& m_opener;
     std::map<int, QString>& m_programOf; ///< It has each rank's program in the execution on show.
 
-    std::map<RankId, SourceLines> m_symbols;
+    std::map<RankId, std::shared_ptr<SourceLines>> m_symbols;
+    /// The key is an agent's list of modules. Ranks on other hosts share their lines if it is equal.
+    std::map<std::string, std::shared_ptr<SourceLines>> m_symbolsByModules;
     /// The key is a rank and an address.
     mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites;
 };

@@ -7,6 +7,7 @@
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/gathered_signals.h"
 #include "replay/debugger/session/core/launch_settings.h"
 #include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/language/source_expressions.h"
@@ -119,8 +120,8 @@ QString pendingBreakpointAdvice(const QString& location, RankProcess& rank) {
 } // namespace
 
 BreakpointTable::BreakpointTable(Core& core)
-    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
-      m_launch(core.launch), m_scope(core.job), m_job(core.job) {
+    : m_events(core.events), m_gathered(core.gathered), m_ranks(core.ranks), m_rewind(core.rewind),
+      m_notices(core.notices), m_launch(core.launch), m_scope(core.job), m_job(core.job) {
     QObject::connect(&core.job, &JobScope::begun, [this] { beginJob(); });
 }
 
@@ -465,8 +466,7 @@ void BreakpointTable::onStopped(RankProcess* rank) {
         }
     }
     if (changed) {
-
-        emit m_events.breakpointsChanged();
+        m_gathered.send(GatheredSignals::Signal::BreakpointsChanged);
     }
 }
 
@@ -484,7 +484,7 @@ void BreakpointTable::onLogged(RankId rank, int id, const mi::LoggedMessage& mes
     if (BreakpointState* state = find(id)) {
         ++state->shown.hits;
         state->hit.insert(rank);
-        emit m_events.breakpointsChanged();
+        m_gathered.send(GatheredSignals::Signal::BreakpointsChanged);
     }
 }
 
@@ -626,7 +626,7 @@ void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const st
                        made.error().code != ErrorCode::Cancelled) {
                 onRefused(*now, rank, made.error().text);
             }
-            emit m_events.breakpointsChanged();
+            m_gathered.send(GatheredSignals::Signal::BreakpointsChanged);
             done();
         });
 }

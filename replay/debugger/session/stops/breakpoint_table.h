@@ -20,6 +20,7 @@
 namespace stopline::replay {
 
 struct Core;
+class GatheredSignals;
 class LaunchSettings;
 class Notices;
 class RankTable;
@@ -144,6 +145,7 @@ class BreakpointTable final : public BreakpointApi {
     void onRefused(BreakpointState& state, RankProcess* rank, const QString& why);
 
     SessionEvents& m_events;
+    GatheredSignals& m_gathered;
     const RankTable& m_ranks;
     const RewindControl& m_rewind;
     Notices& m_notices;

@@ -112,7 +112,7 @@ void CommandTracker::noteStop() {
 void CommandTracker::listStop() {
     QVector<StopWhy> why;
     for (int i = 0; i < m_ranks.count(); ++i) {
-        const RankView view = m_views.view(RankId(i));
+        const RankBrief view = m_views.brief(RankId(i));
         why.push_back(view.phase == RankPhase::Stopped ? view.why : StopWhy::None);
     }
     m_history.addStop(m_views.places(), std::move(why));

@@ -22,7 +22,7 @@ namespace stopline::replay {
 namespace {
 
 /// Its end was not its own doing, as far as that can be seen of it.
-bool wasKilled(const RankView& view) {
+bool wasKilled(const RankBrief& view) {
     return view.phase == RankPhase::Exited && view.exitSignal != 0 && !isOwnFault(view.exitSignal);
 }
 
@@ -75,7 +75,7 @@ std::vector<Target> CutPlanner::standing() const {
     std::vector<Target> now(static_cast<std::size_t>(m_ranks.count()));
     const bool killed = killedFromOutside();
     for (int i = 0; i < m_ranks.count(); ++i) {
-        const RankView view = m_views.view(RankId(i));
+        const RankBrief view = m_views.brief(RankId(i));
         Target& target = now[std::size_t(i)];
         target.place = view.place;
         target.why = StopWhy::Paused; // one that runs is brought back to be looked at
@@ -188,9 +188,9 @@ RewindRequest CutPlanner::request(std::vector<Target> to) const {
 bool CutPlanner::killedFromOutside() const {
     bool killed = false;
     for (int i = 0; i < m_ranks.count(); ++i) {
-        const RankView view = m_views.view(RankId(i));
+        const RankBrief view = m_views.brief(RankId(i));
         if (view.phase == RankPhase::Exited && !wasKilled(view) &&
-            (view.exitSignal != 0 || view.exitCode > 0)) {
+            (view.exitSignal != 0 || m_views.view(RankId(i)).exitCode > 0)) {
             return false;
         }
         killed = killed || wasKilled(view);

@@ -28,9 +28,12 @@ class KeptValueTable {
         if (const auto found = m_byGdb.find(&gdb); found != m_byGdb.end() && !found->second.isNull()) {
             return *found->second;
         }
-        std::erase_if(m_byGdb, [](const auto& entry) { return entry.second.isNull(); });
+        if (m_byGdb.size() >= m_sweepAt) { // rarely, because a large job has an entry for each rank
+            std::erase_if(m_byGdb, [](const auto& entry) { return entry.second.isNull(); });
+            m_sweepAt = 2 * m_byGdb.size();
+        }
         auto* values = new KeptValues(gdb);
-        m_byGdb.emplace(&gdb, values);
+        m_byGdb[&gdb] = values;
         return *values;
     }
     /// The context for a language's request to this gdb.
@@ -40,6 +43,7 @@ class KeptValueTable {
 
   private:
     std::map<const mi::GdbSession*, QPointer<KeptValues>> m_byGdb;
+    std::size_t m_sweepAt = 0; ///< At this size, the entries of deleted gdbs are removed.
 };
 
 } // namespace stopline::replay

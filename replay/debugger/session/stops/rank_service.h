@@ -14,6 +14,8 @@ class RankService final : public RankApi {
 
     int rankCount() const override { return m_ranks.count(); }
     RankView rank(RankId rank) const override { return m_views.view(rank); }
+    RankBrief brief(RankId rank) const override { return m_views.brief(rank); }
+    RankBrief liveBrief(RankId rank) const override { return m_views.latestBrief(rank); }
     RankView live(RankId rank) const override { return m_views.latest(rank); }
     void lookAt(RankId rank) override { m_follower.lookAt(rank); }
     Cut places() const override { return m_views.places(); }

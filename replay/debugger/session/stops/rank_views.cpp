@@ -26,19 +26,42 @@ const RankView& plainViewOf(const RankTable& ranks, RankId rank) {
     return index < ranks.lastViews().size() ? ranks.lastViews()[index] : notStarted;
 }
 
+/// Moves a RankView or a RankBrief to the place that the agent has last reported. Returns false if the rank
+/// does not run, or its trace has been read since.
+bool takeNewerReport(const RankProcess* process, auto& state) {
+    if (process == nullptr || (state.phase != RankPhase::Starting && state.phase != RankPhase::Running)) {
+        return false;
+    }
+    const agent::RankStatus& now = process->link()->status();
+    if (now.event < state.place.event) {
+        return false;
+    }
+    state.insideMpi = now.insideCall && !now.inHold;
+    state.place = {now.event, !now.inHold && (now.insideCall || now.pollOpen)};
+    return true;
+}
+
 } // namespace
 
 RankViews::RankViews(Core& core, RecordSystem& record, const RankTargets& targets, const StopLocator& locator)
     : m_ranks(core.ranks), m_rewind(core.rewind), m_recording(record.recording), m_opener(record.opener),
       m_sources(record.sources), m_targets(targets), m_locator(locator) {}
 
+RankBrief RankViews::brief(RankId rank) const {
+    RankBrief state = RankBrief::of(plainViewOf(m_ranks, rank));
+    if (state.phase == RankPhase::Stopped && m_locator.pending(rank)) {
+        state.phase = RankPhase::Running;
+    }
+    state.why = shownWhy(rank, state);
+    return state;
+}
+
 RankView RankViews::view(RankId rank) const {
+    const RankBrief state = brief(rank);
     RankView view = plainViewOf(m_ranks, rank);
     view.rank = rank;
     view.untraced = view.untraced || m_ranks.isExternal();
-    if (view.phase == RankPhase::Stopped && m_locator.pending(rank)) {
-        view.phase = RankPhase::Running;
-    }
+    view.phase = state.phase;
     if (view.phase == RankPhase::Exited) {
         view.location = {}; // of its last stop
     }
@@ -65,23 +88,17 @@ RankView RankViews::view(RankId rank) const {
             }
         }
     }
-    view.why = shownWhy(view);
+    view.why = state.why;
     return view;
 }
 
 RankView RankViews::latest(RankId rank) const {
     RankView view = this->view(rank);
     const RankProcess* process = m_ranks.current(rank);
-    const bool moves = view.phase == RankPhase::Starting || view.phase == RankPhase::Running;
-    if (process == nullptr || !moves) {
+    if (!takeNewerReport(process, view)) {
         return view;
     }
     const agent::RankStatus& now = process->link()->status();
-    if (now.event < view.place.event) {
-        return view; // its trace has been read since
-    }
-    view.insideMpi = now.insideCall && !now.inHold;
-    view.place = {now.event, !now.inHold && (now.insideCall || now.pollOpen)};
     view.location = {};
     view.callName.clear();
     const Timeline& timeline = m_recording.timeline();
@@ -95,6 +112,12 @@ RankView RankViews::latest(RankId rank) const {
         view.location = m_sources.siteOf(rank, details.site);
     }
     return view;
+}
+
+RankBrief RankViews::latestBrief(RankId rank) const {
+    RankBrief state = brief(rank);
+    takeNewerReport(m_ranks.current(rank), state);
+    return state;
 }
 
 Cut RankViews::places() const {
@@ -114,12 +137,13 @@ bool RankViews::allStopped() const {
     return m_ranks.alive();
 }
 
-StopWhy RankViews::shownWhy(const RankView& view) const {
-    const auto index = std::size_t(view.rank.value());
-    const bool held = view.phase == RankPhase::Stopped && view.why == StopWhy::Stopline && !m_rewind.moving();
-    return held && index < m_targets.all().size() && m_targets.all()[index].place == view.place
+StopWhy RankViews::shownWhy(RankId rank, const RankBrief& state) const {
+    const auto index = std::size_t(rank.value());
+    const bool held =
+        state.phase == RankPhase::Stopped && state.why == StopWhy::Stopline && !m_rewind.moving();
+    return held && index < m_targets.all().size() && m_targets.all()[index].place == state.place
                ? m_targets.all()[index].why
-               : view.why;
+               : state.why;
 }
 
 } // namespace stopline::replay

@@ -23,14 +23,16 @@ class RankViews {
     RankViews(Core& core, RecordSystem& record, const RankTargets& targets, const StopLocator& locator);
 
     [[nodiscard]] RankView view(RankId rank) const;
+    [[nodiscard]] RankBrief brief(RankId rank) const;
     /// As view(), with the agent's latest report for a rank that runs.
     [[nodiscard]] RankView latest(RankId rank) const;
+    [[nodiscard]] RankBrief latestBrief(RankId rank) const;
     [[nodiscard]] Cut places() const;
     [[nodiscard]] bool allStopped() const;
 
   private:
     /// A rank that undo or redo brought back shows the reason of its original stop.
-    [[nodiscard]] StopWhy shownWhy(const RankView& view) const;
+    [[nodiscard]] StopWhy shownWhy(RankId rank, const RankBrief& state) const;
 
     const RankTable& m_ranks;
     const RewindControl& m_rewind;

@@ -53,6 +53,9 @@ UserStack Evidence::resolve(RankId rank, const CallStack& frames) const {
 }
 
 const UserStack& Evidence::stackOf(RankId rank, CodeAddress site, std::uint32_t number) const {
+    if (number == 0 && !trace::mayBePythonSite(site.value())) {
+        rank = rankWithSameCode(rank);
+    }
     const auto [entry, isNew] = m_stacks.try_emplace({rank, site, number});
     if (isNew) {
         CallStack frames = number != 0 ? recordedStacks(rank).framesOf(number) : CallStack();

@@ -30,6 +30,8 @@ struct Evidence {
     std::function<QString(RankId, CodeAddress)> moduleAt = [](RankId, CodeAddress) { return QString(); };
     /// Gives the frame of the address, and those into which that was inlined. It can take long.
     std::function<CallStack(RankId, CodeAddress)> framesAt = [](RankId, CodeAddress) { return CallStack(1); };
+    /// Returns a rank that has the same code at the same addresses. Such ranks share their resolved sites.
+    std::function<RankId(RankId)> rankWithSameCode = [](RankId rank) { return rank; };
     const RaceAnalysis* races = nullptr;
     bool timedOut = false;
 

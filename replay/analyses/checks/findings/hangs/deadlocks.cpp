@@ -104,19 +104,27 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
     QVector<RankId> anySource;
     WaitGraph graph;
     std::map<CollectiveIndex, QString> details;
+    std::pair<const UserStack*, trace::FunctionId>
+        lastPlace{}; // Ranks with the same code share their stacks.
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         const RankId rank(i);
         if (!search.blocked(rank)) {
             continue;
         }
         const CallRef call = *evidence.lastCall(rank);
-        const bool polls = trace::isPoll(evidence.classOf(call));
+        const trace::EventDetails arguments = evidence.arguments(call);
+        const bool polls = trace::isPoll(trace::functionClass(arguments.function));
         found.ranks << rank;
         found.probable = found.probable || polls;
         found.threadMayHelp =
             found.threadMayHelp || (!evidence.finalizes(rank) && mayGetHelpFromThread(evidence, rank));
-        graph.add(evidence.side(call), polls ? search.finder().of(call) : search.unmet(rank),
-                  polls ? polledText(evidence, call) : blockedCallDetail(evidence, call, details));
+        std::vector<SharedClause> awaited = polls ? search.finder().of(call) : search.unmet(rank);
+        const std::pair place(&evidence.stackOf(call), arguments.function);
+        const bool isLikeLast = std::exchange(lastPlace, place) == place;
+        if (!isLikeLast || !graph.joinLast(rank, detailsText(arguments), awaited)) {
+            graph.add(evidence.side(call), std::move(awaited),
+                      polls ? polledText(evidence, call) : blockedCallDetail(evidence, call, details));
+        }
         if (polls) {
             graph.markPolling();
         } else if (awaitsAnySource(evidence, call) && !usesWildcards(evidence.timeline, rank)) {

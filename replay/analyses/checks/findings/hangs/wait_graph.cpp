@@ -8,6 +8,8 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+constexpr std::size_t kRanksDrawnApart = 4;
+
 QVector<RankId> awaitedIn(std::span<const SharedClause> clauses) {
     QVector<RankId> ranks;
     for (const std::int32_t rank : ranksOfClauses(clauses)) {
@@ -20,6 +22,20 @@ QVector<RankId> awaitedIn(std::span<const SharedClause> clauses) {
 
 void WaitGraph::add(FindingSide side, std::vector<SharedClause> awaited, const QString& detail) {
     m_members.push_back({std::move(side), std::move(awaited), detail});
+}
+
+bool WaitGraph::joinLast(RankId rank, const QString& action, const std::vector<SharedClause>& awaited) {
+    if (m_members.size() <= kRanksDrawnApart || m_members.back().polls ||
+        m_members.back().awaited.empty() != awaited.empty()) {
+        return false;
+    }
+    Member& last = m_members.back();
+    last.side.ranks << rank;
+    last.awaited.append_range(awaited);
+    if (last.side.action != action) {
+        last.side.action = last.side.label;
+    }
+    return true;
 }
 
 QVector<RankId> WaitGraph::awaited() const {
@@ -68,7 +84,6 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
 Finding& WaitGraph::report(FindingKind kind, const QString& sentence,
                            const std::pair<QString, QString>& verbs, FindingList& findings) {
     constexpr std::size_t kGroupsInText = 4;
-    constexpr std::size_t kRanksDrawnApart = 4;
     const auto rankOf = [](const Member& one) { return one.side.ranks.first(); };
     if (!std::ranges::is_sorted(m_members, {}, rankOf)) {
         std::ranges::sort(m_members, {}, rankOf);

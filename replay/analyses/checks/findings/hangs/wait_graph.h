@@ -10,6 +10,9 @@ class WaitGraph {
   public:
     /// A rank without `awaited` ranks has ended. Their lists must outlive the graph.
     void add(FindingSide side, std::vector<SharedClause> awaited, const QString& detail = {});
+    /// A quicker add() for a rank in the same function and at the same place as the last one. Returns false
+    /// if the rank needs a member of its own.
+    [[nodiscard]] bool joinLast(RankId rank, const QString& action, const std::vector<SharedClause>& awaited);
     /// Notes that the rank which was added last polls instead of waiting.
     void markPolling() { m_members.back().polls = true; }
     /// `verbs` is "waits" and "wait", or the like. `sentence` has %1 for the list of the groups.

@@ -8,7 +8,7 @@
 namespace stopline::replay {
 
 OneSidedCheck::OneSidedCheck(const Evidence& evidence, const std::vector<CheckResults>& results)
-    : m_evidence(evidence), m_results(results) {}
+    : m_evidence(evidence), m_results(results), m_startsLate(evidence.timeline.startsLate().has_value()) {}
 
 OneSidedCheck::~OneSidedCheck() = default;
 
@@ -21,7 +21,7 @@ void OneSidedCheck::checkEpochs(FindingList& findings) {
         findWatchedAccesses(m_evidence, m_results[std::size_t(rank.value())], findings);
     }
     // The epochs of a history without its start are not known.
-    const std::uint32_t count = timeline.startsLate() ? 0 : timeline.callCount(rank);
+    const std::uint32_t count = m_startsLate ? 0 : timeline.callCount(rank);
     const std::uint32_t stop = std::min(count, m_next.call.value() + kCallsAtOnce);
     for (std::uint32_t i = m_next.call.value(); i < stop; ++i) {
         const CallRef call{rank, CallIndex(i)};

@@ -25,6 +25,7 @@ class OneSidedCheck {
 
     const Evidence& m_evidence;
     const std::vector<CheckResults>& m_results;
+    bool m_startsLate; ///< Finding this out takes a pass over all ranks.
     CallRef m_next{RankId(0), CallIndex(0)};
     std::unique_ptr<RmaEpochs> m_epochs;
     std::unique_ptr<RmaWalk> m_walk;

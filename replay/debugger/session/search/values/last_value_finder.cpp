@@ -83,8 +83,8 @@ void completeLastValue(LastValue& value, const seek::LastValue& found, const QJs
 Task<OptimisedVariables> LastValueFinder::find(RankId rank, FrameId frame, QString expression,
                                                Progress progress) {
     const auto job = std::make_shared<Job>(Job{rank, frame, expression, false, progress});
-    std::erase_if(m_jobs, [](const std::weak_ptr<Job>& one) { return one.expired(); });
-    m_jobs.push_back(job);
+    std::erase_if(m_jobs[rank], [](const std::weak_ptr<Job>& one) { return one.expired(); });
+    m_jobs[rank].push_back(job);
     const Found found = co_await search(job);
     co_return found.variables;
 }
@@ -103,8 +103,8 @@ Task<LastValueFinder::Found> LastValueFinder::findOperands(RankId rank, const QS
 
 void LastValueFinder::cancel(RankId rank) {
     bool replays = false;
-    for (const std::weak_ptr<Job>& one : m_jobs) {
-        if (const auto job = one.lock(); job && job->rank == rank) {
+    for (const std::weak_ptr<Job>& one : m_jobs[rank]) {
+        if (const auto job = one.lock(); job) {
             job->cancelled = true;
             replays = replays || job->replays;
         }

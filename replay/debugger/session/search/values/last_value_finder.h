@@ -4,6 +4,8 @@
 #include "replay/debugger/session/api/last_value_api.h"
 #include "replay/protocol/register_protocol.h"
 
+#include <map>
+
 namespace stopline::replay {
 
 class RankTable;
@@ -45,7 +47,7 @@ class LastValueFinder final : public LastValueApi {
     const RankTable& m_ranks;
     const SearchOperation& m_search;
     VariableInspector& m_inspector;
-    std::vector<std::weak_ptr<Job>> m_jobs; ///< These are the jobs of find().
+    std::map<RankId, std::vector<std::weak_ptr<Job>>> m_jobs; ///< These are the jobs of find().
 };
 
 } // namespace stopline::replay
