@@ -357,6 +357,43 @@ class Tests(unittest.TestCase):
         self.assertIn("Deadlock: ranks 0-3 wait in MPI_Recv (late_hang.c:12", self.finish())
         self.expect_clean()
 
+    def test_many_ranks(self):
+        """Each of the three hosts has 32 ranks. The ring has the events 3 to 8, and one more message 9 and 10."""
+        def places(*groups):
+            """Each group is a place and its ranks. The last place is that of all other ranks."""
+            *named, others = groups
+            return [next((place for place, ranks in named if rank in ranks), others) for rank in range(96)]
+
+        def listed(verb):
+            """The places in each answer to the verb."""
+            answers = re.findall(rf"(?m)^> {verb}\n((?:[^>].*\n)*)", printed)
+            return [re.findall(r"(?m)^ *\[\d+\].*? ((?:before|after) \d+)", answer) for answer in answers]
+
+        Path("hosts").write_text("".join(f"{name} slots=32\n" for name in ADDRESSES))
+        self.start_script("break sleepy_ring.c:23; run; wait stopped; print token; print size; delete 1; next; ranks; "
+                          "focus 40; rollback; ranks; undo; ranks; focus all; "
+                          "point 0 call 2 after; frontier past; frontier future; stopline past; go; ranks; "
+                          "print token rank 0; undo; ranks",
+                          "--wait", 600, "--debug-log", "log", "--listen", "cluster:7000", "mpiexec.openmpi",
+                          "--hostfile", "hosts", "-n", 96, BUILD / "tests/e2e/scale/sleepy_ring")
+        self.process.wait(900)
+        printed = self.finish()
+        tokens = [(int(rank), int(token)) for rank, token in re.findall(r"\[(\d+)\] token = (\d+)", printed)]
+        after_ring = {rank: (rank - 3) % 96 for rank in range(96)} | {41: 37}
+        self.assertEqual(tokens, [*after_ring.items(), (0, 94)], printed)
+        self.assertEqual(printed.count("size = 96\n"), 96)
+        self.assertEqual([printed.count(f" on {name}\n") for name in NODES], [5 * 32] * 2)
+        present = places(("after 10", [40, 41]), "after 8")
+        past = places("after 6")  # each round joins the whole ring
+        self.assertEqual(listed("ranks"), [present, places(("before 9", [40, 41]), "after 8"), present, past, present])
+        self.assertEqual(listed("frontier past"), [past])
+        self.assertEqual(listed("frontier future"), [places(("after 6", [0]), "before 7")])
+        sharing = re.findall(r'one line of (\d+) gdbs\n[^\n]*\^done,value="96"', Path("log").read_text())
+        self.assertEqual(sum(map(int, sharing)), 96)
+        self.assertLess(len(sharing), 96)
+        print(f"the value of size has come in {len(sharing)} frames")
+        self.expect_clean()
+
     def test_relay_outlives_a_recorded_rank(self):
         subprocess.check_call(["mpicc.openmpi", "-g", HERE / "chatter.c", "-o", "chatter"])
         self.start(STOPLINE, "record", "--listen", "cluster:7000", *MPIEXEC, "./chatter")

@@ -11,10 +11,13 @@ add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/crowd ${folder}/
 stopline_python_tests(on_demand TIMEOUT 300)
 
 add_library(stopline_simulated_hosts STATIC simulated/simulated_hosts.cpp)
+target_sources(stopline_simulated_hosts PRIVATE simulated/simulated_agents.cpp simulated/simulated_gdb.cpp)
 target_link_libraries(stopline_simulated_hosts PUBLIC stopline_protocol stopline_trace_reader Qt6::Network
-    PRIVATE stopline_process stopline_warnings stopline_sanitizers)
+    PRIVATE stopline_debuginfo stopline_process stopline_warnings stopline_sanitizers)
+target_compile_options(stopline_simulated_hosts PRIVATE -O1) # It answers for all ranks of a job.
 add_executable(simulated_launcher simulated/simulated_launcher.cpp simulated/patterns.cpp)
 target_link_libraries(simulated_launcher PRIVATE stopline_simulated_hosts stopline_warnings stopline_sanitizers)
+target_compile_options(simulated_launcher PRIVATE -O2) # It lists all members of MPI_COMM_WORLD for each rank.
 set_target_properties(simulated_launcher PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${folder})
 stopline_python_tests(many_ranks TIMEOUT 300)
 

@@ -1,7 +1,10 @@
 """Jobs with many events or many ranks. Large ones run on simulated hosts. The argument names one test."""
 import re
 import shutil
+import signal
+import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -12,11 +15,16 @@ from record_support import chunks  # noqa: E402
 from support import BUILD, Case  # noqa: E402
 
 PROGRAMS = BUILD / "tests/e2e/scale"
+HEADER_CHUNK = 4
 BOOKMARK_CHUNK = 24
 
 
 def simulated(ranks, pattern, rounds, end):
     return "--launcher", PROGRAMS / "simulated_launcher", "-n", ranks, PROGRAMS / "idle", pattern, rounds, end
+
+
+def fetched_ranks(path):
+    return {chunk[1] for chunk in chunks(path) if chunk[0] == HEADER_CHUNK} if path.exists() else set()
 
 
 class Tests(Case):
@@ -47,7 +55,7 @@ class Tests(Case):
         self.assertNotIn("silent", printed)
 
     def test_hang_limit_spares_a_large_job(self):
-        """The recorder needs 3 s for one round over the ranks, and only rank 0 makes calls."""
+        """Only rank 0 makes calls."""
         output = self.call(self.stopline, "record", "--until-fail", 1, "--hang", 2, "-o", "run.stopline",
                            *simulated(600, "polls", 2, "linger"))
         self.assertIn("One run, and it did not fail", output)
@@ -93,6 +101,37 @@ class Tests(Case):
         self.assertIn("[1023] main solver.c:31\n", output)
         self.assertIn("rank 1023 is the odd one out", output)
         self.assertEqual(output.count("ended with the job"), 1024)
+
+    def test_commands_to_all_gdbs(self):
+        """Rank 5 is examined first, so its gdb has had other requests. The hosts have 128, 128 and 44 ranks."""
+        output = self.script("run; wait events 299 12; pause; print count rank 5; break solver.c:50; next; "
+                             "print count; print rank; stacks; continue; wait running; pause; stacks",
+                             "--wait", 100, "--debug-log", "log", *simulated(300, "polls", 2, "hang"))
+        self.assertEqual(re.findall(r"(?m)^\[(\d+)\] count = 7$", output), list(map(str, [5, *range(300)])))
+        self.assertEqual(re.findall(r"(?m)^\[(\d+)\] rank = (\d+)$", output), [(str(r), str(r)) for r in range(300)])
+        self.assertEqual(output.count("[0-298] main solver.c:39\n"), 2, output)
+        self.assertEqual(output.count("[299] main solver.c:32\n"), 2, output)
+        sharing = re.findall(r'one line of (\d+) gdbs\n[^\n]*\^done,value="7"', (self.folder / "log").read_text())
+        self.assertEqual(sorted(map(int, sharing)), [1, 1, 44, 128, 128])  # rank 5's first count, and rank 7's number
+
+    def test_recorder_ends_with_a_large_job(self):
+        """The recorder fetches all ranks while they run. After a signal, it gets the end of each one."""
+        command = [self.stopline, "record", "-o", "run.stopline", *simulated(512, "polls", 2, "busy")]
+        part = self.folder / "run.stopline.part"
+        with subprocess.Popen(list(map(str, command)), cwd=self.folder, env=self.environment,
+                              stdin=subprocess.DEVNULL) as recorder:
+            self.addCleanup(recorder.kill)
+            deadline = time.monotonic() + 100
+            while time.monotonic() < deadline and len(fetched_ranks(part)) < 512:
+                time.sleep(0.2)
+            fetched = fetched_ranks(part)
+            recorder.send_signal(signal.SIGTERM)
+            self.assertEqual(recorder.wait(100), 143)
+        self.assertEqual(fetched, set(range(512)))
+        info = self.call(self.stopline, "info", "run.stopline")
+        self.assertRegex(info, r"whole +yes")
+        self.assertRegex(info, r"MPI_Finalize +511 ")
+        self.assertNotIn("may be missing", info)
 
 
 unittest.main()

@@ -3,9 +3,11 @@
 #include "gdbmi/base/process/host_facts.h"
 #include "replay/protocol/commands.h"
 #include "replay/protocol/messages.h"
-#include "replay/protocol/relay_protocol.h"
+#include "replay/protocol/relay_outbox.h"
 #include "replay/protocol/staging_transfer.h"
 #include "replay/protocol/tracer_protocol.h"
+#include "tests/e2e/scale/simulated/simulated_agents.h"
+#include "tests/e2e/scale/simulated/simulated_gdb.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>
@@ -65,11 +67,18 @@ std::string answerToPull(const trace::RankImage& image, int rank, const messages
     return std::string(reinterpret_cast<const char*>(&header), sizeof header) + parts;
 }
 
+agent::RelayOutbox::Time timeOfHost() {
+    return std::chrono::steady_clock::now().time_since_epoch();
+}
+
 /// A relay with its agents. The number of an agent is its rank.
 class Host : public QObject {
   public:
     Host(Job& job, int first) : m_job(job) {
         connect(&m_socket, &QTcpSocket::readyRead, this, &Host::receive);
+        m_outbox.setJobSize(job.ranks());
+        m_nextFlush.setSingleShot(true);
+        m_nextFlush.callOnTimeout(this, &Host::flush);
         m_socket.connectToHost(QHostAddress::LocalHost,
                                qEnvironmentVariable(agent::kConnectVariable).section(u':', -1).toUShort());
         messages::Hello hello{.token = qgetenv(agent::kTokenVariable).toStdString(),
@@ -85,7 +94,7 @@ class Host : public QObject {
             m_agents[rank] = {};
             send(rank, Channel::Hello, wire::encode(hello));
         }
-        write(m_merger.take());
+        flush();
     }
 
     [[nodiscard]] bool hasStarted() const {
@@ -105,24 +114,32 @@ class Host : public QObject {
                 agent.state.alive = ranksLive;
                 agent.state.progress = {.event = event, .insideCall = event % 2 == 1};
                 if (ranksLive) {
-                    m_status.set(std::uint32_t(rank), agent.state.progress);
+                    m_outbox.setProgress(std::uint32_t(rank), agent.state.progress, timeOfHost());
                 } else {
                     sendState(rank);
                 }
             }
         }
-        write(m_merger.take());
-        if (!m_sinceStatus.isValid() ||
-            m_sinceStatus.hasExpired(agent::HostStatus::periodOfJob(m_job.ranks()).count())) {
-            m_sinceStatus.start();
-            write(m_status.take());
+        flush();
+    }
+
+    /// The launcher has told the agents to end their ranks.
+    void endRanks() {
+        for (auto& [rank, agent] : m_agents) {
+            if (std::exchange(agent.state.alive, false)) {
+                agent.state.waitStatus = SIGTERM;
+                agent.state.endedWithJob = true;
+                sendState(rank);
+            }
         }
+        flush();
     }
 
   private:
     struct Agent {
         agent::ResendLog log;
         messages::State state;
+        std::unique_ptr<SimulatedGdb> gdb;
         bool hasStarted = false;
         bool hasLeft = false;
     };
@@ -131,9 +148,32 @@ class Host : public QObject {
 
     void send(int rank, Channel channel, std::string_view body) {
         if (!m_agents[rank].hasLeft) {
-            m_status.release(std::uint32_t(rank), m_merger);
-            m_merger.add(std::uint32_t(rank), channel, body);
+            m_outbox.add(std::uint32_t(rank), channel, body, timeOfHost());
         }
+    }
+
+    void flush() {
+        write(m_outbox.takeDue(timeOfHost()));
+        if (const auto due = m_outbox.nextDue()) {
+            m_nextFlush.start(std::chrono::ceil<std::chrono::milliseconds>(
+                std::max(*due - timeOfHost(), agent::RelayOutbox::Time(0))));
+        }
+    }
+
+    void sendFromGdb(int rank, const SimulatedGdb::Lines& lines) {
+        for (const std::string& line : lines) {
+            send(rank, Channel::Mi, line);
+        }
+    }
+
+    void startGdb(int rank) {
+        Agent& agent = m_agents[rank];
+        agent.gdb = std::make_unique<SimulatedGdb>(
+            rank, wire::decode<peek::Answer>(m_job.stackOf(rank)).value().frames, m_libraries);
+        agent.state.gdbPid = agent.state.pid;
+        sendState(rank);
+        sendReport(rank, {.kind = TracerReport::Kind::Released});
+        sendFromGdb(rank, SimulatedGdb::greeting());
     }
 
     void sendState(int rank) { send(rank, Channel::State, wire::encode(m_agents[rank].state)); }
@@ -149,10 +189,11 @@ class Host : public QObject {
                 if (const std::string confirmed = m_agents[int(rank)].log.take(frame); !confirmed.empty()) {
                     send(int(rank), agent::kRelayChannel, confirmed);
                 }
+                m_outbox.noteRequest(rank, frame, timeOfHost());
                 answer(int(rank), frame);
             }
         }
-        write(m_merger.take());
+        flush();
     }
 
     void answer(int rank, const agent::Frame& frame) {
@@ -168,6 +209,8 @@ class Host : public QObject {
                 send(rank, Channel::Values, values);
             }
             send(rank, Channel::Trace, answerToPull(m_job.imageOf(rank), rank, pull));
+        } else if (frame.channel() == Channel::Mi && m_agents[rank].gdb) {
+            sendFromGdb(rank, m_agents[rank].gdb->answer(QString::fromStdString(frame.body)));
         } else if (frame.channel() == Channel::Command) {
             obey(rank, agent::Command::decode(body));
         } else if (frame.channel() == Channel::Data && agent::takeDataHeader(body, header)) {
@@ -183,12 +226,15 @@ class Host : public QObject {
                                 .mpiLinked = true,
                                 .worldRank = rank,
                                 .alive = true};
+        send(rank, Channel::Modules, modulesOfRank());
         sendState(rank);
     }
 
     void obey(int rank, const agent::Command& command) {
         messages::State& state = m_agents[rank].state;
-        if (command.is<commands::Stop>()) {
+        if (command.is<commands::Stop>() && m_agents[rank].gdb) {
+            sendFromGdb(rank, m_agents[rank].gdb->interrupt());
+        } else if (command.is<commands::Stop>()) {
             sendReport(rank, {.kind = TracerReport::Kind::Paused, .pc = 0x7000, .libraries = m_libraries});
         } else if (command.is<commands::Kill>() && state.alive) {
             state.alive = false;
@@ -197,8 +243,8 @@ class Host : public QObject {
         } else if (command.is<commands::Retire>()) {
             state.retired = true;
             sendState(rank);
-        } else if (command.is<commands::Finish>()) {
-            send(rank, agent::kRelayChannel, agent::relayEnd());
+        } else if (command.is<commands::Finish>() && !m_agents[rank].hasLeft) {
+            m_outbox.addEnd(std::uint32_t(rank));
             m_agents[rank].hasLeft = true;
         }
     }
@@ -213,6 +259,8 @@ class Host : public QObject {
             m_agents[rank].hasStarted = true;
             m_agents[rank].state.atGate = false;
             sendState(rank);
+        } else if (isForTracer && agent::TracerCommand(header.value) == agent::TracerCommand::StartGdb) {
+            startGdb(rank);
         }
     }
 
@@ -221,9 +269,8 @@ class Host : public QObject {
     QTcpSocket m_socket;
     agent::FrameReader m_reader;
     agent::FrameSplitter m_splitter;
-    agent::FrameMerger m_merger;
-    agent::HostStatus m_status;
-    QElapsedTimer m_sinceStatus;
+    agent::RelayOutbox m_outbox;
+    QTimer m_nextFlush;
     std::map<int, Agent> m_agents;
 };
 
@@ -238,6 +285,7 @@ void packImage(trace::RankImage& image) {
 
 int playHosts(Job& job) {
     constexpr std::chrono::milliseconds kTick{100};
+    catchEndOfJob();
     std::deque<Host> hosts;
     for (int first = 0; first < job.ranks(); first += kRanksPerHost) {
         hosts.emplace_back(job, first);
@@ -246,7 +294,11 @@ int playHosts(Job& job) {
     QTimer ticks;
     ticks.callOnTimeout([&] {
         if (std::ranges::all_of(hosts, &Host::isOver)) {
-            QCoreApplication::quit();
+            QCoreApplication::exit(isJobEnded() ? 128 + SIGTERM : 0);
+            return;
+        }
+        if (isJobEnded()) {
+            std::ranges::for_each(hosts, &Host::endRanks);
             return;
         }
         if (!running.isValid() && std::ranges::all_of(hosts, &Host::hasStarted)) {

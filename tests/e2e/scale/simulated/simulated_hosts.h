@@ -1,5 +1,5 @@
 // Plays the relays and agents of a large job, so that the real debugger can be tried at sizes that no test
-// machine can run. There is no TLS, gdb or checkpoint.
+// machine can run. The relays use the real RelayOutbox. There is no TLS or checkpoint.
 #pragma once
 
 #include "tracelib/reader/reader.h"
