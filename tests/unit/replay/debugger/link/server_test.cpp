@@ -131,8 +131,8 @@ TEST_F(Server, StrangersAreDropped) {
     expectRejected("GET / HTTP/1.0\r\nHost: localhost\r\n\r\n", "no frame");
     expectRejected(encodeFrameHeader(Channel::Hello, {}, 1u << 20), "larger");
     std::string other = helloFrame(hello());
-    other[2] = 7;
-    expectRejected(other, "version 7");
+    other[2] = 77;
+    expectRejected(other, "version 77");
     const QString old = server.token();
     server.renewToken();
     EXPECT_NE(server.token(), old);
