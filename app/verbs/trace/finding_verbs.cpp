@@ -91,6 +91,7 @@ Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, 
 /// Loads the events that decide the stopline before the finding. Its calls get their new numbers.
 Task<> loadEventsOfFinding(Context& c, Finding& finding) {
     std::vector<EventIndex> begins;
+    begins.reserve(finding.sides.size());
     for (const FindingSide& side : finding.sides) {
         begins.push_back(side.call ? c.session.recording().timeline().call(*side.call).begin : EventIndex(0));
     }

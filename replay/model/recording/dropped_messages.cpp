@@ -36,7 +36,7 @@ void DroppedMessages::advance(const Timeline& timeline, const std::vector<EventI
                 if (advance->exceeds(kCrowded)) {
                     trace::StartState start = advance->start();
                     takeSettled(timeline, rank, start);
-                    start.isIncomplete = start.counts.size() > kCrowded / 4 * 3;
+                    start.isIncomplete = start.counts.size() > std::size_t{kCrowded} / 4 * 3;
                     advance =
                         std::make_unique<trace::HistoryAdvance>(&start, trace::HistoryStart::kMaxCounts);
                 }
