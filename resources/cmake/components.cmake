@@ -17,7 +17,9 @@ function(stopline_header_set name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;LIBRARIES")
     add_library(stopline_headers_${name} INTERFACE)
     if(name MATCHES "_light$")
-        target_compile_options(stopline_headers_${name} INTERFACE $<IF:$<STREQUAL:${name},standard_light>,-O1,-Og>)
+        # Without tail calls, each Task that ends at once would leave frames on the stack of a loop over the ranks.
+        target_compile_options(stopline_headers_${name} INTERFACE $<IF:$<STREQUAL:${name},standard_light>,-O1,-Og>
+            -foptimize-sibling-calls)
     elseif(CMAKE_BUILD_TYPE STREQUAL Release)
         stopline_header_set(${name}_light ${ARGN})
     endif()

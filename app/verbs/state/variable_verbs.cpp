@@ -159,7 +159,7 @@ Task<> printVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        // Each task that ends without waiting leaves frames on the stack until this one waits.
+        // The window reacts meanwhile if the job is large.
         if (constexpr qsizetype kRanksAtOnce = 512; i % kRanksAtOnce == kRanksAtOnce - 1) {
             co_await c.sleep(std::chrono::milliseconds(1));
         }
