@@ -65,13 +65,16 @@ std::optional<std::size_t> VisitReplay::filterColumn() const {
     return filters ? std::optional(m_line.columns.size() - 1) : std::nullopt;
 }
 
-void VisitReplay::countStop(Probe& probe, bool inWorker) {
+void VisitReplay::countStop(Probe& probe, const ThreadVisit& found) {
     constexpr std::uint64_t kStopsPerLook = 500;
+    // A stub filters visits at native speed. With more of them for each stop, it is faster than a tap.
+    constexpr std::uint64_t kMostVisitsPerStop = 1000;
     constexpr std::chrono::microseconds kBusyDistance(200);
     // Only stops can make a call wait for the threads that work beside it.
-    if ((inWorker && probe.callsBesideThreads() != 0) || probe.trust().workerCalled != 0) {
+    if ((found.thread != 0 && probe.callsBesideThreads() != 0) || probe.trust().workerCalled != 0) {
         m_canTranslate = nullptr;
     }
+    m_visitsSinceLook += found.times;
     clockid_t clock{};
     timespec used{};
     if (m_stops++ % kStopsPerLook != 0 || ::clock_getcpuclockid(probe.tracee().pid(), &clock) != 0 ||
@@ -80,7 +83,9 @@ void VisitReplay::countStop(Probe& probe, bool inWorker) {
     }
     const auto now = std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
     const auto passed = now - std::exchange(m_probeTime, now);
-    if (m_stops > 1 && passed < int(kStopsPerLook) * kBusyDistance && m_canTranslate && m_canTranslate()) {
+    const bool stopsOften = m_stops > 1 && passed < int(kStopsPerLook) * kBusyDistance;
+    const bool stubFilters = std::exchange(m_visitsSinceLook, 0) > kStopsPerLook * kMostVisitsPerStop;
+    if (stopsOften && !stubFilters && m_canTranslate && m_canTranslate()) {
         throw Busy();
     }
 }
@@ -156,7 +161,7 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
         if (m_section != nullptr && !m_section->wants(found.visit.moment)) {
             continue;
         }
-        countStop(*probe, found.thread != 0);
+        countStop(*probe, found);
         evaluate(*hit, *probe, found);
         if (!visitor(std::move(found))) {
             return true;

@@ -30,7 +30,7 @@ class VisitReplay {
     struct Busy {};
 
     /// Throws Busy.
-    void countStop(Probe& probe, bool inWorker);
+    void countStop(Probe& probe, const ThreadVisit& found);
     void evaluate(const Hit& hit, Probe& probe, ThreadVisit& found);
     /// The column that decides whether a visit is wanted.
     [[nodiscard]] std::optional<std::size_t> filterColumn() const;
@@ -61,6 +61,7 @@ class VisitReplay {
     EntryRegisters m_entries;
     std::function<bool()> m_canTranslate;
     std::uint64_t m_stops = 0;
+    std::uint64_t m_visitsSinceLook = 0;
     std::chrono::nanoseconds m_probeTime{}; ///< The probe's processor time at the last look.
     /// The limit for the visits that are held back for gdb or for sorting.
     std::uint64_t m_mostHeld = std::max<std::uint64_t>(m_request.mostVisits, 20'000);

@@ -98,8 +98,7 @@ class VisitSearch {
             nameLostVariables();
             m_recovering = m_line.needsGdb() ? m_line.withEntries(search.image()) : std::nullopt;
         }
-        // A stub filters the visits of `when` at native speed.
-        m_mayTranslate = !m_section && !request.untilTrue && m_line.fitsTaps();
+        m_mayTranslate = !m_section && m_line.fitsTaps();
     }
 
     VisitSummary run(const Mark& stop) {
