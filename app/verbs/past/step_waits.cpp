@@ -3,8 +3,6 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/model/describe/words.h"
 
-#include <QScopeGuard>
-
 #include <algorithm>
 
 namespace stopline::app {
@@ -27,21 +25,29 @@ bool beginsAfterFirstStatement(const StepLoop& loop) {
 
 } // namespace
 
+TimeStepUpdates::TimeStepUpdates(TimeSteps& steps, QVector<RankId> ranks, const StepNeeds& needs)
+    : m_steps(steps), m_ranks(std::move(ranks)) {
+    for (const RankId rank : std::as_const(m_ranks)) {
+        m_steps.update(rank, needs);
+    }
+}
+
+TimeStepUpdates::~TimeStepUpdates() {
+    for (const RankId rank : std::as_const(m_ranks)) {
+        m_steps.cancel(rank);
+    }
+}
+
+bool TimeStepUpdates::areOver() const {
+    return std::ranges::none_of(m_ranks, [this](RankId rank) { return m_steps.busy(rank); });
+}
+
 Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, StepNeeds needs) {
     TimeSteps& steps = c.session.timeSteps();
-    for (const RankId rank : std::as_const(ranks)) {
-        steps.update(rank, needs);
-    }
-    const auto stop = qScopeGuard([&steps, ranks] {
-        for (const RankId rank : ranks) {
-            steps.cancel(rank);
-        }
-    });
+    const TimeStepUpdates updates(steps, std::move(ranks), needs);
     c.wakeOn(&steps, &TimeSteps::changed);
     c.progress(u"Finding the time steps"_s);
-    const Context::Condition isOver = [&] {
-        return std::ranges::none_of(ranks, [&steps](RankId rank) { return steps.busy(rank); });
-    };
+    const Context::Condition isOver = [&updates] { return updates.areOver(); };
     co_await c.until(isOver);
     c.progress({});
     co_return Unit{};

@@ -5,6 +5,21 @@
 
 namespace stopline::app {
 
+/// Updates the time steps of some ranks side by side. Its end cancels the updates that have not finished.
+class TimeStepUpdates {
+  public:
+    TimeStepUpdates(replay::TimeSteps& steps, QVector<RankId> ranks, const replay::StepNeeds& needs);
+    ~TimeStepUpdates();
+    TimeStepUpdates(const TimeStepUpdates&) = delete;
+    TimeStepUpdates& operator=(const TimeStepUpdates&) = delete;
+
+    [[nodiscard]] bool areOver() const;
+
+  private:
+    replay::TimeSteps& m_steps;
+    QVector<RankId> m_ranks;
+};
+
 /// Updates the time steps of these ranks, and shows the progress. A cancel ends the replays.
 Task<> awaitTimeSteps(Context& c, QVector<RankId> ranks, replay::StepNeeds needs);
 

@@ -184,6 +184,18 @@ Task<> goToHeadOfStep(Context& c, RankId rank, seek::Spot head) {
     co_return Unit{};
 }
 
+/// The other ranks whose time steps a move to a step is sure to need. In a long history, the step first
+/// decides which span they replay.
+QVector<RankId> ranksMeasuredAlongside(const Context& c, RankId shown) {
+    const bool wantsSameLine = c.line.words.size() > 1;
+    if (wantsSameLine || historyOf(c) != nullptr) {
+        return {};
+    }
+    QVector<RankId> ranks = allRanks(c.session);
+    ranks.removeIf([&](RankId rank) { return rank == shown || !c.session.searches().hasSeeker(rank); });
+    return ranks;
+}
+
 Task<> goToTimeStep(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
     const TimeSteps& steps = c.session.timeSteps();
@@ -194,6 +206,7 @@ Task<> goToTimeStep(Context& c) {
     const StepSpan givenSteps{.first = given, .last = given};
     Task<> providing = isNumber ? probeTimeLoop(c, rank, givenSteps) : provideTimeLoop(c, rank);
     co_await providing;
+    const TimeStepUpdates others(c.session.timeSteps(), ranksMeasuredAlongside(c, rank), needs);
     co_await awaitTimeSteps(c, ranks, needs);
     const StepLoop* loop = co_await timeLoopOfRank(c, rank);
     const StepNumber number = co_await wantedStep(c, *loop);

@@ -16,6 +16,9 @@ using namespace Qt::StringLiterals;
 namespace {
 
 constexpr std::uint64_t kMostVisitsOfScan = 200'000;
+/// A scan stops at each pass. One that looks for a single step should not pay for thousands of others.
+constexpr Gap kGapsAroundStep = 2'000;
+constexpr Gap kGapsOfLongScan = 20'000;
 
 Gap gapOfHead(const StepPass& pass) {
     return pass.head.gap;
@@ -204,7 +207,7 @@ Task<bool> LoopScanner::findFirstHead() {
         const GapSet::Range gaps{.first = gap, .end = gap + 1};
         const seek::ScanRange range = m_past.rangeOf(gaps);
         const seek::Mark none;
-        Task<> scanning = isShort ? scanAround(gap) : scan(gaps, range, none);
+        Task<> scanning = isShort ? scanAround(gap, kGapsOfLongScan) : scan(gaps, range, none);
         co_await scanning;
     }
     co_return !visits.empty();
@@ -288,8 +291,10 @@ void LoopScanner::addUnsavedStart() {
 }
 
 Task<> LoopScanner::scanBackFrom(Gap gap) {
+    Gap mostGaps = kGapsAroundStep;
     for (Gap next = gap;;) {
-        co_await scanAround(next);
+        co_await scanAround(next, mostGaps);
+        mostGaps = kGapsOfLongScan;
         const GapSet::Range known = m_loop.scanned.membersAround(gap).value_or(GapSet::Range());
         const auto pass = std::ranges::lower_bound(m_loop.passes, known.first, {}, gapOfHead);
         if (known.first == 0 || (pass != m_loop.passes.end() && pass->head.gap < gap)) {
@@ -300,14 +305,13 @@ Task<> LoopScanner::scanBackFrom(Gap gap) {
 }
 
 /// It ends at the checkpoints around the gap, so it replays little more than one interval.
-Task<> LoopScanner::scanAround(Gap gap) {
-    constexpr Gap kMostGaps = 20'000;
+Task<> LoopScanner::scanAround(Gap gap, Gap mostGaps) {
     if (gap >= endOfClosedGaps() || m_loop.scanned.membersAround(gap)) {
         co_return Unit{};
     }
     GapSet::Range gaps = m_loop.scanned.holeAround(gap);
-    gaps.first = std::max(gaps.first, gap / kMostGaps * kMostGaps);
-    gaps.end = std::min({gaps.end, (gap / kMostGaps + 1) * kMostGaps, endOfClosedGaps()});
+    gaps.first = std::max(gaps.first, gap / mostGaps * mostGaps);
+    gaps.end = std::min({gaps.end, (gap / mostGaps + 1) * mostGaps, endOfClosedGaps()});
     for (const std::uint32_t call : m_past.callsAfterCheckpoints()) {
         if (call <= m_reach.firstCall) {
             continue;
@@ -485,6 +489,7 @@ Gap LoopScanner::guessGapOf(StepNumber number, const StepPass& before, const Ste
 }
 
 Task<> LoopScanner::scanStep(StepNumber number) {
+    Gap mostGaps = kGapsAroundStep;
     for (StepNumber wanted = number; wanted <= number + 1; ++wanted) {
         while (wanted > m_loop.first() && wanted <= m_loop.last()) {
             const auto after = std::ranges::lower_bound(m_loop.passes, wanted, {}, &StepPass::number);
@@ -497,7 +502,8 @@ Task<> LoopScanner::scanStep(StepNumber number) {
             const Gap guess =
                 m_loop.scanned.nextHole(std::max(guessGapOf(wanted, before, *after), firstHole));
             const Gap gap = guess < after->head.gap && before.number + 1 < wanted ? guess : firstHole;
-            co_await scanAround(gap);
+            co_await scanAround(gap, mostGaps);
+            mostGaps = kGapsOfLongScan;
         }
     }
     co_return Unit{};
@@ -505,7 +511,7 @@ Task<> LoopScanner::scanStep(StepNumber number) {
 
 Task<> LoopScanner::scanAll() {
     while (m_loop.scanned.nextHole(0) < endOfClosedGaps()) {
-        co_await scanAround(m_loop.scanned.nextHole(0));
+        co_await scanAround(m_loop.scanned.nextHole(0), kGapsOfLongScan);
     }
     co_return Unit{};
 }

@@ -53,7 +53,7 @@ class LoopScanner {
     void addUnsavedStart();
     /// Scans the gaps back from this one to the head of its pass.
     Task<> scanBackFrom(Gap gap);
-    Task<> scanAround(Gap gap);
+    Task<> scanAround(Gap gap, Gap mostGaps);
     Task<> scan(GapSet::Range gaps, seek::ScanRange range, seek::Mark end);
     /// Returns true if it has found another head after the counter has skipped a number.
     Task<bool> replaceHead();
