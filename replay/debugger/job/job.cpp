@@ -402,8 +402,10 @@ void Job::onLauncherFinished() {
         const auto [text, remedy] = explainLauncherFailure(QString::fromLocal8Bit(m_errors), m_launcher.process().exitCode());
         emit failed(text, remedy);
     }
-    // Agents' last words may still be on their way; then nothing of the job is left.
-    QTimer::singleShot(200, this, &Job::checkOver);
+    // The last messages of an agent may still be on their way.
+    constexpr int kLastMessagesMs = 200;
+    const bool agentsHaveLeft = complete() && std::ranges::all_of(m_ranks, hasNoAgent);
+    QTimer::singleShot(agentsHaveLeft ? 0 : kLastMessagesMs, this, &Job::checkOver);
 }
 
 void Job::checkOver() {
