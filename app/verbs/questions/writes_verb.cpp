@@ -36,7 +36,9 @@ Beginning beginningOf(const seek::WriteList& list) {
     case Limit:
         break;
     }
-    return {u"limit"_s, u"after more than can be listed; use `steps`, or `values` at the writing line"_s};
+    return {
+        u"limit"_s,
+        u"after earlier writes that are too many to list; use `steps`, or `values` at the writing line"_s};
 }
 
 class WritesReport {

@@ -18,13 +18,19 @@ namespace stopline::seek {
 
 namespace {
 
+struct WriteLimit {
+    std::size_t most = 0;
+    /// Finding the last write of an interval that has too many takes another replay.
+    bool listsLast = false;
+};
+
 /// Lists the writes to a cell with a watchpoint, from the latest interval back to the variable's birth.
 class WriteSearch {
   public:
-    WriteSearch(const LineInquiry& asked, const WriteRequest& request, Mark end, std::size_t mostWrites)
+    WriteSearch(const LineInquiry& asked, const WriteRequest& request, Mark end, WriteLimit limit)
         : m_inquiry(asked.inquiry), m_search(asked.search), m_image(asked.search.image()), m_request(request),
-          m_python(asked.search), m_log(m_inquiry, m_search.replays()), m_end(std::move(end)),
-          m_mostWrites(mostWrites), m_unpatched(asked.checkpoint()) {}
+          m_python(asked.search), m_log(m_inquiry, m_search.replays()), m_end(std::move(end)), m_limit(limit),
+          m_unpatched(asked.checkpoint()) {}
 
     WriteList run() {
         const Window range = scan::windowOf(m_inquiry, m_search, m_request.range, m_end);
@@ -274,9 +280,12 @@ class WriteSearch {
                                     (isSameWorker && continuesCallOfThread(writes.back(), write)))) {
                 writes.pop_back();
             }
-            if (writes.size() + m_list.writes.size() == m_mostWrites) {
+            if (writes.size() + m_list.writes.size() == m_limit.most) {
+                m_list.begin = WriteList::Begin::Limit;
                 probe.reset();
-                addLastWrite(window);
+                if (m_limit.listsLast) {
+                    addLastWrite(window);
+                }
                 return false;
             }
             writes.push_back(std::move(write));
@@ -299,7 +308,6 @@ class WriteSearch {
     }
 
     void addLastWrite(const Window& window) {
-        m_list.begin = WriteList::Begin::Limit;
         const auto last = m_search.lastIn(window, {{{}, m_watched}});
         if (last && !last->hit.inCall && last->hit.threadPc == 0) {
             const auto probe = m_search.replays().reach(last->moment());
@@ -315,7 +323,7 @@ class WriteSearch {
     PythonSearch m_python;
     CallLog m_log;
     Mark m_end;
-    std::size_t m_mostWrites;
+    WriteLimit m_limit;
     process::ProcessMemory m_unpatched;
     CodeMap m_code;
     StatementValues m_statements{m_image};
@@ -332,7 +340,7 @@ bool hasPointedElsewhere(const LineInquiry& asked, const WriteRequest& request, 
     const std::string null(sizeof(Address), '\0');
     const WriteRequest pointer{
         .range = request.range, .cell = {cell.name().pointer, null}, .isInReplay = true};
-    const WriteList list = WriteSearch(asked, pointer, cell.end(), kMostWrites).run();
+    const WriteList list = WriteSearch(asked, pointer, cell.end(), {.most = kMostWrites}).run();
     std::set<std::string> targets;
     for (const Write& write : list.writes) {
         targets.insert(write.bytes);
@@ -347,7 +355,8 @@ bool hasPointedElsewhere(const LineInquiry& asked, const WriteRequest& request, 
 
 WriteList findWrites(const LineInquiry& asked, const WriteRequest& request) {
     constexpr std::size_t kMostWrites = 10'000;
-    WriteSearch search(asked, request, resolveStop(asked.inquiry, asked.search, asked.stop), kMostWrites);
+    WriteSearch search(asked, request, resolveStop(asked.inquiry, asked.search, asked.stop),
+                       {.most = kMostWrites, .listsLast = true});
     WriteList list = search.run();
     if (search.name().pointer != 0) {
         const Doubts doubts = asked.inquiry.doubts; // those about the pointer do not matter
