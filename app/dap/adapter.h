@@ -8,11 +8,11 @@ namespace stopline::app::dap {
 /// The state that all parts of the Debug Adapter Protocol server share. It must outlive those parts.
 struct Adapter {
     Adapter(replay::UsesAll api, const Registry& registry)
-        : session(api),
-          dispatcher(api, registry,
-                     {.interactive = true, .keepsStopAtStart = true, .warn = [this](const QString& text) {
-                          client.print(text);
-                      }}) {}
+        : session(api), dispatcher(api, registry,
+                                   {.interactive = true,
+                                    .longLists = true,
+                                    .keepsStopAtStart = true,
+                                    .warn = [this](const QString& text) { client.print(text); }}) {}
 
     replay::UsesAll session;
     Client client;

@@ -82,23 +82,27 @@ Coverage coverageOfVisits(const Context& c, const PastValues& values) {
     return coverage;
 }
 
+QJsonObject visitJson(const seek::Visit& visit) {
+    QJsonObject row = valueJson(visit.value);
+    row[u"visit"] = qint64(visit.number);
+    row[u"event"] = qint64(visit.event);
+    row[u"thread"] = visit.thread;
+    if (!visit.further.empty()) {
+        QJsonArray further;
+        std::ranges::transform(visit.further, std::back_inserter(further), valueJson);
+        row[u"further"] = further;
+    }
+    return row;
+}
+
 void listVisits(Context& c) {
     const PastValues& values = c.session.pastValues().values();
     c.reply.set(u"expression", values.query.expression);
     QJsonArray& ranks = c.reply.list(u"visits");
     for (const RankVisits& rank : values.ranks) {
         QJsonArray list;
-        for (const seek::Visit& visit : rank.visits) {
-            QJsonObject row = valueJson(visit.value);
-            row[u"visit"] = qint64(visit.number);
-            row[u"event"] = qint64(visit.event);
-            row[u"thread"] = visit.thread;
-            if (!visit.further.empty()) {
-                QJsonArray further;
-                std::ranges::transform(visit.further, std::back_inserter(further), valueJson);
-                row[u"further"] = further;
-            }
-            list << row;
+        if (c.options().longLists) {
+            std::ranges::transform(rank.visits, std::back_inserter(list), visitJson);
         }
         QJsonObject json{{u"rank"_s, toJson(rank.rank)}, {u"values"_s, list}};
         if (const auto& summary = rank.summary) {
