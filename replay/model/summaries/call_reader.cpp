@@ -9,16 +9,9 @@ void CallReader::load(std::uint32_t call) {
     constexpr std::uint32_t kStride = 512;
     m_first = call / kStride * kStride;
     m_ids.resize(std::min(4 * kStride, m_timeline->callCount(m_rank) - m_first));
-    if (!m_timeline->callsAlternate(m_rank)) {
-        for (std::uint32_t i = 0; i < m_ids.size(); ++i) {
-            m_ids[i] = m_timeline->call({m_rank, CallIndex{m_first + i}}).beginDetails;
-        }
-        return;
-    }
-    std::vector<AxisEvent> events(2 * m_ids.size() - 1);
-    m_timeline->readEvents(m_rank, beginEvent(*m_timeline, {m_rank, CallIndex{m_first}}), events);
-    for (std::size_t i = 0; i < m_ids.size(); ++i) {
-        m_ids[i] = events[2 * i].details;
+    for (std::uint32_t i = 0; i < m_ids.size(); ++i) {
+        const EventIndex begin = beginEvent(*m_timeline, {m_rank, CallIndex{m_first + i}});
+        m_ids[i] = m_timeline->eventDetails(m_rank, begin);
     }
 }
 

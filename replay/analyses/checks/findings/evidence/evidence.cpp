@@ -4,14 +4,28 @@
 #include "replay/analyses/checks/findings/ranks/file_findings.h"
 #include "replay/model/describe/call_words.h"
 #include "replay/model/recording/loaded_recording.h"
+#include "replay/model/summaries/call_reader.h"
 #include "tracelib/format/control/python_control.h"
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
+namespace {
+
+/// Timeline::call() would also decode the times, which takes most of a pass over all calls.
+DetailsPtr detailsOfBegin(const Timeline& timeline, CallRef call) {
+    return timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, beginEvent(timeline, call)));
+}
+
+} // namespace
+
 trace::EventDetails Evidence::arguments(CallRef call) const {
-    return *timeline.sharedDetails(call.rank, timeline.call(call).beginDetails);
+    return *detailsOfBegin(timeline, call);
+}
+
+trace::FunctionId Evidence::functionOf(CallRef call) const {
+    return detailsOfBegin(timeline, call)->function;
 }
 
 trace::EventDetails Evidence::results(CallRef call) const {
@@ -20,7 +34,7 @@ trace::EventDetails Evidence::results(CallRef call) const {
 }
 
 QString Evidence::nameOf(CallRef call) const {
-    return functionText(arguments(call).function);
+    return functionText(functionOf(call));
 }
 
 MaybeCall Evidence::lastCall(RankId rank) const {

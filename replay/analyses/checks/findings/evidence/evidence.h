@@ -43,8 +43,9 @@ struct Evidence {
     [[nodiscard]] CodeAddress siteOf(CallRef call) const;
     [[nodiscard]] trace::EventDetails arguments(CallRef call) const;
     [[nodiscard]] trace::EventDetails results(CallRef call) const;
+    [[nodiscard]] trace::FunctionId functionOf(CallRef call) const;
     [[nodiscard]] trace::CallClass classOf(CallRef call) const {
-        return trace::functionClass(arguments(call).function);
+        return trace::functionClass(functionOf(call));
     }
     [[nodiscard]] QString nameOf(CallRef call) const;
     [[nodiscard]] bool finished(CallRef call) const { return timeline.call(call).end.value() != 0; }

@@ -22,7 +22,7 @@ UnbufferedRun::UnbufferedRun(const Evidence& evidence, const std::vector<RankSca
 void UnbufferedRun::begin(CallRef call) {
     using enum trace::FunctionId;
     using trace::CallClass;
-    const trace::FunctionId function = m_evidence.arguments(call).function;
+    const trace::FunctionId function = m_evidence.functionOf(call);
     const CallClass kind = trace::functionClass(function);
     const bool collective = kind == CallClass::Collective || kind == CallClass::CommCreate;
     const bool transfers = kind == CallClass::Send || kind == CallClass::Recv ||
@@ -79,7 +79,7 @@ void UnbufferedRun::addMessageNeeds(CallRef call, std::vector<Need>& needs) cons
             const MaybeCall origin =
                 m_scans[std::size_t(call.rank.value())].origin(*message.send, message, true);
             const trace::FunctionId mode =
-                origin ? trace::plainFunction(m_evidence.arguments(*origin).function) : Bsend;
+                origin ? trace::plainFunction(m_evidence.functionOf(*origin)) : Bsend;
             // A wait on a handle that several sends share may stand for any of them.
             const bool ambiguous = m_evidence.arguments(call).shared &&
                                    m_scans[std::size_t(call.rank.value())].leavesRequests(call);

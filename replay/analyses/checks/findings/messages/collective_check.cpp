@@ -71,7 +71,7 @@ class CollectiveCheck {
             return;
         }
         const auto function = [this](CallRef call) {
-            return trace::plainFunction(m_evidence.arguments(call).function);
+            return trace::plainFunction(m_evidence.functionOf(call));
         };
         const auto root = [this](CallRef call) { return m_evidence.arguments(call).root; };
         const auto operation = [this](CallRef call) { return typesOf(call).operation; };
