@@ -236,13 +236,16 @@ void printCall(Context& c, const LogicalClock& clock, CallRef ref) {
                                           {u"endStep"_s, ended ? end : QJsonValue()}};
 }
 
+bool hasStepsOf(const LogicalClock& clock, RankId rank, const Call& call) {
+    return clock.done() || clock.computedUpTo(rank) >= std::max(call.begin, call.end);
+}
+
 Task<> callsVerb(Context& c) {
     constexpr qsizetype kMostCalls = 10'000;
     const AnalysisScope* scope = co_await awaitScope(c);
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     const Timeline& timeline = c.session.recording().timeline();
-    LogicalClock clock(timeline);
-    co_await runAnalysis(c, clock);
+    LogicalClock clock(timeline); // It advances only as far as the listed calls.
     const QJsonArray& list = c.reply.list(u"calls");
     bool truncated = false;
     for (const RankId rank : ranks) {
@@ -250,8 +253,16 @@ Task<> callsVerb(Context& c) {
             scope->filter.hasRank(rank) ? scope->range.calls(timeline, rank) : RunRange::Calls{};
         co_await runSlices(c, [&](Deadline deadline) {
             while (rest.first < rest.end && !truncated) {
-                const CallRef ref{rank, CallIndex{rest.first++}};
-                if (scope->filter.passes(timeline, ref, timeline.call(ref).beginDetails)) {
+                const CallRef ref{rank, CallIndex{rest.first}};
+                const Call call = timeline.call(ref);
+                const bool isWanted = scope->filter.passes(timeline, ref, call.beginDetails);
+                if (isWanted && !hasStepsOf(clock, rank, call)) {
+                    c.progress(u"Analysing: %1%"_s.arg(int(100 * clock.progress())));
+                    clock.advance(deadline);
+                    return false;
+                }
+                ++rest.first;
+                if (isWanted) {
                     truncated = list.size() == kMostCalls;
                     if (!truncated) {
                         printCall(c, clock, ref);

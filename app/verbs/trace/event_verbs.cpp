@@ -128,7 +128,7 @@ Task<> eventsVerb(Context& c) {
     };
     co_await c.untilAtMost(linesKnown, std::chrono::seconds(2));
     const Timeline& timeline = c.session.recording().timeline();
-    const RequestMakers makers(timeline, rank);
+    const RequestMakers makers(timeline, rank, EventIndex{to});
     CompletionNames names = completionNames(timeline, rank);
     names.maker = [&makers](EventIndex at, trace::RequestRef request) { return makers.maker(at, request); };
     c.reply.set(u"rank", toJson(rank));

@@ -39,7 +39,8 @@ Task<> racesVerb(Context& c) {
     c.progress(u"Looking for races"_s);
     const auto analysed = [&] {
         c.wake();
-        return analysis.update(c.session.recording().timeline(), kEventsPerSlice);
+        const Timeline& recorded = c.session.recording().timeline();
+        return !recorded.usesAnySource() || analysis.update(recorded, kEventsPerSlice);
     };
     co_await c.untilAtMost(analysed, std::nullopt);
     const Timeline& timeline = c.session.recording().timeline();

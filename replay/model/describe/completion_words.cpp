@@ -196,9 +196,8 @@ CompletionNames completionNames(const Timeline& timeline, RankId rank) {
             [](CommIndex, std::int32_t peer) { return QString::number(peer); }, true};
 }
 
-RequestMakers::RequestMakers(const Timeline& timeline, RankId rank) {
-    for (EventIndex at = timeline.firstEvent(rank); at <= timeline.lastEvent(rank);
-         at = EventIndex(at.value() + 1)) {
+RequestMakers::RequestMakers(const Timeline& timeline, RankId rank, EventIndex last) {
+    for (EventIndex at = timeline.firstEvent(rank); at <= last; at = EventIndex(at.value() + 1)) {
         const DetailsPtr detailsOwner = timeline.sharedDetails(rank, timeline.eventDetails(rank, at));
         const EventDetails& details = *detailsOwner;
         if (details.kind == trace::EventKind::Begin &&

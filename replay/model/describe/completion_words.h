@@ -27,8 +27,8 @@ struct CompletionNames {
 /// same events again and again.
 class RequestMakers {
   public:
-    /// Cost: one step for each event of the rank.
-    RequestMakers(const Timeline& timeline, RankId rank);
+    /// It reads each event of the rank up to `last`, and answers only for those.
+    RequestMakers(const Timeline& timeline, RankId rank, EventIndex last);
     [[nodiscard]] std::optional<EventIndex> maker(EventIndex event, trace::RequestRef ref) const;
 
   private:

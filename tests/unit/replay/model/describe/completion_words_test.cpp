@@ -41,7 +41,7 @@ class Program {
         names.errors = errors;
         const std::string text = completedText(timeline, RankId{0}, event, names).toStdString();
         // What knows all makers says the same.
-        const RequestMakers makers(timeline, RankId{0});
+        const RequestMakers makers(timeline, RankId{0}, event);
         names.maker = [&makers](EventIndex at, RequestRef ref) { return makers.maker(at, ref); };
         EXPECT_EQ(completedText(timeline, RankId{0}, event, names).toStdString(), text);
         return text;
