@@ -15,6 +15,7 @@ set(STOPLINE_REPETITIONS
     "^RacesOracle.(SynchronousSendsToReceivesThatAreFreed|MoreMessagesOfFourRanks)$" "^e2e.python.env$"
     "^e2e.on_demand.(default_threshold|re_execution|wrapper_script|optimised|fortran|names_of_fortran_intrinsics|uncertain_return|other_expressions)$"
     "^e2e.partial_load.(moves_before_the_loaded_range|re_execution|end_of_the_job|findings_and_saving|simulated_patterns)$"
+    "^e2e.partial_load.(kill.*|quit_by_signal|.*recording.*)$"
     # Further kinds of findings, and programs that need Debian's libraries.
     "^e2e.memory_(kinds|replay)[.]" "^e2e.memory_arrays[.]([^o]|origin)" "^e2e.data_races.([^l]|languages|libomp)"
     "^e2e.libraries[.]" "^e2e.stacks.(other_crashes|own_handler|exit|heap_damage|sarif_without_lines|cplusplus)$"

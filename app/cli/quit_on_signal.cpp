@@ -4,6 +4,7 @@
 #include "app/dispatch/verb_freeze.h"
 #include "replay/debugger/job/launch/launch_plan.h"
 #include "replay/debugger/job/launch/signal_relay.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/debugger/session/api/uses.h"
 
 #include <QPointer>
@@ -47,12 +48,15 @@ void onSignal(int number) {
     std::quick_exit(128 + number); // the prompt restores the terminal
 }
 
-void endJobAndLeave(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session, int number) {
+void endJobAndLeave(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi, replay::RecordingApi> session, int number) {
     if (!session.ranks().jobExists() && !session.ranks().retired()) {
         leave(session, number);
     }
     QObject::connect(session.events(), &replay::SessionEvents::jobEnded, [session, number] { leave(session, number); });
     QTimer::singleShot(kPatienceMs, session.events(), [session, number] { leave(session, number); });
+    if (replay::PartialLoadApi* loader = session.recording().partialLoad()) {
+        loader->leaveEvents();
+    }
     session.control().kill();
 }
 
@@ -73,7 +77,7 @@ void noteHangUp() {
     onSignal(SIGHUP);
 }
 
-void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session) {
+void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi, replay::RecordingApi> session) {
     replay::SignalRelay::start(replay::SignalRelay::Scope::Notifications);
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel.data()) != 0) {
         return; // signals then do what they always do

@@ -50,6 +50,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/model/describe/words.h"
 #include "replay/analyses/session/api/comparison_api.h"
 #include "viewer/widget/diagram_widget.h"
@@ -557,6 +558,9 @@ void MainWindow::endJobThenClose() {
     statusBar()->showMessage(tr("Ending the job…"));
     connect(m_session.events(), &SessionEvents::jobEnded, this, &QWidget::close, Qt::QueuedConnection);
     QTimer::singleShot(kEndPatienceMs, this, &QWidget::close);
+    if (PartialLoadApi* loader = m_session.recording().partialLoad()) {
+        loader->leaveEvents();
+    }
     m_actions->commands()->start(QStringLiteral("kill"));
 }
 

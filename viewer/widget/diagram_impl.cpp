@@ -175,6 +175,9 @@ void DiagramWidget::Impl::restoreView(std::vector<ViewState>& from, std::vector<
 bool DiagramWidget::Impl::prepare(replay::Deadline deadline) {
     constexpr qint64 kBetweenPictures = 150; // milliseconds
     const bool done = model.prepare(wantedAxis, deadline);
+    if (const std::int64_t by = done ? anchor.takeShift(model, axis) : 0; by != 0 && !fit) {
+        view = {view.begin + by, view.end + by, view.width};
+    }
     if (done && wantedAxis != axis) {
         showAxis(wantedAxis);
     }

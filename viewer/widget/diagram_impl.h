@@ -15,6 +15,7 @@
 #include "viewer/widget/help_overlay.h"
 #include "viewer/paint/palette.h"
 #include "viewer/widget/idle_task.h"
+#include "viewer/widget/view_anchor.h"
 
 #include <QElapsedTimer>
 #include <QPixmap>
@@ -65,6 +66,7 @@ struct DiagramWidget::Impl {
     std::optional<replay::CallRef> selected;
     std::function<QString(const replay::CallRef&)> siteText;
     std::function<void(bool)> loadEarlier;
+    ViewAnchor anchor;
     std::function<std::vector<replay::CallRef>(const replay::CallRef&)> alternatives;
     std::optional<std::vector<replay::CallRef>> selectedAlternatives; ///< of the selected call, once asked for
     std::shared_ptr<const replay::Iterations> iterations;

@@ -33,6 +33,10 @@ DiagramWidget::~DiagramWidget() = default;
 
 void DiagramWidget::setTimeline(const replay::Timeline* timeline) {
     Impl& d = *m_impl;
+    if (d.anchor.replace(d.model, d.axis, timeline) == ViewAnchor::Change::Moved && viewChosen()) {
+        d.fit = true;
+        d.fitTo = FitTo::Recent;
+    }
     d.model.setTimeline(timeline);
     d.selectedAlternatives.reset();
     d.hoveredCall.reset();

@@ -40,7 +40,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     m_diagram->setFoldsRanks(true);
     buildToolBar();
     followTimeline();
-    loadEarlierEventsOn(m_diagram, m_session, m_actions->commands());
+    loadEarlierEventsOn(m_diagram, m_actions->commands());
     showOriginOn(m_diagram, m_session, look);
     showDifferencesOn(m_diagram, m_session);
 

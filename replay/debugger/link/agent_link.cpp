@@ -210,7 +210,7 @@ void AgentLink::pull(std::function<void(bool)> handler) {
     }
     m_impl->pulls.push_back(std::move(handler));
     if (m_impl->pulls.size() == 1) {
-        m_impl->askForTrace();
+        m_impl->beginPull();
     }
 }
 
@@ -235,23 +235,71 @@ std::uint32_t AgentLink::traceSerial() const {
     return m_impl->range.serial();
 }
 
+void AgentLink::keepFullTrace(std::uint64_t most) {
+    if (m_impl->full == nullptr) {
+        m_impl->full = std::make_unique<FullTrace>(m_impl->image, most);
+    }
+}
+
+const trace::RankImage& AgentLink::fullTrace() const {
+    const std::uint64_t events = m_impl->full != nullptr ? m_impl->full->events() : 0;
+    return events != 0 && events >= trace::eventCountOf(m_impl->image) ? m_impl->full->image() : m_impl->image;
+}
+
 // One request at a time: each asks for what lies beyond the image as the one before has left it.
-messages::Pull AgentLink::Impl::trace() {
+messages::Pull AgentLink::Impl::trace(const trace::RankImage& copy, TraceRange& itsRange) {
     messages::Pull pull{.id = pullId,
-                        .dictionary = image.dictionary.size(),
-                        .comms = image.comms.size(),
-                        .stops = image.stops.size(),
-                        .blocks = image.blocksFrom + image.blocks.size(),
+                        .dictionary = copy.dictionary.size(),
+                        .comms = copy.comms.size(),
+                        .stops = copy.stops.size(),
+                        .blocks = copy.blocksFrom + copy.blocks.size(),
                         .values = std::uint64_t(values.size()),
                         .formerProcesses = status.formerProcesses,
                         .wantsStaging = pullsWithStaging > 0};
-    range.ask(pull);
+    itsRange.ask(pull);
     return pull;
+}
+
+void AgentLink::Impl::beginPull() {
+    if (full != nullptr && range.isLimited()) {
+        full->beginPull(status.event.value());
+    }
+    askForTrace();
 }
 
 void AgentLink::Impl::askForTrace() {
     ++pullId;
-    send(Channel::Pull, wire::encode(trace()));
+    const bool isForFull = full != nullptr && full->isAsked();
+    send(Channel::Pull, wire::encode(isForFull ? trace(full->image(), full->range()) : trace(image, range)));
+}
+
+void AgentLink::Impl::handleTrace(std::string_view body) {
+    if (pulls.empty()) {
+        return;
+    }
+    const bool isForFull = full != nullptr && full->isAsked();
+    bool complete = false;
+    if (!(isForFull ? takeTrace(body, full->image(), full->range(), complete) : takeTrace(body, image, range, complete))) {
+        fail(QStringLiteral("The agent of rank %1 sent a recording that does not fit.").arg(name));
+        return;
+    }
+    if (isForFull) {
+        full->notePiece(complete);
+    }
+    if (complete && full != nullptr) {
+        // The limit of the excerpt may have changed during a request for the other copy.
+        complete = !full->continuesPull(range.isLimited() ? trace::eventCountOf(image) : 0) && !range.needsRequest();
+    }
+    if (!complete) {
+        askForTrace();
+        return;
+    }
+    const auto handler = std::move(pulls.front());
+    pulls.pop_front();
+    if (!pulls.empty()) {
+        beginPull();
+    }
+    handler(true);
 }
 
 void AgentLink::Impl::attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received) {
@@ -364,26 +412,9 @@ void AgentLink::Impl::handle(const Frame& frame) {
             emit link->fault(fromNative(fault->code), fromNative(fault->text), fromNative(fault->remedy));
         }
         break;
-    case Channel::Trace: {
-        if (pulls.empty()) {
-            break;
-        }
-        bool complete = false;
-        if (!takeTrace(frame.body, complete)) {
-            fail(QStringLiteral("The agent of rank %1 sent a recording that does not fit.")
-                    .arg(name));
-        } else if (!complete) {
-            askForTrace();
-        } else {
-            const auto handler = std::move(pulls.front());
-            pulls.pop_front();
-            if (!pulls.empty()) {
-                askForTrace();
-            }
-            handler(true);
-        }
+    case Channel::Trace:
+        handleTrace(frame.body);
         break;
-    }
     default:
         break;
     }
@@ -473,7 +504,7 @@ bool AgentLink::Impl::readMapping() {
     }
     bool complete = false;
     while (!complete) {
-        if (!takeTrace(ownMapping->copyForWindow(trace()), complete)) {
+        if (!takeTrace(ownMapping->copyForWindow(trace(image, range)), image, range, complete)) {
             return false;
         }
     }
@@ -488,7 +519,7 @@ void AgentLink::forgetMapping() {
     m_impl->ownMapping.reset();
 }
 
-bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
+bool AgentLink::Impl::takeTrace(std::string_view body, trace::RankImage& copy, TraceRange& itsRange, bool& complete) {
     TraceHeader header{};
     if (body.size() < sizeof header) {
         return false;
@@ -519,14 +550,14 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
         !body.empty() || staging.size() > trace::kStagingBytes) {
         return false;
     }
-    if (range.takeAnswer(header)) {
-        image.blocks = std::vector<std::byte>();
-        image.blocksFrom = 0;
-        image.start.clear();
+    if (itsRange.takeAnswer(header)) {
+        copy.blocks = std::vector<std::byte>();
+        copy.blocksFrom = 0;
+        copy.start.clear();
     }
-    if (header.dictionaryFrom != image.dictionary.size() || header.commsFrom != image.comms.size() ||
-        header.stopsFrom != image.stops.size() ||
-        (start.empty() && header.blocksFrom != image.blocksFrom + image.blocks.size())) {
+    if (header.dictionaryFrom != copy.dictionary.size() || header.commsFrom != copy.comms.size() ||
+        header.stopsFrom != copy.stops.size() ||
+        (start.empty() && header.blocksFrom != copy.blocksFrom + copy.blocks.size())) {
         return false;
     }
     const auto assign = [](std::vector<std::byte>& to, std::string_view part) {
@@ -537,24 +568,24 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
         const auto* bytes = reinterpret_cast<const std::byte*>(part.data());
         to.insert(to.end(), bytes, bytes + part.size());
     };
-    assign(image.header, mapped);
-    packsStaging ? assign(image.staging, staging)
-                 : unpackStaging(staging, *reinterpret_cast<const trace::MappingHeader*>(image.header.data()), image.staging);
-    append(image.dictionary, dictionary);
-    append(image.comms, comms);
-    append(image.stops, stops);
-    trace::shiftClock(image, clockShift, header.stopsFrom);
+    assign(copy.header, mapped);
+    packsStaging ? assign(copy.staging, staging)
+                 : unpackStaging(staging, *reinterpret_cast<const trace::MappingHeader*>(copy.header.data()), copy.staging);
+    append(copy.dictionary, dictionary);
+    append(copy.comms, comms);
+    append(copy.stops, stops);
+    trace::shiftClock(copy, clockShift, header.stopsFrom);
     if (!start.empty()) { // the rank was faster than we: what came between is gone
-        image.blocks.clear();
-        image.blocksFrom = header.blocksFrom;
-        assign(image.start, start);
+        copy.blocks.clear();
+        copy.blocksFrom = header.blocksFrom;
+        assign(copy.start, start);
     }
-    append(image.blocks, blocks);
+    append(copy.blocks, blocks);
     std::uint64_t blockLength = 0;
     std::memcpy(&blockLength, mapped.data() + offsetof(trace::MappingHeader, blockLength),
                 sizeof blockLength);
-    complete = !range.needsRequest() &&
-               (header.isExcerpt != 0 || blocks.empty() || image.blocksFrom + image.blocks.size() >= blockLength);
+    complete = !itsRange.needsRequest() &&
+               (header.isExcerpt != 0 || blocks.empty() || copy.blocksFrom + copy.blocks.size() >= blockLength);
     return true;
 }
 

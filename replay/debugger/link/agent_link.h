@@ -133,6 +133,10 @@ class AgentLink : public QObject {
     [[nodiscard]] bool isTraceLimited() const;
     /// It changes whenever a limit makes the blocks of image() start anew.
     [[nodiscard]] std::uint32_t traceSerial() const;
+    /// From now on, each pull of a limited trace also updates a copy with the last `most` events, or all with 0.
+    void keepFullTrace(std::uint64_t most);
+    /// Returns that copy, or image() if that has later events.
+    [[nodiscard]] const trace::RankImage& fullTrace() const;
     [[nodiscard]] const trace::RankImage& image() const;
     /// Of image(): what is before this byte of all blocks has been read or written and is not needed again.
     void releaseBlocks(std::uint64_t upTo);

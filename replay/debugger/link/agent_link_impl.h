@@ -6,6 +6,7 @@
 #include "replay/debugger/link/agent_link.h"
 #include "replay/protocol/host/agent_mapping.h"
 #include "replay/protocol/tls_channel.h"
+#include "replay/debugger/link/full_trace.h"
 #include "replay/debugger/link/host_link.h"
 #include "replay/debugger/link/trace_range.h"
 
@@ -68,6 +69,7 @@ struct AgentLink::Impl {
     std::list<std::function<void(bool)>> pulls;
     quint64 pullId = 0;
     TraceRange range;
+    std::unique_ptr<FullTrace> full;
     int pullsWithStaging = 0;
     std::string modules;
     QByteArray values;
@@ -121,10 +123,12 @@ struct AgentLink::Impl {
     void handlePast(std::string_view bytes);
     void handleData(std::string_view body);
     void handleModules(const messages::Modules& told);
-    bool takeTrace(std::string_view body, bool& complete);
+    void handleTrace(std::string_view body);
+    bool takeTrace(std::string_view body, trace::RankImage& copy, TraceRange& itsRange, bool& complete);
     void readOrphan(int waitedMs, std::function<void(Orphan)> then);
     bool readMapping(); ///< of a dead rank
-    [[nodiscard]] messages::Pull trace(); ///< asks for what is not in the image yet
+    [[nodiscard]] messages::Pull trace(const trace::RankImage& copy, TraceRange& itsRange); ///< asks for what the copy lacks
+    void beginPull();
     void askForTrace();
     void end(const QString& why);
 };

@@ -42,4 +42,17 @@ std::string BlockStream::advance(std::uint64_t consumed) {
     return {};
 }
 
+void dropUnusedStaging(trace::RankImage& image) {
+    if (image.header.size() < sizeof(trace::MappingHeader)) {
+        return;
+    }
+    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(image.header.data());
+    const std::ptrdiff_t front = header.stagedIds.load();
+    const std::ptrdiff_t back = header.stagedTimes.load();
+    if (front + back <= std::ssize(image.staging)) {
+        image.staging.erase(image.staging.begin() + front, image.staging.end() - back);
+        image.staging.shrink_to_fit();
+    }
+}
+
 } // namespace stopline::replay

@@ -28,4 +28,7 @@ class BlockStream {
     std::uint32_t m_stagedIds = 0;
 };
 
+/// Removes the unused middle of the staging area. The whole areas of a large job would take gigabytes.
+void dropUnusedStaging(trace::RankImage& image);
+
 } // namespace stopline::replay

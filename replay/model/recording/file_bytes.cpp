@@ -53,6 +53,13 @@ std::string DiskBytes::open(const std::string& path) {
     return {};
 }
 
+std::int64_t DiskBytes::modifiedAt() const {
+    constexpr std::uint64_t kNsPerSecond = 1'000'000'000;
+    struct stat info {};
+    ::fstat(m_fd, &info);
+    return std::int64_t(std::uint64_t(info.st_mtim.tv_sec) * kNsPerSecond + std::uint64_t(info.st_mtim.tv_nsec));
+}
+
 /// Returns how many could be read.
 std::uint64_t DiskBytes::read(std::string& to, std::uint64_t from, std::uint64_t bytes) {
     to.resize(bytes);

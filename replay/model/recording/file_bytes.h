@@ -41,6 +41,8 @@ class DiskBytes : public FileBytes {
     [[nodiscard]] bool isRegular() const {
         return m_regular;
     } ///< else it can only be read once, from its begin to its end
+    /// Returns the time of the open file's last change, in nanoseconds.
+    [[nodiscard]] std::int64_t modifiedAt() const;
     [[nodiscard]] bool failed() const { return m_failed; } ///< the disk has given less than the file has
     [[nodiscard]] std::uint64_t size() const override { return m_size; }
     [[nodiscard]] std::string_view at(std::uint64_t from, std::uint64_t bytes) override;

@@ -71,6 +71,7 @@ std::unique_ptr<Recording> FileDecoder::decodeStart(std::size_t events) {
 std::unique_ptr<Recording> FileDecoder::decodeAll(const Progress& progress, std::uint64_t mostBytes) {
     std::unique_ptr<Recording> recording = emptyRecording();
     recording->setMostBytes(mostBytes);
+    recording->setPartial(m_isPartial);
     // The rank that is furthest behind in time gets its next block, so that both halves of a message arrive
     // before its page is compressed.
     using Turn = std::pair<TimeNs, std::size_t>;

@@ -18,6 +18,9 @@ class FileDecoder {
     /// Returns null if the file lacks the start.
     [[nodiscard]] std::unique_ptr<Recording> decodeStart(std::size_t events);
 
+    /// Call it before decodeAll(), if the ranks' images are excerpts; see Timeline::isPartial().
+    void setPartial() { m_isPartial = true; }
+
     /// Gets the number of events decoded so far. Returns false to cancel.
     using Progress = std::function<bool(std::uint64_t events)>;
     /// Decodes the whole run, and consumes the ranks' images. Returns null if it is cancelled.
@@ -33,6 +36,7 @@ class FileDecoder {
     RecordingFile& m_file;
     DiskBytes m_disk;
     std::vector<QString> m_errors;
+    bool m_isPartial = false;
     bool m_trimmed = false;
 };
 

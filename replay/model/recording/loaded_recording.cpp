@@ -4,7 +4,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "replay/model/recording/file_decoder.h"
 #include "replay/model/timeline/waits/rank_end.h"
-#include "tracelib/reader/history_advance.h"
+#include "replay/model/recording/load_range.h"
 #include "replay/model/recording/history_share.h"
 #include "replay/model/describe/signals.h"
 #include "replay/model/describe/words.h"
@@ -72,37 +72,15 @@ void leaveOutGate(trace::RankImage& image) {
     std::memcpy(image.header.data() + offsetof(trace::MappingHeader, originNs), &origin, sizeof origin);
 }
 
-/// Reads the latest blocks of a rank into its image, with at least `most` events if it has them, and what is known of
-/// those before. Returns whether there are others; `error` gets why the file cannot be read any more.
-bool readLatest(const std::string& path, RecordedRank& rank, std::uint64_t events, std::uint64_t most, std::string& error) {
-    constexpr std::size_t kLeast = std::size_t{4} << 20; // of blocks, before it is worth while
-    trace::RankImage& image = rank.image;
-    const std::uint64_t wasFrom = image.blocksFrom;
-    skipToBookmark(path, rank, events - most);
-    std::size_t limit = kLeast;
-    error = eachPiece(path, rank, [&](const trace::RankImage&) {
-        if (image.blocks.size() > limit) {
-            trace::HistoryAdvance::leaveOut(image, most);
-            limit = std::max(kLeast, 2 * image.blocks.size());
-        }
-        return std::uint64_t{0}; // nothing of it is decoded yet
-    });
-    rank.pieces.clear();
-    trace::HistoryAdvance::leaveOut(image, most);
-    return image.blocksFrom != wasFrom;
-}
-
-/// What prepareRank() has found.
+/// What has been found of a rank before its events are decoded.
 struct PreparedRank {
     bool leftOut = false; ///< older events
     std::string unread;   ///< why the file cannot be read
+    std::optional<std::uint64_t> firstEvent; ///< It is set if the timeline gets only an excerpt.
 };
 
-/// Reads the header of a rank, and keeps the latest `most` of its events and some more.
-PreparedRank prepareRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
-    RecordedRank& from = loaded.file.ranks[index];
+void readHeader(RecordedRank& from, LoadedRecording::Rank& out) {
     trace::RankImage& image = from.image;
-    LoadedRecording::Rank& out = loaded.ranks[index];
     if (image.header.size() >= sizeof(trace::MappingHeader)) {
         leaveOutGate(image);
     }
@@ -111,17 +89,47 @@ PreparedRank prepareRank(std::size_t index, LoadedRecording& loaded, std::uint64
         static_cast<int>(headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, recordingOff)));
     out.insideCall = headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, insideCall)) != 0;
     out.bytes = from.traceBytes;
+}
+
+/// Keeps the latest `most` of a rank's `events`, and some more.
+PreparedRank prepareLatest(RecordedRank& from, FileBytes& file, std::uint64_t events, std::uint64_t most) {
     PreparedRank prepared;
     constexpr std::size_t kImagesOfSave = 2;
     for (std::size_t i = from.images.size() - std::min(from.images.size(), kImagesOfSave); i < from.images.size(); ++i) {
-        most = std::max(most, out.events + 1 - std::min(from.images[i].event, out.events));
+        most = std::max(most, events + 1 - std::min(from.images[i].event, events));
     }
-    prepared.leftOut = out.events > most && readLatest(QFile::encodeName(loaded.path).toStdString(), from, out.events, most, prepared.unread);
+    if (events > most) {
+        const std::uint64_t wasFrom = from.image.blocksFrom;
+        prepared.unread = readLatestBlocks(file, from, most);
+        prepared.leftOut = from.image.blocksFrom != wasFrom;
+    }
     return prepared;
 }
 
+PreparedRank prepareExcerpt(RecordedRank& from, const KeptTrace& kept, std::uint64_t count,
+                            const std::function<bool()>& isCancelled) {
+    KeptTrace::Events excerpt = kept.last(count, isCancelled);
+    const std::string unread = excerpt.error_or(std::string());
+    from.image = std::move(excerpt).value_or(trace::RankImage());
+    return {.leftOut = false, .unread = unread, .firstEvent = kept.firstEvent()};
+}
+
+/// Returns how many events of each rank are loaded at first, or 0 for all. A restored rank needs the events since its
+/// image, and the report of a damaged file needs all.
+std::uint64_t eventsOfExcerpts(const RecordingFile& file, const std::vector<std::uint64_t>& events, std::uint64_t share) {
+    const std::optional<std::uint64_t> limit = mostEventsOfFullLoad(file.rankCount());
+    const std::uint64_t recent = recentEventsOfRank(file.rankCount());
+    std::uint64_t ofFullLoad = 0;
+    for (const std::uint64_t count : events) {
+        ofFullLoad += std::min(count, share);
+    }
+    const bool isLarge = limit && ofFullLoad > *limit && std::min(std::ranges::max(events), share) > recent;
+    const auto hasImages = [](const RecordedRank& rank) { return !rank.images.empty(); };
+    return isLarge && file.allowsExcerpts && file.problems.empty() && std::ranges::none_of(file.ranks, hasImages) ? recent : 0;
+}
+
 /// Notes how a decoded rank ended, and what is missing of it.
-void finishRank(std::size_t index, LoadedRecording& loaded, bool leftOut, const QString& error) {
+void finishRank(std::size_t index, LoadedRecording& loaded, const PreparedRank& prepared, bool leftOut, const QString& error) {
     const RecordedRank& from = loaded.file.ranks[index];
     const RankId rank{static_cast<std::int32_t>(index)};
     LoadedRecording::Rank& out = loaded.ranks[index];
@@ -144,7 +152,7 @@ void finishRank(std::size_t index, LoadedRecording& loaded, bool leftOut, const 
         return;
     }
     const std::uint64_t last = loaded.recording->timeline().lastEvent(rank).value();
-    out.missing = loaded.recording->timeline().firstEvent(rank).value() - 1;
+    out.missing = prepared.firstEvent.value_or(loaded.recording->timeline().firstEvent(rank).value()) - 1;
     out.unreceived = out.events > last ? out.events - last : 0;
     if (out.missing != 0 && !leftOut) {
         loaded.notes << QStringLiteral("rank %1: history starts at event %2: older events had been overwritten before they "
@@ -207,6 +215,8 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
                       const LoadLimits& limits) {
     loaded.path = path;
     const std::string file = QFile::encodeName(path).toStdString();
+    const auto disk = std::make_shared<DiskBytes>();
+    const bool isOnDisk = QFileInfo(path).isFile() && disk->open(file).empty(); // A pipe cannot be opened twice.
     const std::string wrong = readRecordingFile(file, loaded.file, BlocksIn::File, limits.fileBytes);
     if (!wrong.empty()) {
         return QStringLiteral("%1 cannot be opened: %2.").arg(path, QString::fromStdString(wrong));
@@ -240,21 +250,38 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
         std::ranges::any_of(loaded.file.ranks, [](const RecordedRank& rank) { return !rank.images.empty(); })) {
         mostEvents = limits.eventsWithImages;
     }
-    const std::uint64_t share = historyShare(std::move(events), mostEvents);
+    const std::uint64_t share = historyShare(events, mostEvents);
+    const bool mayKeep = observer != nullptr && observer->keep && isOnDisk;
+    const std::uint64_t recent = mayKeep ? eventsOfExcerpts(loaded.file, events, share) : 0;
+    constexpr double kDecodingPercent = 80; // the index takes the rest
     std::vector<PreparedRank> prepared;
+    KeptTraces kept;
     for (std::size_t i = 0; i < loaded.file.ranks.size() && !isCancelled(); ++i) {
-        prepared.push_back(prepareRank(i, loaded, share));
+        RecordedRank& from = loaded.file.ranks[i];
+        readHeader(from, loaded.ranks[i]);
+        if (recent == 0) {
+            prepared.push_back(prepareLatest(from, *disk, events[i], share));
+            continue;
+        }
+        kept.push_back(std::make_shared<KeptTrace>(from, disk, share));
+        prepared.push_back(prepareExcerpt(from, *kept.back(), recent, isCancelled));
+        if (!prepared.back().unread.empty() && !isCancelled()) {
+            return QStringLiteral("%1 cannot be opened: %2.").arg(path, QString::fromStdString(prepared.back().unread));
+        }
+        observer->progress(int(kDecodingPercent * double(i) / double(events.size())));
     }
     FileDecoder decoder(file, loaded.file);
-    if (observer != nullptr && total >= LoadObserver::kPreviewFrom && !isCancelled()) {
+    if (recent != 0) {
+        decoder.setPartial();
+        observer->keep(std::move(kept));
+    } else if (observer != nullptr && total >= LoadObserver::kPreviewFrom && !isCancelled()) {
         constexpr std::size_t kPreviewEvents = 200'000;
         if (auto start = decoder.decodeStart(kPreviewEvents)) {
             observer->preview(std::move(start));
         }
     }
     loaded.recording = decoder.decodeAll([&](std::uint64_t decoded) {
-        if (observer != nullptr && decoded < total) {
-            constexpr double kDecodingPercent = 80; // the index takes the rest
+        if (observer != nullptr && recent == 0 && decoded < total) {
             observer->progress(int(kDecodingPercent * double(decoded) / double(total)));
         }
         return !isCancelled();
@@ -265,7 +292,7 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
     QVector<RankId> leftOut;
     for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
         const std::string& unread = prepared[i].unread;
-        finishRank(i, loaded, prepared[i].leftOut || decoder.trimmed(), unread.empty() ? decoder.error(i) : QString::fromStdString(unread));
+        finishRank(i, loaded, prepared[i], prepared[i].leftOut || decoder.trimmed(), unread.empty() ? decoder.error(i) : QString::fromStdString(unread));
         if (prepared[i].leftOut) {
             leftOut.push_back(RankId{static_cast<std::int32_t>(i)});
             loaded.latest = mostEvents;

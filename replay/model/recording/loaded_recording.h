@@ -1,6 +1,7 @@
 // A recording from a file, ready to be looked at: timeline, call sites, how the ranks ended.
 #pragma once
 
+#include "replay/model/recording/kept_trace.h"
 #include "replay/model/recording/recording.h"
 #include "replay/model/recording/recording_reader.h"
 #include "replay/model/recording/recording_sites.h"
@@ -48,6 +49,8 @@ struct LoadObserver {
     /// Gets the start of a large recording, long before the rest.
     std::function<void(std::unique_ptr<Recording> start)> preview;
     std::function<void(int percent)> progress;
+    /// If it is set, a large recording is loaded with only each rank's last events. This then gets all of them.
+    std::function<void(KeptTraces traces)> keep;
 };
 
 struct LoadLimits {

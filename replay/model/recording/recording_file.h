@@ -15,7 +15,7 @@
 // Chunk types and what they hold, before compression:
 //   Job        fields: stopline (version), command (one word a line), directory, started (ns since 1970),
 //              recorder (host that ran `stopline record`), ranks (as the launcher said, 0 unknown), noted
-//              (trace::AlsoNoted bits)
+//              (trace::AlsoNoted bits), excerpts (1: its bookmarks suffice for a partial load)
 //   Rank       fields: job, host, program, directory, clock (ns to be added to the
 //              rank's CLOCK_MONOTONIC to get the recorder's)
 //   Modules    text: the rank's code, one module a line as agent_modules.h says; the last one of a rank

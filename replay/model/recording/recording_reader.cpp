@@ -1,6 +1,7 @@
 #include "replay/model/recording/recording_reader.h"
 
 #include "tracelib/format/history_start.h"
+#include "replay/model/recording/block_stream.h"
 #include "replay/model/recording/file_bytes.h"
 #include "replay/model/recording/image_space.h"
 #include "replay/model/recording/stored_contributions.h"
@@ -43,20 +44,6 @@ void append(std::vector<std::byte>& to, std::string_view bytes) {
 void assign(std::vector<std::byte>& to, std::string_view bytes) {
     to.clear();
     append(to, bytes);
-}
-
-/// The whole staging areas of a large job would take gigabytes.
-void dropUnusedStaging(trace::RankImage& image) {
-    if (image.header.size() < sizeof(trace::MappingHeader)) {
-        return;
-    }
-    const auto& header = *reinterpret_cast<const trace::MappingHeader*>(image.header.data());
-    const std::ptrdiff_t front = header.stagedIds.load();
-    const std::ptrdiff_t back = header.stagedTimes.load();
-    if (front + back <= std::ssize(image.staging)) {
-        image.staging.erase(image.staging.begin() + front, image.staging.end() - back);
-        image.staging.shrink_to_fit();
-    }
 }
 
 /// Parts that are streams: behind a damaged piece nothing fits any more.
@@ -473,6 +460,7 @@ class Parser {
         m_file.command = lines(fileField(fields, "command"));
         m_file.directory = fileField(fields, "directory");
         m_file.stripped = fileNumber(fields, "stripped", 0) != 0;
+        m_file.allowsExcerpts = fileNumber(fields, "excerpts", 0) != 0;
         m_file.recorder = fileField(fields, "recorder");
         m_file.noted = static_cast<std::uint32_t>(std::clamp<std::int64_t>(fileNumber(fields, "noted", 0), 0, 0xff));
         m_file.started = fileNumber(fields, "started", 0);

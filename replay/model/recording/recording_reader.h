@@ -105,6 +105,7 @@ struct RecordingFile {
     std::string seal;         ///< see recording_seal.h
     bool stripped = false;    ///< a copy from which private contents were removed
     bool savedAtFailure = false; ///< a debugging run that was saved at a crash or a deadlock
+    bool allowsExcerpts = false; ///< Its last events may be loaded alone. Files up to release 0.7.0 lack this.
     std::int32_t firstFailed = -1; ///< the rank that failed first; -1: none, or not recorded
     std::string lost;         ///< what could not be written; empty: nothing
     bool finished = false;    ///< it has its last chunk

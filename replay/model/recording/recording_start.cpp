@@ -332,6 +332,11 @@ std::unique_ptr<Recording> Recording::startAnew() {
         firstKept.emplace_back(first);
         starts.push_back(&feed->start);
     }
+    for (const auto& feed : m_feeds) {
+        if (const RankEnd* end = old->endOf(feed->rank)) {
+            m_timeline->setEnd(feed->rank, *end);
+        }
+    }
     m_dropped.advance(*old, firstKept, starts);
     m_dropped.tell(*m_timeline);
     for (auto& feed : m_feeds) {

@@ -1,6 +1,5 @@
 #include "replay/model/recording/recording_writer.h"
 
-#include "replay/model/recording/sparse_zlib.h"
 #include "tracelib/format/history_start.h"
 
 #include <zlib.h>
@@ -21,7 +20,7 @@ namespace {
 /// Below this, compression gains nothing.
 constexpr std::size_t kWorthCompressing = 64;
 /// A job's end leaves a few seconds for all ranks. zlib needs 0.1 ms for any chunk, and up to 2 ms for a staging
-/// area. So the staging areas and the small chunks of further ranks only lose their zeros.
+/// area. So further ranks store their small chunks, and only the runs in their staging areas are compressed.
 constexpr std::int32_t kRanksFullyCompressed = 256;
 constexpr std::size_t kSmallChunkBytes = 2048;
 /// Kept back on the disk for the last chunks: staging areas, exits, call sites.
@@ -33,6 +32,24 @@ constexpr std::size_t kBlockPiece = 1u << 20;
 std::uint32_t crc(const void* bytes, std::size_t count) {
     return static_cast<std::uint32_t>(
         crc32_z(crc32_z(0, nullptr, 0), static_cast<const Bytef*>(bytes), count));
+}
+
+/// Returns a zlib stream that searches only for runs of one byte. It is empty if zlib has no memory.
+std::string deflatedRuns(std::string_view bytes) {
+    constexpr int kWindowBits = 12; // A small window and a small table are quick to set up and to slide.
+    constexpr int kMemoryLevel = 4;
+    z_stream stream{};
+    if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, kWindowBits, kMemoryLevel, Z_RLE) != Z_OK) {
+        return {};
+    }
+    std::string packed(deflateBound(&stream, bytes.size()), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
+    stream.avail_in = uInt(bytes.size());
+    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+    stream.avail_out = uInt(packed.size());
+    packed.resize(deflate(&stream, Z_FINISH) == Z_STREAM_END ? stream.total_out : 0);
+    deflateEnd(&stream);
+    return packed;
 }
 
 std::string folderOf(const std::string& path) {
@@ -204,8 +221,8 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     const bool isHurried =
         rank >= kRanksFullyCompressed && (type == ChunkType::Staging || bytes.size() <= kSmallChunkBytes);
     if (isHurried && type == ChunkType::Staging) {
-        packed = sparseZlibStream(bytes);
-        if (packed.size() < bytes.size()) {
+        packed = deflatedRuns(bytes);
+        if (!packed.empty() && packed.size() < bytes.size()) {
             header.codec = static_cast<std::uint32_t>(ChunkCodec::Zlib);
             stored = packed;
         }

@@ -358,7 +358,10 @@ class Tests(unittest.TestCase):
         self.expect_clean()
 
     def test_many_ranks(self):
-        """Each of the three hosts has 32 ranks. The ring has the events 3 to 8, and one more message 9 and 10."""
+        """Each of the three hosts has 32 ranks. After 30 barriers, the ring has the events 63 to 68.
+
+        One more message has 69 and 70. A stop loads the last 16 events, which decide all but the last frontier.
+        """
         def places(*groups):
             """Each group is a place and its ranks. The last place is that of all other ranks."""
             *named, others = groups
@@ -370,12 +373,13 @@ class Tests(unittest.TestCase):
             return [re.findall(r"(?m)^ *\[\d+\].*? ((?:before|after) \d+)", answer) for answer in answers]
 
         Path("hosts").write_text("".join(f"{name} slots=32\n" for name in ADDRESSES))
-        self.start_script("break sleepy_ring.c:23; run; wait stopped; print token; print size; delete 1; next; ranks; "
+        os.environ["STOPLINE_RECENT_EVENTS"] = "16"
+        self.start_script("break sleepy_ring.c:27; run; wait stopped; print token; print size; delete 1; next; ranks; "
                           "focus 40; rollback; ranks; undo; ranks; focus all; "
-                          "point 0 call 2 after; frontier past; frontier future; stopline past; go; ranks; "
-                          "print token rank 0; undo; ranks",
+                          "point 0 66 after; frontier past; frontier future; stopline past; go; ranks; "
+                          "print token rank 0; undo; ranks; shell cp log partial; point 0 6 after; frontier past",
                           "--wait", 600, "--debug-log", "log", "--listen", "cluster:7000", "mpiexec.openmpi",
-                          "--hostfile", "hosts", "-n", 96, BUILD / "tests/e2e/scale/sleepy_ring")
+                          "--hostfile", "hosts", "-n", 96, BUILD / "tests/e2e/scale/sleepy_ring", 30)
         self.process.wait(900)
         printed = self.finish()
         tokens = [(int(rank), int(token)) for rank, token in re.findall(r"\[(\d+)\] token = (\d+)", printed)]
@@ -383,11 +387,15 @@ class Tests(unittest.TestCase):
         self.assertEqual(tokens, [*after_ring.items(), (0, 94)], printed)
         self.assertEqual(printed.count("size = 96\n"), 96)
         self.assertEqual([printed.count(f" on {name}\n") for name in NODES], [5 * 32] * 2)
-        present = places(("after 10", [40, 41]), "after 8")
-        past = places("after 6")  # each round joins the whole ring
-        self.assertEqual(listed("ranks"), [present, places(("before 9", [40, 41]), "after 8"), present, past, present])
-        self.assertEqual(listed("frontier past"), [past])
-        self.assertEqual(listed("frontier future"), [places(("after 6", [0]), "before 7")])
+        present = places(("after 70", [40, 41]), "after 68")
+        rolled_back = places(("before 69", [40, 41]), "after 68")
+        past = places("after 66")  # each round joins the whole ring
+        self.assertEqual(listed("ranks"), [present, rolled_back, present, past, present])
+        self.assertEqual(listed("frontier past"), [past, places("after 6")])
+        self.assertEqual(listed("frontier future"), [places(("after 66", [0]), "before 67")])
+        starts = {name: set(re.findall(r"load: rank 0 starts at event (\d+)", Path(name).read_text()))
+                  for name in ("partial", "log")}
+        self.assertEqual(starts, {"partial": {"53"}, "log": {"53", "5", "1"}})
         sharing = re.findall(r'one line of (\d+) gdbs\n[^\n]*\^done,value="96"', Path("log").read_text())
         self.assertEqual(sum(map(int, sharing)), 96)
         self.assertLess(len(sharing), 96)

@@ -28,6 +28,8 @@ target_compile_definitions(folded_window_test PRIVATE SOURCES="${CMAKE_CURRENT_S
 stopline_for_long_tests(folded_window_test)
 add_test(NAME e2e.many_ranks.window_goes_back COMMAND folded_window_test goesBackWithRealRanks)
 add_test(NAME e2e.many_ranks.window_finds_the_odd_rank COMMAND folded_window_test findsTheOddOneOfSimulatedRanks)
-set_tests_properties(e2e.many_ranks.window_goes_back e2e.many_ranks.window_finds_the_odd_rank PROPERTIES
+add_test(NAME e2e.many_ranks.window_loads_earlier_events COMMAND folded_window_test loadsEarlierEvents)
+set_tests_properties(e2e.many_ranks.window_goes_back e2e.many_ranks.window_finds_the_odd_rank
+    e2e.many_ranks.window_loads_earlier_events PROPERTIES
     LABELS "many_ranks;long" TIMEOUT 900 RUN_SERIAL ON
     ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=900000;FONTCONFIG_FILE=${PROJECT_SOURCE_DIR}/tests/gui/fonts.conf")

@@ -1,6 +1,8 @@
-// Large jobs in the window, whose diagram and strip fold the ranks that behave alike.
+// Large jobs in the window, whose diagram and strip fold the ranks that behave alike, and which loads only
+// their last events.
 #include "tests/e2e/daily/laptop_window.h"
 
+#include "replay/debugger/session/api/partial_load_api.h"
 #include "replay/model/describe/words.h"
 #include "viewer/model/row_order.h"
 
@@ -64,7 +66,89 @@ class FoldedWindowTest : public LaptopWindow {
         QVERIFY(diagram()->selection() == CallRef(RankId(rank), CallIndex(call)));
     }
 
+    /// Returns the first loaded event of rank 0, or 0 while the window is at work.
+    std::uint64_t loadedFrom() {
+        const bool isAtRest = idle() && !m_window->actions()->commands()->isAtWork(u"refresh"_s) &&
+                              !diagram()->busy() && api().recording().hasEvents();
+        return isAtRest ? api().recording().timeline().firstEvent(RankId(0)).value() : 0;
+    }
+
+    /// Returns the left edge of the box of rank 0 that has this event, or -1 if that is out of sight.
+    int edgeOf(std::uint64_t event) {
+        const auto call = api().recording().timeline().callAt(RankId(0), EventIndex(event));
+        const std::vector<viewer::Box>& boxes = diagram()->geometry().boxes;
+        const auto box = std::ranges::find_if(boxes, [&](const viewer::Box& one) {
+            return call && one.row == 0 && one.call == call->call.value();
+        });
+        return box != boxes.end() ? box->x0 : -1;
+    }
+
+    /// Presses the key until the diagram asks for earlier events.
+    void pressUntilLoad(Qt::Key key) {
+        constexpr int kMostPresses = 100;
+        for (int i = 0; i < kMostPresses && !m_window->actions()->commands()->isAtWork(u"refresh"_s); ++i) {
+            QTest::keyClick(diagram(), key);
+        }
+        QVERIFY(m_window->actions()->commands()->isAtWork(u"refresh"_s));
+    }
+
   private slots:
+    void loadsEarlierEvents_data() {
+        QTest::addColumn<bool>("isRecording");
+        QTest::addColumn<quint64>("events");
+        QTest::newRow("Job") << false << quint64{1604};
+        QTest::newRow("Recording") << true << quint64{1608};
+    }
+
+    /// Each load brings four times as many events, and leaves the calls where they are on the screen.
+    void loadsEarlierEvents() {
+        QFETCH(const bool, isRecording);
+        QFETCH(const quint64, events);
+        qputenv("STOPLINE_RECENT_EVENTS", "20");
+        const auto restore = qScopeGuard([] { qunsetenv("STOPLINE_RECENT_EVENTS"); });
+        openWindow();
+        api().recording().partialLoad()->allow();
+        LaunchSpec launch;
+        launch.program = QStringLiteral(PROGRAMS "/relay_steps");
+        launch.ranks = 3;
+        launch.workingDirectory = m_folder.emplace().path();
+        if (isRecording) {
+            const QString file = m_folder->filePath(u"run.stopline"_s);
+            QCOMPARE(QProcess::execute(QCoreApplication::applicationDirPath() + u"/stopline"_s,
+                                       {u"record"_s, u"-o"_s, file, u"-n"_s, u"3"_s, launch.program}),
+                     0);
+            api().job().openRecording(file);
+        } else {
+            m_window->setLaunch(launch);
+            start(u"break finished"_s);
+            click(u"Run"_s);
+            SOON(isAt(0, events));
+        }
+        const std::uint64_t first = events + 1 - 20;
+        EVENTUALLY(loadedFrom(), first);
+        clickInMenu(m_window->actions()->axisLogical);
+        SOON(!diagram()->busy());
+        shoot(u"partialAtFirst"_s);
+
+        pressUntilLoad(Qt::Key_A);
+        const int edge = edgeOf(first);
+        QVERIFY(edge > 0);
+        EVENTUALLY(loadedFrom(), events + 1 - 80);
+        shoot(u"partialAfterPan"_s);
+        QCOMPARE(edgeOf(first), edge);
+
+        pressUntilLoad(Qt::Key_S);
+        EVENTUALLY(loadedFrom(), events + 1 - 320);
+        shoot(u"partialAfterZoom"_s);
+
+        // Whole run overtakes a load that is under way.
+        pressUntilLoad(Qt::Key_S);
+        QTest::mouseClick(button(u"Whole run"_s), Qt::LeftButton);
+        EVENTUALLY(loadedFrom(), 1U);
+        QVERIFY(!api().recording().timeline().isPartial());
+        QVERIFY(edgeOf(1) >= 0);
+    }
+
     /// The rounds of the ring have the events 3 to 8, and the further message has 9 and 10.
     void goesBackWithRealRanks() {
         const QString present = u"0-39,42-71 at 8; 40,41 at 10"_s;

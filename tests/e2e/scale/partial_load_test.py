@@ -1,7 +1,10 @@
-"""Stops that load only the last events of each rank. The argument names one test."""
+"""Stops and opened recordings that load only the last events of each rank. The argument names one test."""
 import itertools
 import re
+import signal
+import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -15,6 +18,8 @@ PROGRAMS = BUILD / "tests/e2e/scale"
 RELAY = "-n", 3, PROGRAMS / "relay_steps"
 TO_THE_END = "break finished; run; wait stopped; "
 RECENT_EVENTS = 40
+OPEN = "open", "run.stopline"
+FRONTIERS = "frontier past; frontier future; "
 
 
 def simulated(ranks: int, pattern: str, rounds: int) -> tuple[object, ...]:
@@ -24,11 +29,12 @@ def simulated(ranks: int, pattern: str, rounds: int) -> tuple[object, ...]:
 class Tests(Case):
     maxDiff = None
 
-    def logged(self, verbs: str, *job: object) -> tuple[str, list[int]]:
+    def logged(self, verbs: str, *job: object, code: int = 0) -> tuple[str, list[int]]:
         """Returns the script's output, and the first loaded event of rank 0 whenever that has changed."""
         log = self.folder / "log"
         log.unlink(missing_ok=True)
-        output = self.script(verbs, "--debug-log", log, "--wait", 100, *job)
+        opens = 2 if job[0] == "open" else 0
+        output = self.script(verbs, *job[:opens], "--debug-log", log, "--wait", 100, *job[opens:], code=code)
         starts = re.findall(r"load: rank 0 starts at event (\d+)", log.read_text())
         return output, [int(event) for event, _ in itertools.groupby(["1", *starts])][1:]
 
@@ -74,9 +80,83 @@ class Tests(Case):
                                                             "open", "run.stopline"))
 
     def test_end_of_the_job(self) -> None:
-        _, starts = self.compared(TO_THE_END + "continue; wait exited; point 0 5 before; frontier future; messages",
-                                  "--rewind", "rerun", *RELAY)
-        self.assertEqual(starts, [1565, 1])
+        """The agents have left, so the earlier events come from the copies of their blocks."""
+        _, starts = self.compared(TO_THE_END + "continue; wait exited; point 0 1509 before; " + FRONTIERS +
+                                  "point 0 5 before; frontier future; messages", "--rewind", "rerun", *RELAY)
+        self.assertEqual(starts, [1565, 1449, 969, 1])
+
+    def test_kill(self) -> None:
+        """The kill decodes nothing. The Undo runs the job again, in the order of all its wildcard receives."""
+        _, starts = self.compared(TO_THE_END + "kill; ranks; point 0 1597 before; " + FRONTIERS, *RELAY)
+        self.assertEqual(starts, [1565])
+        output, starts = self.compared(TO_THE_END + "continue; wait events 2 1205; kill; point 0 1509 before; " +
+                                       "stopline past; go; expect print step rank 0 = 188; compared", *RELAY, "hang")
+        self.assertIn("[0] before 1509 MPI_Isend", output)
+        self.assertEqual(starts[-2:], [1447, 1])
+
+    def test_kill_of_a_large_job(self) -> None:
+        """The job has 15 million events."""
+        self.environment["STOPLINE_GDB_RANKS"] = "0"
+        output, starts = self.logged("run; wait events 127 120003; kill; shell cp log at-kill; point 0 90003 before; "
+                                     "stopline past", *simulated(128, "long-halo", 10_000))
+        self.assertEqual(set(re.findall(r"starts at event (\d+)", (self.folder / "at-kill").read_text())), {"104379"})
+        self.assertIn("[127] after 90002 MPI_Allreduce", output)
+        self.assertEqual(starts, [104_379, 57_505])
+
+    def test_quit_by_signal(self) -> None:
+        self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
+        (self.folder / "script").write_text((TO_THE_END + "shell touch stopped; sleep 100\n").replace("; ", "\n"))
+        command = self.stopline, "--batch", "script", "--debug-log", "log", *RELAY
+        with subprocess.Popen(list(map(str, command)), cwd=self.folder, env=self.environment) as process:
+            deadline = time.monotonic() + 100
+            while not (self.folder / "stopped").exists() and time.monotonic() < deadline:
+                time.sleep(0.05)
+            process.terminate()
+            self.assertEqual(process.wait(100), 128 + signal.SIGTERM)
+        log = (self.folder / "log").read_text()
+        self.assertEqual(set(re.findall(r"starts at event (\d+)", log)), {"1565"})
+        self.assertNotIn("fetching the earlier events", log)
+
+    def test_opened_recording(self) -> None:
+        self.call(self.stopline, "record", *RELAY)
+        output, starts = self.compared("ranks; point 1 1995 before; " + FRONTIERS + "stopline nearest; "
+                                       "point 0 1509 before; " + FRONTIERS, *OPEN)
+        self.assertIn("[0] after 1596 MPI_Allreduce", output)
+        self.assertEqual(starts, [1569, 1449])
+        for verbs in "findings", "messages", "races", "matrix", "point 1 call 30 before; frontier past":
+            with self.subTest(verbs):
+                self.assertEqual(self.compared(verbs, *OPEN)[1], [1569, 1])
+
+    def test_replay_of_an_opened_recording(self) -> None:
+        self.call(self.stopline, "record", *RELAY)
+        for verbs in ("point 1 1995 before; stopline future; go; expect print step = 199; compared",
+                      "show 1; rollback; ranks", "replay; wait exited; compared"):
+            with self.subTest(verbs):
+                self.assertEqual(self.compared(verbs, *OPEN)[1], [1569, 1])
+
+    def test_recording_with_bookmarks(self) -> None:
+        """Each rank has 600,004 events."""
+        self.call(self.stopline, "record", "-n", 2, PROGRAMS / "probing", 100_000)
+        _, starts = self.compared("refresh earlier; " * 6 + "point 0 590003 before; " + FRONTIERS + "matrix", *OPEN)
+        self.assertEqual(starts, [*(600_005 - RECENT_EVENTS * 4 ** loads for loads in range(7)), 1])
+
+    def test_changed_recording(self) -> None:
+        """A new recording of that name leaves the open file alone, but a write into the file loses the events."""
+        self.call(self.stopline, "record", *RELAY)
+        self.call("cp", "run.stopline", "copy")
+        self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
+        output, starts = self.logged("shell mv copy run.stopline; point 0 5 before; frontier past", *OPEN)
+        self.assertIn("[0] before 5 MPI_Isend", output)
+        self.assertEqual(starts[-1], 1)
+        output, starts = self.logged("shell echo other > run.stopline; refresh earlier", *OPEN, code=1)
+        self.assertIn("The earlier events cannot be loaded: the file has changed since it was opened.", output)
+        self.assertEqual(starts, [1569])
+
+    def test_recording_of_an_earlier_release(self) -> None:
+        self.environment["STOPLINE_RECENT_EVENTS"] = "2"
+        output, starts = self.logged("ranks", "open", HERE.parents[1] / "recordings/format1-trace9/halo.stopline")
+        self.assertIn("MPI_Finalize", output)
+        self.assertEqual(starts, [])
 
     def test_simulated_patterns(self) -> None:
         self.environment["STOPLINE_GDB_RANKS"] = "0"

@@ -265,6 +265,7 @@ void LiveSave::writeJob() {
                           {"directory", toNative(QDir(spec.workingDirectory).absolutePath())},
                           {"started", std::to_string(now)},
                           {"noted", std::to_string(spec.alsoNoted)},
+                          {"excerpts", "1"},
                           {"recorder", QSysInfo::machineHostName().toStdString()},
                           {"ranks", std::to_string(m_run.links.size())}}));
     if (QFile input(spec.inputFile); spec.inputFile.isEmpty()) {

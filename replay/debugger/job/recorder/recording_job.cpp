@@ -224,6 +224,7 @@ void RecordingJob::writeJob() {
                           {"directory", bytesOf(QDir(directory).absolutePath())},
                           {"started", std::to_string(m_started)},
                           {"noted", std::to_string(m_spec.alsoNoted)},
+                          {"excerpts", "1"},
                           {"recorder", QSysInfo::machineHostName().toStdString()},
                           {"ranks", std::to_string(m_ranks.size())}}));
 }

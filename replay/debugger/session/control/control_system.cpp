@@ -20,6 +20,7 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
     jobs.setSavedRanks(savedRanks);
     jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });
+    QObject::connect(&jobCommands, &JobCommands::killing, &record.loader, &PartialLoader::expectEnd);
 }
 
 void ControlSystem::addRewinders(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs) {

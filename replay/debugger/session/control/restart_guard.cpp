@@ -80,7 +80,7 @@ bool RestartGuard::asks() const {
 }
 
 bool RestartGuard::allows() const {
-    // The order logs need all events, and the hosts lose theirs with the job.
+    // The order logs need all events, and a new job discards those that are not loaded.
     if (m_recording.timeline().isPartial()) {
         return false;
     }

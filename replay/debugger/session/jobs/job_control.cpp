@@ -259,6 +259,7 @@ void JobControl::onRetired() {
 void JobControl::onOver(const QString& summary) {
     m_order.cancel();
     const bool retired = m_ranks.job()->retired();
+    emit losingRanks();
     m_ranks.releaseEndedJob();
     m_outcome.noteEnd();
     m_files.endJob();

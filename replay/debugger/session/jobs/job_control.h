@@ -59,8 +59,9 @@ class JobControl : public QObject {
     void sized(int ranks);
     void spawned(stopline::JobKey key, int ranks, const stopline::replay::Spawner& spawner);
     void rankAdded(stopline::replay::RankProcess* rank);
-    void ending(); ///< end() is about to kill the job.
-    void over();   ///< The job has ended and its traces are read. The user has not been told yet.
+    void ending();      ///< end() is about to kill the job.
+    void losingRanks(); ///< The job has ended, and its processes are about to be deleted.
+    void over();        ///< The job has ended and its traces are read. The user has not been told yet.
 
   private:
     /// With `shown`, the job belongs to the execution on show, which learns how it has ended.

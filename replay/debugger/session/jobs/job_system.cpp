@@ -74,8 +74,9 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
     });
     QObject::connect(&jobControl, &JobControl::ending, [&record, &stops] {
         stops.starter.endJob();
-        record.loader.abandon();
+        record.loader.releaseJob();
     });
+    QObject::connect(&jobControl, &JobControl::losingRanks, &record.loader, &PartialLoader::releaseJob);
     QObject::connect(&jobControl, &JobControl::over, [&record] { record.onJobOver(); });
     QObject::connect(&stops.inspector, &VariableInspector::assigned, &m_files, &JobFiles::noteAssignment);
 }

@@ -53,7 +53,7 @@ bool isInsideFinalize(const Timeline& timeline, RankId rank, Place place) {
 
 RecordingImporter::RecordingImporter(Core& core, RecordSystem& record, RecordingSetup& setup)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_launch(core.launch),
-      m_recording(record.recording), m_opener(record.opener), m_io(record.io),
+      m_recording(record.recording), m_opener(record.opener), m_loader(record.loader), m_io(record.io),
       m_launchFiles(record.launchFiles), m_values(record.recording.execution().values), m_setup(setup) {}
 
 void RecordingImporter::open(const QString& file) {
@@ -64,6 +64,8 @@ void RecordingImporter::open(const QString& file) {
         return;
     }
     leave();
+    // A rank that runs alone starts at its first event.
+    const bool mayBePartial = m_loader.isAllowed() && m_nextAlone.rank < 0 && m_nextAlone.save == 0;
     m_opener.read(
         file, m_recording.historyEvents(),
         [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
@@ -74,7 +76,7 @@ void RecordingImporter::open(const QString& file) {
         },
         {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
          [this] { emit m_events.operationChanged(); }},
-        m_recording.historyBytes());
+        m_recording.historyBytes(), mayBePartial);
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
 }
@@ -326,6 +328,7 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     m_previewing = false;
     emit installing(*loaded);
     m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
+    m_loader.useTraces(m_opener.takeTraces());
     m_launchFiles.noteBuilds(*loaded);
     takeUsersState(*loaded);
     const bool runsAlone = m_stored && dynamic_cast<const RestoredRanks*>(m_stored.get()) == nullptr;

@@ -17,6 +17,7 @@ class CurrentRecording;
 class LaunchFiles;
 class LaunchSettings;
 class Notices;
+class PartialLoader;
 class ProgramIo;
 class RankTable;
 class RecordSystem;
@@ -91,6 +92,7 @@ class RecordingImporter : public QObject {
     LaunchSettings& m_launch;
     CurrentRecording& m_recording;
     RecordingOpener& m_opener;
+    PartialLoader& m_loader;
     ProgramIo& m_io;
     LaunchFiles& m_launchFiles;
     RecordedValues& m_values;

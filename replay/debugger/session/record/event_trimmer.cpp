@@ -57,6 +57,13 @@ void EventTrimmer::flush() {
     }
 }
 
+void EventTrimmer::flushFor(RankId rank) {
+    if (rank.value() < m_recording.timeline().rankCount() &&
+        m_recording.get().executed(rank) > m_recording.timeline().lastEvent(rank)) {
+        flush();
+    }
+}
+
 void EventTrimmer::schedule() {
     // flush() decides, once for many ranks: the decision takes time in proportion to their number.
     if (m_startingAnew) {

@@ -29,6 +29,8 @@ class EventTrimmer : public QObject {
     void check(RankId rank);
     /// Performs a scheduled trim now.
     void flush();
+    /// Performs it only if the rank has events that wait for it. The decision of flush() looks at all ranks.
+    void flushFor(RankId rank);
 
   private:
     /// A trim replaces the timeline, so it cannot run while a trace is being read.

@@ -1,15 +1,21 @@
 #include "replay/debugger/session/record/partial_loader.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/tasks/callback_task.h"
 #include "replay/debugger/job/rank_table.h"
+#include "replay/debugger/job/rank_turns.h"
 #include "replay/debugger/rewind/past_processes.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
+#include "replay/debugger/session/core/notices.h"
 #include "replay/debugger/session/record/current_recording.h"
 #include "replay/debugger/session/record/stopline_selection.h"
 #include "replay/debugger/session/record/timeline_reload.h"
+#include "replay/model/describe/words.h"
 #include "replay/model/recording/history_share.h"
+#include "replay/model/recording/load_range.h"
+#include "tracelib/reader/event_count.h"
 
 #include <algorithm>
 #include <utility>
@@ -18,10 +24,8 @@ namespace stopline::replay {
 
 namespace {
 
-/// A job with more events loads only the last ones. Decoding takes about a second for each 6 million.
-std::uint64_t mostEventsOfFullLoad(int ranks) {
-    constexpr int kFewRanks = 64;
-    return ranks <= kFewRanks ? 64'000'000 : 8'000'000;
+bool isFullTraceAhead(const agent::AgentLink& link) {
+    return trace::eventCountOf(link.fullTrace()) > trace::eventCountOf(link.image());
 }
 
 PartialLoader::Done asStatusOfLoad(const ResultHandler<Unit>& done) {
@@ -35,8 +39,8 @@ PartialLoader::Done asStatusOfLoad(const ResultHandler<Unit>& done) {
 } // namespace
 
 PartialLoader::PartialLoader(Core& core, CurrentRecording& recording, StoplineSelection& selection)
-    : m_events(core.events), m_ranks(core.ranks), m_pasts(core.pasts), m_recording(recording),
-      m_selection(selection) {
+    : m_events(core.events), m_notices(core.notices), m_ranks(core.ranks), m_pasts(core.pasts),
+      m_recording(recording), m_selection(selection) {
     m_quiet.setSingleShot(true);
     connect(&m_quiet, &QTimer::timeout, this, [this] {
         m_range = 0;
@@ -45,42 +49,79 @@ PartialLoader::PartialLoader(Core& core, CurrentRecording& recording, StoplineSe
     });
     connect(&core.job, &JobScope::renewed, this, &PartialLoader::abandon);
     connect(&core.job, &JobScope::begun, this, &PartialLoader::beginJob);
+    connect(&m_events, &SessionEvents::timelineReplaced, this, [this] {
+        if (!m_kept.empty() && !m_recording.timeline().isPartial()) { // Another run is on show.
+            abandon();
+        }
+    });
 }
 
 PartialLoader::~PartialLoader() = default;
 
 void PartialLoader::beginJob(const JobStart& how) {
     abandon();
-    bool isForced = false;
-    m_forcedEvents =
-        std::uint64_t(std::max(0, qEnvironmentVariableIntValue("STOPLINE_RECENT_EVENTS", &isForced)));
+    const std::optional<std::uint64_t> limit = mostEventsOfFullLoad(m_ranks.count());
     // A replay is compared event by event, and domino logging prunes by all messages. A smaller trace buffer
     // would overwrite events that a full load keeps.
     const quint64 keep = m_recording.execution().spec.keepBytes;
     const bool mayLoseEvents = keep != 0 && keep < trace::kDefaultBlockBytes;
-    if (!m_isAllowed || how.replay || m_pasts.settings().domino || mayLoseEvents) {
+    if (!m_isAllowed || !limit || how.replay || m_pasts.settings().domino || mayLoseEvents) {
         return;
     }
     // The links of a job that may start partial loads keep their blocks, which no limit on memory covers.
-    const auto isBelow = [](quint64 limit, quint64 usual) { return limit != 0 && limit < usual; };
+    const auto isBelow = [](quint64 most, quint64 usual) { return most != 0 && most < usual; };
     const bool savesMemory = isBelow(m_recording.historyEvents(), kDefaultHistoryEvents) ||
                              isBelow(m_recording.historyBytes(), trace::kDefaultBlockBytes);
-    if (m_forcedEvents != 0) {
+    if (*limit == 0) {
         m_mode = Mode::Recent;
-    } else if (!isForced && !savesMemory) {
+    } else if (!savesMemory) {
         m_mode = Mode::Small;
     }
 }
 
 void PartialLoader::abandon() {
+    dropLoad();
+    m_mode = Mode::Whole;
+    m_reported = 0;
+    m_isEnding = m_keepsFullTraces = m_hasExcerpts = false;
+    m_serials.clear();
+    m_keptEnds.clear();
+    m_kept.clear();
+    m_recording.edit().setPartial(false);
+}
+
+void PartialLoader::releaseJob() {
+    KeptTraces traces;
+    if (m_keepsFullTraces && m_recording.timeline().isPartial()) {
+        for (int number = 0; number < m_recording.timeline().rankCount(); ++number) {
+            const RankProcess* rank = m_ranks.live(RankId(number));
+            traces.push_back(std::make_shared<KeptTrace>(rank != nullptr ? rank->link()->fullTrace()
+                                                                         : trace::RankImage()));
+        }
+    }
+    abandon();
+    useTraces(std::move(traces));
+}
+
+void PartialLoader::useTraces(KeptTraces traces) {
+    if (traces.empty()) {
+        return;
+    }
+    STOPLINE_ASSERT(!isBusy() && std::ssize(traces) == m_recording.timeline().rankCount(),
+                    "the traces are those of the timeline");
+    STOPLINE_LOG("load: rank 0 starts at event ", m_recording.timeline().firstEvent(RankId(0)).value(),
+                 ", and the earlier events are kept");
+    m_kept = std::move(traces);
+    m_mode = Mode::Recent;
+    m_recording.edit().setPartial(true);
+}
+
+void PartialLoader::dropLoad() {
     const bool wasBusy = isBusy();
     m_reload.reset();
     m_quiet.stop();
-    m_mode = Mode::Whole;
-    m_reported = m_range = 0;
-    m_wantsAll = m_isEnding = m_hasExcerpts = false;
-    m_serials.clear();
-    m_recording.edit().setPartial(false);
+    m_range = 0;
+    m_wantsAll = false;
     if (wasBusy) {
         QMetaObject::invokeMethod(this, &PartialLoader::idle, Qt::QueuedConnection);
     }
@@ -96,6 +137,9 @@ void PartialLoader::watch(RankProcess* rank) {
     if (m_mode == Mode::Recent) {
         rank->link()->limitTrace(recentEvents(), recentEvents());
     }
+    if (m_keepsFullTraces) {
+        rank->link()->keepFullTrace(0);
+    }
     connect(rank->link(), &agent::AgentLink::statusChanged, this,
             [this, rank](const agent::RankStatus& before, const agent::RankStatus& now) {
                 if (m_ranks.live(rank->rank()) == rank) {
@@ -104,7 +148,7 @@ void PartialLoader::watch(RankProcess* rank) {
             });
     connect(rank->link(), &agent::AgentLink::closed, this, [this, rank] {
         if (m_ranks.live(rank->rank()) == rank) {
-            onRankGone();
+            onAgentGone(*rank);
         }
     });
 }
@@ -114,8 +158,11 @@ void PartialLoader::onProgress(const agent::RankStatus& before, const agent::Ran
     if (now.ended) {
         onRankGone();
     }
-    const std::uint64_t limit = mostEventsOfFullLoad(m_ranks.count());
-    if (m_mode != Mode::Small || m_reported <= limit) {
+    if (m_mode != Mode::Small) {
+        return;
+    }
+    const std::uint64_t limit = mostEventsOfFullLoad(m_ranks.count()).value_or(UINT64_MAX);
+    if (m_reported <= limit) {
         return;
     }
     std::uint64_t loaded = 0;
@@ -133,25 +180,49 @@ void PartialLoader::onProgress(const agent::RankStatus& before, const agent::Ran
     }
 }
 
-/// The agents leave with the job, so their events are fetched now.
-void PartialLoader::onRankGone() {
+void PartialLoader::expectEnd() {
     if (std::exchange(m_isEnding, true)) {
         return;
     }
-    if (m_mode == Mode::Recent) {
-        startAll();
+    if (m_mode != Mode::Recent) {
+        m_mode = Mode::Whole;
+        return;
     }
-    m_mode = Mode::Whole;
+    STOPLINE_LOG("load: fetching the earlier events without decoding them");
+    m_keepsFullTraces = true;
+    const std::uint64_t most = eventsOfFullLoad();
+    for (const RankProcess* rank : m_ranks.liveProcesses()) {
+        rank->link()->keepFullTrace(most);
+    }
+}
+
+/// The launcher may soon end the other agents, so this does not wait for the last pulls of their ranks.
+void PartialLoader::onRankGone() {
+    if (m_isEnding) {
+        return;
+    }
+    expectEnd();
+    if (m_keepsFullTraces) {
+        visitInTurns(m_ranks.liveProcesses(), this,
+                     [](RankProcess& rank) { rank.link()->pull([](bool /*ok*/) {}); });
+    }
+}
+
+void PartialLoader::onAgentGone(const RankProcess& rank) {
+    onRankGone();
+    if (isFullTraceAhead(*rank.link())) { // The agent has left in the middle of a pull.
+        reloadSoon();
+    }
 }
 
 std::uint64_t PartialLoader::recentEvents() const {
-    constexpr std::uint64_t kOfAllRanks = 2'000'000;
-    constexpr std::uint64_t kFewest = 256;
-    constexpr std::uint64_t kMost = 65'536;
-    if (m_forcedEvents != 0) {
-        return std::max<std::uint64_t>(m_forcedEvents, 2);
-    }
-    return std::clamp(kOfAllRanks / std::uint64_t(std::max(m_ranks.count(), 1)), kFewest, kMost);
+    return recentEventsOfRank(m_ranks.count());
+}
+
+/// Beyond its share, a full load would have dropped a rank's events.
+std::uint64_t PartialLoader::eventsOfFullLoad() const {
+    const std::uint64_t share = historyShare(reportedEvents(), m_recording.historyEvents());
+    return share == std::numeric_limits<std::uint64_t>::max() ? 0 : std::max(share, recentEvents());
 }
 
 std::uint64_t PartialLoader::loadedEvents(RankId rank) const {
@@ -161,6 +232,9 @@ std::uint64_t PartialLoader::loadedEvents(RankId rank) const {
 
 std::vector<std::uint64_t> PartialLoader::reportedEvents() const {
     std::vector<std::uint64_t> events;
+    for (const auto& trace : m_kept) {
+        events.push_back(trace->lastEvent());
+    }
     for (const RankProcess* rank : m_ranks.liveProcesses()) {
         events.push_back(
             std::max(rank->link()->status().event, m_recording.timeline().lastEvent(rank->rank())).value());
@@ -169,20 +243,30 @@ std::vector<std::uint64_t> PartialLoader::reportedEvents() const {
 }
 
 bool PartialLoader::admits(const RankProcess& rank) {
+    const agent::AgentLink& link = *rank.link();
     const auto loaded = m_serials.find(rank.rank());
-    const bool continues = rank.link()->traceSerial() == (loaded != m_serials.end() ? loaded->second : 0);
-    if (!continues && m_reload == nullptr) {
-        constexpr int kRanksPerMs = 64;
-        constexpr int kMostRenewals = 40;
-        const int quietMs = m_ranks.count() / kRanksPerMs;
-        if (!m_quiet.isActive()) {
-            m_latestLoad.setRemainingTime(qint64{kMostRenewals} * quietMs);
-        }
-        if (!m_quiet.isActive() || !m_latestLoad.hasExpired()) {
-            m_quiet.start(quietMs);
-        }
+    const auto kept = m_keptEnds.find(rank.rank());
+    if (link.traceSerial() != (loaded != m_serials.end() ? loaded->second : 0) ||
+        (kept != m_keptEnds.end() && trace::eventCountOf(link.image()) > kept->second) ||
+        (kept == m_keptEnds.end() && !link.connected() && isFullTraceAhead(link))) {
+        reloadSoon();
     }
     return !isBusy();
+}
+
+void PartialLoader::reloadSoon() {
+    if (m_reload != nullptr) {
+        return;
+    }
+    constexpr int kRanksPerMs = 64;
+    constexpr int kMostRenewals = 40;
+    const int quietMs = m_ranks.count() / kRanksPerMs;
+    if (!m_quiet.isActive()) {
+        m_latestLoad.setRemainingTime(qint64{kMostRenewals} * quietMs);
+    }
+    if (!m_quiet.isActive() || !m_latestLoad.hasExpired()) {
+        m_quiet.start(quietMs);
+    }
 }
 
 void PartialLoader::loadEarlier(Done done) {
@@ -229,12 +313,8 @@ void PartialLoader::loadAll(Done done) {
 }
 
 void PartialLoader::startAll() {
-    const std::vector<std::uint64_t> events = reportedEvents();
-    const std::uint64_t share = historyShare(events, m_recording.historyEvents());
-    const bool allFit = share == std::numeric_limits<std::uint64_t>::max();
-    // Beyond its share, a full load would have dropped a rank's events.
-    const std::uint64_t next = allFit ? 0 : std::max(share, recentEvents());
-    const std::uint64_t later = allFit || m_isEnding ? next : recentEvents();
+    const std::uint64_t next = eventsOfFullLoad();
+    const std::uint64_t later = next == 0 ? 0 : recentEvents();
     const std::vector<RankProcess*> live = m_ranks.liveProcesses();
     for (const RankProcess* rank : live) {
         rank->link()->limitTrace(next, later);
@@ -244,7 +324,11 @@ void PartialLoader::startAll() {
 }
 
 void PartialLoader::cancel() {
-    if (m_reload == nullptr || m_isEnding || m_mode != Mode::Recent || (m_range == 0 && !m_wantsAll)) {
+    if (m_reload == nullptr || m_mode != Mode::Recent || (m_range == 0 && !m_wantsAll)) {
+        return;
+    }
+    if (!m_kept.empty()) {
+        dropLoad();
         return;
     }
     // Some links may have the larger range already.
@@ -263,28 +347,75 @@ void PartialLoader::leaveEvents() {
     m_isEnding = true;
 }
 
+/// Counting the calls before a range takes long, so a link's own excerpt is used while it suffices.
+std::vector<KeptRange> PartialLoader::keptRanges() const {
+    std::vector<KeptRange> ranges;
+    const auto add = [&](RankId rank, std::shared_ptr<const KeptTrace> trace) {
+        const std::uint64_t events = std::max({m_range, recentEvents(), loadedEvents(rank)});
+        ranges.push_back({.rank = rank, .trace = std::move(trace), .events = m_wantsAll ? 0 : events});
+    };
+    for (std::size_t i = 0; i < m_kept.size(); ++i) {
+        add(RankId(std::int32_t(i)), m_kept[i]);
+    }
+    for (const RankProcess* rank : m_ranks.liveProcesses()) {
+        const agent::AgentLink& link = *rank->link();
+        if (!link.connected() &&
+            (m_wantsAll || m_range != 0 || hasReadKeptTrace(rank->rank()) || isFullTraceAhead(link))) {
+            add(rank->rank(), std::make_shared<KeptTrace>(link.fullTrace()));
+        }
+    }
+    return ranges;
+}
+
 void PartialLoader::start(const std::vector<RankProcess*>& fetched) {
     STOPLINE_LOG("load: reading anew, with ", fetched.size(), " ranks to fetch");
     m_quiet.stop();
     m_hasExcerpts = true;
-    m_reload = std::make_unique<TimelineReload>(m_recording.get().emptyCopy(), m_ranks.liveProcesses(),
-                                                fetched, [this] { finish(); });
+    m_reload = std::make_unique<TimelineReload>(
+        m_recording.get().emptyCopy(), m_ranks.liveProcesses(), fetched, [this] { return keptRanges(); },
+        [this] { finish(); });
+}
+
+QString PartialLoader::whyIncomplete(TimelineReload& reload) const {
+    if (!reload.error().isEmpty()) {
+        return reload.error();
+    }
+    for (RankId rank(0); rank.value() < std::ssize(m_kept); rank = RankId(rank.value() + 1)) {
+        const EventIndex last = reload.recording().timeline().lastEvent(rank);
+        if (last < m_recording.timeline().lastEvent(rank)) {
+            return tr("the trace of rank %1 is damaged after event %2").arg(rankText(rank)).arg(last.value());
+        }
+    }
+    return {};
 }
 
 void PartialLoader::finish() {
     TimelineReload* reload = m_reload.release();
     reload->deleteLater(); // It is calling this function, and will own the former timeline.
     m_serials = reload->serials();
+    m_keptEnds = reload->keptEnds();
     m_hasExcerpts = std::ranges::any_of(
         m_ranks.liveProcesses(), [](const RankProcess* rank) { return rank->link()->isTraceLimited(); });
-    if (m_wantsAll && !m_hasExcerpts) {
+    const QString failure = whyIncomplete(*reload);
+    if ((m_wantsAll && !m_hasExcerpts) || !failure.isEmpty()) {
         m_mode = Mode::Whole;
     }
     Recording& loaded = reload->recording();
-    loaded.setPartial(m_mode == Mode::Recent && !m_wantsAll && loaded.timeline().startsLate().has_value());
-    m_recording.edit().exchangeEvents(loaded);
-    STOPLINE_LOG("load: rank 0 starts at event ", m_recording.timeline().firstEvent(RankId(0)).value());
-    m_selection.carryOver(loaded.timeline());
+    if (failure.isEmpty()) {
+        m_recording.edit().exchangeEvents(loaded);
+    } else {
+        m_notices.say(Severity::Warning, tr("The earlier events cannot be loaded: %1.").arg(failure),
+                      tr("They now count as dropped."));
+    }
+    const Timeline& timeline = m_recording.timeline();
+    m_recording.edit().setPartial(m_mode == Mode::Recent && !m_wantsAll && timeline.startsLate().has_value());
+    STOPLINE_LOG("load: rank 0 starts at event ", timeline.firstEvent(RankId(0)).value());
+    if (!m_kept.empty() && !timeline.isPartial()) {
+        m_kept.clear();
+        m_mode = Mode::Whole;
+        emit keptEventsLoaded();
+    }
+    m_selection.carryOver(failure.isEmpty() ? loaded.timeline() : timeline);
     m_isReplacing = true;
     emit m_events.timelineReplaced();
     m_isReplacing = false;
@@ -292,7 +423,7 @@ void PartialLoader::finish() {
     emit m_events.stoplineChanged();
     emit m_events.verbsChanged();
     emit idle();
-    tellWaiters(true);
+    tellWaiters(failure.isEmpty());
 }
 
 void PartialLoader::tellWaiters(bool isLoaded) {

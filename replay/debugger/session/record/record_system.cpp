@@ -12,6 +12,11 @@ RecordSystem::RecordSystem(Core& core)
       m_ends(core, recording, departures), m_trimmer(core, recording, selection, executions, follower) {
     QObject::connect(&core.job, &JobScope::begun, &m_trimmer, [this](const JobStart& how) { beginJob(how); });
     QObject::connect(&m_intake, &TraceIntake::pieceTaken, &m_trimmer, &EventTrimmer::check);
+    QObject::connect(&loader, &PartialLoader::keptEventsLoaded, &m_trimmer, [this] {
+        if (const std::optional<RankId> late = recording.timeline().startsLate()) {
+            m_trimmer.check(*late);
+        }
+    });
 }
 
 void RecordSystem::beginJob(const JobStart& how) {
@@ -32,7 +37,7 @@ void RecordSystem::onStopping(const RankProcess* rank) {
 }
 
 void RecordSystem::onEnding(const RankProcess* rank) {
-    m_trimmer.flush();
+    m_trimmer.flushFor(rank->rank());
     m_ends.check(rank);
 }
 

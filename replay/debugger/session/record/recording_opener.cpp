@@ -11,50 +11,58 @@
 namespace stopline::replay {
 
 void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates,
-                           quint64 mostBytes) {
+                           quint64 mostBytes, bool mayBePartial) {
     stopReading();
     m_path = path;
     m_cancelled = false;
     m_percent = 0;
-    m_thread = inBackground([this, path, mostEvents, mostBytes, done, updates, serial = m_serial] {
-        LoadObserver observer;
-        observer.preview = [&](std::unique_ptr<Recording> start) {
-            if (updates.preview) {
-                post(serial, [updates, shared = std::make_shared<std::unique_ptr<Recording>>(
-                                           std::move(start))] { updates.preview(std::move(*shared)); });
+    m_thread =
+        inBackground([this, path, mostEvents, mostBytes, mayBePartial, done, updates, serial = m_serial] {
+            LoadObserver observer;
+            observer.preview = [&](std::unique_ptr<Recording> start) {
+                if (updates.preview) {
+                    post(serial, [updates, shared = std::make_shared<std::unique_ptr<Recording>>(
+                                               std::move(start))] { updates.preview(std::move(*shared)); });
+                }
+            };
+            QElapsedTimer sinceReport;
+            sinceReport.start();
+            observer.progress = [&](int percent) {
+                constexpr int kReportEveryMs = 250;
+                if (updates.progressed && sinceReport.hasExpired(kReportEveryMs)) {
+                    sinceReport.restart();
+                    post(serial, [this, updates, percent] {
+                        m_percent = percent;
+                        updates.progressed();
+                    });
+                }
+            };
+            auto loaded =
+                std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
+            // Any event of a long history can be visited.
+            const bool mayHaveHistory = StoredHistory::mayExist(path);
+            const bool needsOnlyEnd = mostEvents == kDefaultHistoryEvents && !mayHaveHistory;
+            KeptTraces traces;
+            if (mayBePartial && !mayHaveHistory) {
+                observer.keep = [&traces](KeptTraces all) { traces = std::move(all); };
             }
-        };
-        QElapsedTimer sinceReport;
-        sinceReport.start();
-        observer.progress = [&](int percent) {
-            constexpr int kReportEveryMs = 250;
-            if (updates.progressed && sinceReport.hasExpired(kReportEveryMs)) {
-                sinceReport.restart();
-                post(serial, [this, updates, percent] {
-                    m_percent = percent;
-                    updates.progressed();
-                });
+            const QString error =
+                loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes,
+                              {.eventsWithImages = needsOnlyEnd ? kRecentEvents : 0});
+            QStringList notes;
+            const auto kept =
+                error.isEmpty() ? KeptProgram::unpack(path, (*loaded)->file, notes, &m_cancelled) : nullptr;
+            if (kept && kept->hasCode()) { // the warnings about rebuilt programs do not apply
+                (*loaded)->notes.remove(0, std::ssize((*loaded)->sites.changed()));
             }
-        };
-        auto loaded = std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
-        // Any event of a long history can be visited.
-        const bool needsOnlyEnd = mostEvents == kDefaultHistoryEvents && !StoredHistory::mayExist(path);
-        const QString error =
-            loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes,
-                          {.eventsWithImages = needsOnlyEnd ? kRecentEvents : 0});
-        QStringList notes;
-        const auto kept =
-            error.isEmpty() ? KeptProgram::unpack(path, (*loaded)->file, notes, &m_cancelled) : nullptr;
-        if (kept && kept->hasCode()) { // the warnings about rebuilt programs do not apply
-            (*loaded)->notes.remove(0, std::ssize((*loaded)->sites.changed()));
-        }
-        (*loaded)->notes << notes;
-        post(serial, [this, loaded, kept, error, done] {
-            stopReading();
-            m_kept = kept;
-            done(std::move(*loaded), error);
+            (*loaded)->notes << notes;
+            post(serial, [this, loaded, kept, traces, error, done] {
+                stopReading();
+                m_kept = kept;
+                m_traces = traces;
+                done(std::move(*loaded), error);
+            });
         });
-    });
 }
 
 void RecordingOpener::post(int serial, std::function<void()> action) {
@@ -88,6 +96,7 @@ const LoadedRecording& RecordingOpener::beginReplay() {
 void RecordingOpener::close() {
     stopReading();
     m_kept.reset();
+    m_traces.clear();
     m_origin.reset();
     m_opened.reset();
 }

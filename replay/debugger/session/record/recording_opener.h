@@ -29,9 +29,13 @@ class RecordingOpener : public QObject {
     };
     ~RecordingOpener() override { stopReading(); }
 
-    /// Calls `done` from the event loop, unless close() or another read() comes first.
+    /// Calls `done` from the event loop, unless close() or another read() comes first. With `mayBePartial`, a
+    /// large file gives only its last events.
     void read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates = {},
-              quint64 mostBytes = 0);
+              quint64 mostBytes = 0, bool mayBePartial = false);
+    /// Returns the traces of the file that was read last. It is empty unless that has given only its last
+    /// events.
+    [[nodiscard]] KeptTraces takeTraces() { return std::exchange(m_traces, {}); }
     /// Makes the read fail early.
     void cancel() { m_cancelled = true; }
     /// Empty unless a file is being read.
@@ -60,6 +64,7 @@ class RecordingOpener : public QObject {
     std::unique_ptr<LoadedRecording> m_opened;
     std::unique_ptr<LoadedRecording> m_origin;
     std::shared_ptr<const KeptProgram> m_kept;
+    KeptTraces m_traces;
     QString m_path;
     int m_percent = 0;
     int m_serial = 0; ///< The results of earlier reads are dropped.

@@ -27,7 +27,9 @@ bool TraceIntake::take(RankProcess* rank, std::size_t most, std::chrono::microse
         status.event.value() > 0 && !status.mpiLinked) {
         m_recording.edit().setSitesMoved(); // an interpreter's caches affect where it loads its MPI module
     }
-    const QString error = m_recording.edit().read(rank->rank(), rank->link()->image(), most);
+    const QString error = m_loader.hasReadKeptTrace(rank->rank())
+                              ? QString()
+                              : m_recording.edit().read(rank->rank(), rank->link()->image(), most);
     if (!m_loader.needsBlocks()) {
         rank->link()->releaseBlocks(m_recording.get().blocksRead(rank->rank()));
     }

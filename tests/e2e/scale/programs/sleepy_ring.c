@@ -1,6 +1,7 @@
 /* The ranks pass three messages around a ring, and rank 40 sends a further one. Then all sleep, so that many
- * ranks fit on a small machine. */
+ * ranks fit on a small machine. An argument gives a number of barriers before the ring. */
 #include <mpi.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 int main(int argc, char** argv) {
@@ -9,6 +10,9 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &size);
+    for (long left = argc > 1 ? strtol(argv[1], NULL, 10) : 0; left > 0; --left) {
+        MPI_Barrier(MPI_COMM_WORLD);
+    }
     int token = rank;
     for (int round = 0; round < 3; ++round) {
         const int sent = token;

@@ -113,7 +113,7 @@ std::string LongHalo::blocksFrom(int rank, std::uint64_t first) const {
 const trace::RankImage& LongHalo::wholeImageOf(int rank) {
     m_whole = imageOf(rank);
     // A real job does not make all its events while a pull is on its way.
-    if (!m_givesAllEvents) {
+    if (!m_givesAllEvents && !m_excerpted.contains(rank)) {
         haloHeader(m_whole).eventCount = 0;
         return m_whole;
     }
@@ -124,6 +124,7 @@ const trace::RankImage& LongHalo::wholeImageOf(int rank) {
 }
 
 std::optional<trace::TraceExcerpt> LongHalo::excerptOf(int rank, std::uint64_t known, std::uint64_t most) {
+    m_excerpted.insert(rank);
     if (m_lastEvent - known <= most) {
         return trace::TraceExcerpt{.blocks = blocksFrom(rank, known + 1), .lastEvent = m_lastEvent};
     }

@@ -2,6 +2,8 @@
 
 #include "tests/e2e/scale/simulated/simulated_hosts.h"
 
+#include <set>
+
 namespace stopline::simulated {
 
 /// A halo exchange on a ring, with 6 calls in each step and 10,000 calls per second. After its steps, the
@@ -28,6 +30,7 @@ class LongHalo final : public Job {
     std::vector<std::vector<std::uint32_t>> m_ids; ///< These are the ids of MPI_Init, one step and the end.
     trace::RankImage m_whole;
     bool m_givesAllEvents = false; ///< At first, only excerpts have events.
+    std::set<int> m_excerpted;     ///< These ranks have given an excerpt, and so give all events too.
 };
 
 } // namespace stopline::simulated

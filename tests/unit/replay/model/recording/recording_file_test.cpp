@@ -324,7 +324,9 @@ TEST_F(RecordingFileTest, BookmarksLeadToTheSameLatestEvents) {
     RecordingFile file;
     ASSERT_EQ(readRecordingFile(m_path, file, BlocksIn::File), "");
     const std::size_t pieces = file.ranks[0].pieces.size();
-    skipToBookmark(m_path, file.ranks[0], 300'000);
+    DiskBytes disk;
+    ASSERT_EQ(disk.open(m_path), "");
+    skipToBookmark(disk, file.ranks[0], 300'000);
     EXPECT_LT(file.ranks[0].pieces.size(), pieces / 2);
 }
 
