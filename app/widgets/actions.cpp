@@ -265,11 +265,9 @@ Actions::Actions(replay::UsesAll session, const std::shared_ptr<FrontEndState>& 
     const auto updateForJob = [this, paced] { paced->runForJobOf(m_session.ranks().rankCount()); };
     for (const auto signal :
          {&SessionEvents::verbsChanged, &SessionEvents::focusChanged, &SessionEvents::historyChanged, &SessionEvents::ranksChanged,
-          &SessionEvents::stoplineChanged, &SessionEvents::operationChanged}) {
+          &SessionEvents::stoplineChanged, &SessionEvents::operationChanged, &SessionEvents::racesChanged}) {
         connect(session.events(), signal, this, updateForJob);
     }
-    // It follows each piece of a large job's traces.
-    connect(session.events(), &SessionEvents::racesChanged, this, [paced] { paced->runSoon(); });
     connect(session.events(), &SessionEvents::operationFinished, this, updateForJob);
     connect(m_commands, &CommandLauncher::replied, this, updateForJob, Qt::QueuedConnection);
     update();

@@ -298,8 +298,10 @@ void CommandQueue::armTimer() {
         left = std::max<qint64>(left, 0);
         next = next < 0 ? left : std::min(next, left);
     };
+    QElapsedTimer now;
+    now.start();
     for (const Sent& sent : m_sent) {
-        const qint64 elapsed = sent.since.elapsed();
+        const qint64 elapsed = sent.since.msecsTo(now);
         if (const auto deadline = deadlineOf(sent.command); deadline.count() > 0) {
             consider(deadline.count() - elapsed);
         }

@@ -212,6 +212,14 @@ Call Timeline::call(CallRef ref) const {
     return call;
 }
 
+DetailsId Timeline::beginDetailsOf(CallRef ref) const {
+    if (!m_impl->has(ref)) {
+        return Call().beginDetails;
+    }
+    const RankEvents& events = m_impl->data.rank(ref.rank.value()).events;
+    return DetailsId{events.detailsOf(events.beginOf(ref.call.value()))};
+}
+
 std::optional<CallRef> Timeline::callAt(RankId rank, EventIndex event) const {
     if (event < firstEvent(rank) || event > lastEvent(rank)) {
         return std::nullopt;
@@ -383,27 +391,57 @@ Line Timeline::closeUp(const Cut& cut, std::optional<RankId> fixed) const {
     return m_impl->line(replay::closeUp(m_impl->data, positionsOf(m_impl->data, cut), rank));
 }
 
+namespace {
+
+/// Returns the begin of the last call before the place. A rank before event k has not begun k.
+std::optional<std::uint64_t> beginOfEarlierCall(const RankEvents& events, Position own) {
+    std::uint64_t target = own / 2;
+    if (own % 2 == 0 && target != 0 && events.isBegin(target)) {
+        --target;
+    }
+    while (target > events.missing() && !events.isBegin(target)) {
+        --target;
+    }
+    return target > events.missing() ? std::optional(target) : std::nullopt;
+}
+
+std::optional<std::uint64_t> endOfLaterCall(const RankEvents& events, Position own) {
+    std::uint64_t end = std::max(own / 2 + 1, events.firstEvent());
+    while (end <= events.lastEvent() && (events.isBegin(end) || events.callOf(end) == kNone)) {
+        ++end;
+    }
+    return end <= events.lastEvent() ? std::optional(end) : std::nullopt;
+}
+
+} // namespace
+
+bool Timeline::hasEarlierCall(RankId rank, Place now) const {
+    if (!m_impl->has(rank)) {
+        return false;
+    }
+    const RankData& own = m_impl->data.rank(rank.value());
+    return beginOfEarlierCall(own.events, positionInRank(own, now)).has_value();
+}
+
+bool Timeline::hasLaterCall(RankId rank, Place now) const {
+    if (!m_impl->has(rank)) {
+        return false;
+    }
+    const RankData& own = m_impl->data.rank(rank.value());
+    return endOfLaterCall(own.events, positionInRank(own, now)).has_value();
+}
+
 std::optional<Line> Timeline::rollback(const Cut& now, RankId rank) const {
     if (!m_impl->has(rank)) {
         return std::nullopt;
     }
     Positions positions = positionsOf(m_impl->data, now);
     Position& own = positions[static_cast<std::size_t>(rank.value())];
-    const RankEvents& events = m_impl->data.rank(rank.value()).events;
-    // The last call whose begin lies before where the rank stands; "before k" itself has not begun k.
-    const std::uint64_t event = own / 2;
-    const bool before = own % 2 == 0 && event != 0 && events.isBegin(event);
-    std::uint64_t target = event;
-    if (before) {
-        --target;
-    }
-    while (target > events.missing() && !events.isBegin(target)) {
-        --target;
-    }
-    if (target <= events.missing()) {
+    const std::optional<std::uint64_t> begin = beginOfEarlierCall(m_impl->data.rank(rank.value()).events, own);
+    if (!begin) {
         return std::nullopt;
     }
-    own = target * 2;
+    own = *begin * 2;
     return m_impl->line(replay::closeDown(m_impl->data, std::move(positions)));
 }
 
@@ -414,15 +452,11 @@ std::optional<Line> Timeline::forward(const Cut& now, RankId rank) const {
     const TimelineData& data = m_impl->data;
     Positions positions = positionsOf(data, now);
     Position& own = positions[static_cast<std::size_t>(rank.value())];
-    const RankEvents& events = data.rank(rank.value()).events;
-    std::uint64_t end = std::max(own / 2 + 1, events.firstEvent());
-    while (end <= events.lastEvent() && (events.isBegin(end) || events.callOf(end) == kNone)) {
-        ++end;
-    }
-    if (end > events.lastEvent()) {
+    const std::optional<std::uint64_t> end = endOfLaterCall(data.rank(rank.value()).events, own);
+    if (!end) {
         return std::nullopt;
     }
-    own = end * 2;
+    own = *end * 2;
     const Positions past = replay::pastFrontier(data, rank.value(), own);
     for (std::size_t other = 0; other < positions.size(); ++other) {
         positions[other] = std::max(positions[other], past[other]);

@@ -266,6 +266,8 @@ class Timeline {
     [[nodiscard]] std::uint32_t callCount(RankId rank) const;
     /// By value; a call that does not exist has begin 0.
     [[nodiscard]] Call call(CallRef ref) const;
+    /// The same as call().beginDetails, without the search for the call's times.
+    [[nodiscard]] DetailsId beginDetailsOf(CallRef ref) const;
     [[nodiscard]] std::optional<CallRef> callAt(RankId rank, EventIndex event) const;
     [[nodiscard]] bool isBegin(RankId rank, EventIndex event) const;
     /// The reference lasts as long as the timeline. A rank's later details are stored packed, and each one that is read
@@ -367,6 +369,9 @@ class Timeline {
     /// -> before k-1); the others to the earlier of their place and before their first call that depends on
     /// what is undone. Nothing when there is no earlier call.
     [[nodiscard]] std::optional<Line> rollback(const Cut& now, RankId rank) const;
+    /// These return whether rollback() and forward() have a result. They look at no other rank.
+    [[nodiscard]] bool hasEarlierCall(RankId rank, Place now) const;
+    [[nodiscard]] bool hasLaterCall(RankId rank, Place now) const;
     /// Forward by one call of `rank`: after the next call, the others to the later of their place and what it
     /// needs. Nothing when the recording has no finished next call.
     [[nodiscard]] std::optional<Line> forward(const Cut& now, RankId rank) const;

@@ -25,17 +25,7 @@ using namespace Qt::StringLiterals;
 
 class FindingAnalysis::Passes {
   public:
-    explicit Passes(Evidence evidence) : m_evidence(std::move(evidence)), m_timeline(m_evidence.timeline) {
-        m_hung = findDeadlock(m_evidence, m_findings).ranks;
-        if (m_hung.isEmpty() && m_evidence.timedOut) {
-            for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
-                if (const MaybeCall last = m_evidence.lastCall(RankId(i));
-                    last && !m_evidence.finished(*last)) {
-                    m_hung << RankId(i);
-                }
-            }
-        }
-    }
+    explicit Passes(Evidence evidence) : m_evidence(std::move(evidence)), m_timeline(m_evidence.timeline) {}
 
     [[nodiscard]] QStringList unchecked() const {
         UncheckedFeatures all;
@@ -54,9 +44,9 @@ class FindingAnalysis::Passes {
     /// Each pass does a little work, and returns true when it has finished.
     void step() {
         constexpr std::array<bool (Passes::*)(), kPassCount> kPasses{
-            &Passes::scanRanks,          &Passes::prepare,        &Passes::compareMessages,
-            &Passes::compareCollectives, &Passes::compareStacks,  &Passes::simulate,
-            &Passes::examineRaces,       &Passes::examineWindows, &Passes::conclude};
+            &Passes::findHungRanks,      &Passes::scanRanks,     &Passes::prepare,  &Passes::compareMessages,
+            &Passes::compareCollectives, &Passes::compareStacks, &Passes::simulate, &Passes::examineRaces,
+            &Passes::examineWindows,     &Passes::conclude};
         if ((this->*kPasses.at(m_pass))()) {
             ++m_pass;
             m_next = 0;
@@ -64,7 +54,7 @@ class FindingAnalysis::Passes {
     }
 
   private:
-    static constexpr std::size_t kPassCount = 9;
+    static constexpr std::size_t kPassCount = 10;
 
     template <typename List, typename Visit>
     bool visitSome(const List& list, Visit visit) {
@@ -74,6 +64,19 @@ class FindingAnalysis::Passes {
             visit(list[m_next]);
         }
         return m_next >= list.size();
+    }
+
+    bool findHungRanks() {
+        m_hung = findDeadlock(m_evidence, m_findings).ranks;
+        if (m_hung.isEmpty() && m_evidence.timedOut) {
+            for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
+                if (const MaybeCall last = m_evidence.lastCall(RankId(i));
+                    last && !m_evidence.finished(*last)) {
+                    m_hung << RankId(i);
+                }
+            }
+        }
+        return true;
     }
 
     bool scanRanks() {

@@ -129,7 +129,7 @@ CommandRefusal VerbRules::refusalOf(Verb verb) const {
     case Verb::Redo:
         return refusalUnless(!m_history.undone().empty(), NoDestination, u"there is nothing to redo"_s);
     case Verb::Rollback:
-        if (!m_planner.oneCall(Verb::Rollback, m_focus.subject()) &&
+        if (!m_planner.hasOneCall(Verb::Rollback, m_focus.subject()) &&
             m_planner.decidesOneCall(Verb::Rollback, m_focus.subject())) {
             return {NoDestination, whyNoEarlierCall()};
         }
@@ -138,7 +138,7 @@ CommandRefusal VerbRules::refusalOf(Verb verb) const {
         if (m_focus.shown().value() >= m_recording.timeline().rankCount()) {
             return {NoJob, u"nothing is recorded"_s};
         }
-        if (!m_planner.oneCall(Verb::Forward, m_focus.shown())) {
+        if (!m_planner.hasOneCall(Verb::Forward, m_focus.shown())) {
             return {NoDestination,
                     noLaterCallText(m_recording.timeline(), m_focus.shown(), m_history.entries())};
         }

@@ -172,6 +172,15 @@ QString CutPlanner::whyNot(const std::vector<Target>& to) const {
     return m_ranks.alone() ? QString() : whyUnreachable(m_recording.timeline(), placesOf(closed(to)));
 }
 
+bool CutPlanner::hasOneCall(Verb verb, RankId rank) const {
+    const Timeline& timeline = m_recording.timeline();
+    if (hasWholeRun() || m_ranks.alone() || rank.value() >= m_ranks.count()) {
+        return oneCall(verb, rank).has_value();
+    }
+    const Place now = m_views.brief(rank).place;
+    return verb == Verb::Rollback ? timeline.hasEarlierCall(rank, now) : timeline.hasLaterCall(rank, now);
+}
+
 std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
     STOPLINE_ASSERT(verb == Verb::Rollback || verb == Verb::Forward,
                     "a move by one call goes back or forward");

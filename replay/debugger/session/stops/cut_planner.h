@@ -49,6 +49,8 @@ class CutPlanner {
     [[nodiscard]] QString whyNot(const std::vector<Target>& to) const;
     /// The cut one call of `rank` away, if there is one. `verb` is Rollback or Forward.
     [[nodiscard]] std::optional<Cut> oneCall(Verb verb, RankId rank) const;
+    /// Returns whether oneCall() has a result. It does not compute the places of the other ranks.
+    [[nodiscard]] bool hasOneCall(Verb verb, RankId rank) const;
     /// These two return false if earlier events have to be loaded before closed() or oneCall() is right.
     [[nodiscard]] bool decides(const std::vector<Target>& to) const;
     [[nodiscard]] bool decidesOneCall(Verb verb, RankId rank) const;

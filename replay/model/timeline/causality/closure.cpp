@@ -13,18 +13,20 @@ Positions recordedEnd(const TimelineData& data) {
     return end;
 }
 
+Position positionInRank(const RankData& rank, Place place) {
+    if (place.event.value() > rank.events.lastEvent()) {
+        return lastPosition(rank);
+    }
+    if (place.event.value() == 0 || !rank.events.isBegin(place.event.value())) {
+        place.inside = false;
+    }
+    return positionOf(place);
+}
+
 Positions positionsOf(const TimelineData& data, const Cut& cut) {
-    Positions positions = recordedEnd(data);
+    Positions positions(data.ranks.size());
     for (std::size_t rank = 0; rank < positions.size(); ++rank) {
-        Place place = rank < cut.size() ? cut[rank] : Place{};
-        const RankEvents& events = data.ranks[rank].events;
-        if (place.event.value() > events.lastEvent()) {
-            continue;
-        }
-        if (place.event.value() == 0 || !events.isBegin(place.event.value())) {
-            place.inside = false;
-        }
-        positions[rank] = positionOf(place);
+        positions[rank] = positionInRank(data.ranks[rank], rank < cut.size() ? cut[rank] : Place{});
     }
     return positions;
 }

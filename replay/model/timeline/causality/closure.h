@@ -30,6 +30,7 @@ namespace stopline::replay {
 /// Positions of a cut, made to fit the recording: missing ranks are not started, places beyond it are its
 /// end, "inside" after an end is after it.
 [[nodiscard]] Positions positionsOf(const TimelineData& data, const Cut& cut);
+[[nodiscard]] Position positionInRank(const RankData& rank, Place place);
 [[nodiscard]] Cut cutOf(const Positions& positions);
 [[nodiscard]] Positions recordedEnd(const TimelineData& data);
 

@@ -149,7 +149,7 @@ void DeadlockSearch::dropWaitFor(RankId receiver, State& state) {
 }
 
 trace::CallClass DeadlockSearch::classOf(CallRef call) const {
-    return trace::functionClass(m_timeline.details(call.rank, m_timeline.call(call).beginDetails).function);
+    return trace::functionClass(m_timeline.details(call.rank, m_timeline.beginDetailsOf(call)).function);
 }
 
 std::vector<Timeline::Awaited> DeadlockSearch::openWorkOf(CallRef call) const {

@@ -11,7 +11,7 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 trace::EventDetails Evidence::arguments(CallRef call) const {
-    return *timeline.sharedDetails(call.rank, timeline.call(call).beginDetails);
+    return *timeline.sharedDetails(call.rank, timeline.beginDetailsOf(call));
 }
 
 trace::EventDetails Evidence::results(CallRef call) const {
