@@ -10,8 +10,7 @@ void CallReader::load(std::uint32_t call) {
     m_first = call / kStride * kStride;
     m_ids.resize(std::min(4 * kStride, m_timeline->callCount(m_rank) - m_first));
     for (std::uint32_t i = 0; i < m_ids.size(); ++i) {
-        const EventIndex begin = beginEvent(*m_timeline, {m_rank, CallIndex{m_first + i}});
-        m_ids[i] = m_timeline->eventDetails(m_rank, begin);
+        m_ids[i] = m_timeline->beginDetailsOf({m_rank, CallIndex{m_first + i}});
     }
 }
 

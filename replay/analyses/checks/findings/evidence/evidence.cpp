@@ -4,28 +4,18 @@
 #include "replay/analyses/checks/findings/ranks/file_findings.h"
 #include "replay/model/describe/call_words.h"
 #include "replay/model/recording/loaded_recording.h"
-#include "replay/model/summaries/call_reader.h"
 #include "tracelib/format/control/python_control.h"
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-namespace {
-
-/// Timeline::call() would also decode the times, which takes most of a pass over all calls.
-DetailsPtr detailsOfBegin(const Timeline& timeline, CallRef call) {
-    return timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, beginEvent(timeline, call)));
-}
-
-} // namespace
-
 trace::EventDetails Evidence::arguments(CallRef call) const {
-    return *detailsOfBegin(timeline, call);
+    return *timeline.sharedDetails(call.rank, timeline.beginDetailsOf(call));
 }
 
 trace::FunctionId Evidence::functionOf(CallRef call) const {
-    return detailsOfBegin(timeline, call)->function;
+    return timeline.sharedDetails(call.rank, timeline.beginDetailsOf(call))->function;
 }
 
 trace::EventDetails Evidence::results(CallRef call) const {
