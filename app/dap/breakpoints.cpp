@@ -20,7 +20,7 @@ std::vector<Field> withConditions(std::vector<Field> fields) {
 
 /// The protocol's breakpoints have no thread, so a condition may start with "rank RANKS" and go on with "if".
 Status readCondition(const QString& text, const RankGroups& groups, BreakpointSpec& spec) {
-    static const QRegularExpression kRanks(uR"(^rank\s+(\w[\w,:.\-]*)(?:\s+if\s+(.+))?$)"_s);
+    static const QRegularExpression kRanks(uR"(^rank\s+(\w[\w,:./\-]*)(?:\s+if\s+(.+))?$)"_s);
     const auto clause = kRanks.match(text);
     spec.condition = clause.hasMatch() ? clause.captured(2) : text;
     if (clause.hasMatch()) {

@@ -2,6 +2,7 @@
 
 #include "app/dispatch/gdb_words.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/dispatch/pasted_ranks.h"
 #include "app/script/quantities.h"
 
 #include <QRegularExpression>
@@ -95,6 +96,7 @@ Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text
     if (const QString wrong = line.command->waits ? takeWithin(line) : QString(); !wrong.isEmpty()) {
         return failure(wrong);
     }
+    line.rest = withPlainRankLists(line.command->arguments, line.rest);
     line.words = splitWords(line.rest);
     if (!line.command->acceptsCount(line.words.size())) {
         return Error{ErrorCode::WrongUsage, line.command->wrongCountText(line.words)};

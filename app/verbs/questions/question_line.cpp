@@ -35,7 +35,7 @@ QStringList splitAtOuterCommas(const QString& text) {
 } // namespace
 
 QuestionLine QuestionLine::parse(const QString& text) {
-    static const QRegularExpression ranks(uR"((?:^|\s)rank\s+([A-Za-z_]\w*|\d[\d:,.\-]*)$)"_s);
+    static const QRegularExpression ranks(uR"((?:^|\s)rank\s+([A-Za-z_]\w*|\d[\d:,./\-]*)$)"_s);
     static const QRegularExpression steps(uR"((?:^|\s)steps?\s+(\d{1,9})(?:-(\d{1,9}))?$)"_s);
     // After an operator or a keyword, these words are variables.
     static const QRegularExpression size(

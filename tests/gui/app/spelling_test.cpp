@@ -1,11 +1,13 @@
 // The parsers of script lines and breakpoint commands.
 #include "app/batch/script.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/dispatch/pasted_ranks.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/verbs/verbs.h"
 #include "tests/gui/suite.h"
 
 #include <QRandomGenerator>
+#include <QRegularExpression>
 #include <QTest>
 
 using namespace stopline::app;
@@ -42,6 +44,43 @@ class SpellingTest : public QObject {
                                            {"exit 3", "quit 3"}}) {
             QCOMPARE(normalizeLine(standardCommands(), QString::fromLatin1(typed)),
                      QString::fromLatin1(meant));
+        }
+    }
+
+    void listsOfRanksMayBeTypedLooselyOrPasted() {
+        for (const auto& [typed, meant] : std::initializer_list<std::pair<const char*, const char*>>{
+                 {"focus 3, 5", "3,5"},
+                 {"focus 0-70/2 (36 ranks)", "0-70/2"},
+                 {"focus [0-70/2 (36 ranks)]", "0-70/2"},
+                 {"group even [0,2]", "even 0,2"},
+                 {"gdb 0 , 1 print f(1, 2)", "0,1 print f(1, 2)"},
+                 {"events 0 1 20", "0 1 20"},
+                 {"print rank rank 3, 5", "rank rank 3,5"},
+                 {"break a.c:3 rank 0-70/2 (36 ranks) if f(i, 2)", "a.c:3 rank 0-70/2 if f(i, 2)"},
+                 {"print 1 + rank [3]", "1 + rank [3]"},
+                 {"log a.c:3 \"at rank 3, 5 more\" rank 1, 2", "a.c:3 \"at rank 3, 5 more\" rank 1,2"},
+                 {"echo rank 3, 5", "rank 3, 5"}}) {
+            const auto line = parseScriptLine(standardCommands(), QString::fromLatin1(typed), false);
+            QVERIFY2(line, typed);
+            QCOMPARE(line.value().rest, QString::fromLatin1(meant));
+        }
+    }
+
+    /// Nothing but spaces, brackets and counts may be removed, and a second pass has nothing left to do.
+    void randomListsOfRanksKeepTheirNumbers() {
+        const QStringList pieces{u"rank "_s, u"1"_s, u"-3"_s, u"/2"_s, u","_s,
+                                 u" "_s,     u"["_s, u"]"_s,  u"\""_s, u"x"_s};
+        const std::vector<Argument> arguments{arg::required(arg::Ranks), arg::words(arg::Expression)};
+        const QRegularExpression removable(uR"([ \[\]])"_s);
+        QRandomGenerator random(54);
+        for (int round = 0; round < 5000; ++round) {
+            QString text;
+            for (int count = random.bounded(12); count > 0; --count) {
+                text += pieces[random.bounded(pieces.size())];
+            }
+            const QString plain = withPlainRankLists(arguments, text);
+            QCOMPARE(QString(plain).remove(removable), QString(text).remove(removable));
+            QCOMPARE(withPlainRankLists(arguments, plain), plain);
         }
     }
 
