@@ -184,8 +184,8 @@ QString likenessText(const RankKind& kind) {
     }
     const std::array shared{u"the same state. Their calls were not compared"_s,
                             u"the same state and the same last MPI call"_s,
-                            u"the same state and the same last %1 MPI calls"_s.arg(kComparedCalls),
-                            u"the same state, event number and last %1 MPI calls"_s.arg(kComparedCalls)};
+                            u"the same state and the same last %1 MPI calls"_s.arg(kind.comparedCalls),
+                            u"the same state, event number and last %1 MPI calls"_s.arg(kind.comparedCalls)};
     return u"%1: %2\nThey have %3."_s.arg(rankCountText(kind.ranks.size()), list,
                                           shared.at(std::size_t(kind.likeness)));
 }

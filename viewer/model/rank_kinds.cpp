@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <utility>
 
 namespace stopline::viewer {
 
@@ -16,6 +17,18 @@ constexpr std::size_t kMostKinds = 10;
 std::size_t hashOfEvent(std::size_t seed, const trace::EventDetails& event) {
     constexpr std::uint64_t kPageBytes = 4096;
     return qHashMulti(seed, int(event.kind), int(event.function), quint64(event.site.value() % kPageBytes));
+}
+
+/// A rank must not look odd because its earlier calls are not loaded, or were dropped.
+std::uint32_t comparableCalls(const replay::Timeline& timeline, std::span<const RowState> rows) {
+    std::uint64_t calls = kComparedCalls;
+    for (int rank = 0; rank < std::ssize(rows); ++rank) {
+        if (const std::optional<EventIndex> event = comparedEvent(timeline, rows, rank)) {
+            const std::uint64_t first = timeline.firstEvent(RankId{rank}).value();
+            calls = first == 1 ? calls : std::min(calls, (event->value() + 1 - first) / 2);
+        }
+    }
+    return std::uint32_t(std::max<std::uint64_t>(calls, 1));
 }
 
 } // namespace
@@ -33,9 +46,9 @@ std::optional<EventIndex> comparedEvent(const replay::Timeline& timeline, std::s
 }
 
 RankSorter::CallSummary RankSorter::summarise(const replay::Timeline& timeline, RankId rank,
-                                              EventIndex event) {
-    constexpr std::uint64_t kEvents = 2 * std::uint64_t{kComparedCalls};
-    const std::uint64_t count = std::min(kEvents, event.value() + 1 - timeline.firstEvent(rank).value());
+                                              EventIndex event) const {
+    const std::uint64_t events = 2 * std::uint64_t{m_comparedCalls};
+    const std::uint64_t count = std::min(events, event.value() + 1 - timeline.firstEvent(rank).value());
     const std::uint64_t eventsOfLastCall = timeline.isBegin(rank, event) ? 1 : 2;
     CallSummary summary{.event = event};
     for (std::uint64_t back = 0; back < count; ++back) {
@@ -78,7 +91,8 @@ std::optional<std::vector<RankKind>> RankSorter::kindsBy(std::span<const RowStat
         if (isNew) {
             kinds.push_back({.ranks = {},
                              .likeness = m_calls[std::size_t(rank)].event ? likeness : Likeness::State,
-                             .hasFailed = rows[std::size_t(rank)].icon == StateIcon::Error});
+                             .hasFailed = rows[std::size_t(rank)].icon == StateIcon::Error,
+                             .comparedCalls = m_comparedCalls});
         }
         kinds[kind->second].ranks.push_back(rank);
     }
@@ -88,6 +102,10 @@ std::optional<std::vector<RankKind>> RankSorter::kindsBy(std::span<const RowStat
 std::optional<std::vector<RankKind>> RankSorter::sort(const replay::Timeline& timeline,
                                                       std::span<const RowState> rows,
                                                       replay::Deadline deadline) {
+    if (const std::uint32_t calls = comparableCalls(timeline, rows);
+        std::exchange(m_comparedCalls, calls) != calls) {
+        forgetCalls();
+    }
     m_calls.resize(rows.size());
     for (int rank = 0; rank < std::ssize(rows); ++rank) {
         CallSummary& calls = m_calls[std::size_t(rank)];

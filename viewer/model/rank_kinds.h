@@ -19,6 +19,8 @@ struct RankKind {
     Likeness likeness = Likeness::State;
     /// The ranks have stopped or ended with an error.
     bool hasFailed = false;
+    /// The number of last calls that were compared. It is smaller if the timeline lacks some of any rank.
+    std::uint32_t comparedCalls = kComparedCalls;
     friend bool operator==(const RankKind&, const RankKind&) = default;
 };
 
@@ -46,14 +48,15 @@ class RankSorter {
         std::size_t lastCallsHash = 0;
         bool hasFailedCall = false;
     };
-    [[nodiscard]] static CallSummary summarise(const replay::Timeline& timeline, RankId rank,
-                                               EventIndex event);
+    [[nodiscard]] CallSummary summarise(const replay::Timeline& timeline, RankId rank,
+                                        EventIndex event) const;
     [[nodiscard]] std::size_t hashOf(std::span<const RowState> rows, int rank, Likeness likeness) const;
     /// Returns nothing if there are more than `most` kinds.
     [[nodiscard]] std::optional<std::vector<RankKind>> kindsBy(std::span<const RowState> rows,
                                                                Likeness likeness, std::size_t most) const;
 
     std::vector<CallSummary> m_calls; ///< They are indexed by rank.
+    std::uint32_t m_comparedCalls = kComparedCalls;
 };
 
 } // namespace stopline::viewer

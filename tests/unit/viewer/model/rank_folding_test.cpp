@@ -1,6 +1,7 @@
 #include "viewer/model/rank_folding.h"
 
 #include "tests/unit/viewer/support/stuck_ring.h"
+#include "tracelib/reader/start_state.h"
 
 #include <gtest/gtest.h>
 
@@ -75,6 +76,24 @@ TEST_F(RankFoldingTest, ManyHistoriesAreNotCompared) {
     tell(std::move(story));
     EXPECT_EQ(rows(), "folded 0 (100)");
     EXPECT_EQ(lastKind().likeness, Likeness::LastCall);
+}
+
+TEST_F(RankFoldingTest, ARankWithFewerLoadedCallsIsNotOdd) {
+    Story story(100);
+    for (int rank = 0; rank < 100; ++rank) {
+        const int missingCalls = rank == 8 ? 10 : 2;
+        trace::StartState start;
+        start.firstEvent = 2 * missingCalls + 1;
+        story.timeline().setStart(RankId{rank}, start);
+        for (int i = missingCalls; i < 20; ++i) {
+            story.send(rank, kProcNull, 0, 8, 20 + 2 * i, 21 + 2 * i);
+        }
+        story.collectiveOpen(rank, trace::FunctionId::Barrier, kNoPeer, 100);
+    }
+    tell(std::move(story));
+    EXPECT_EQ(rows(), "folded 0 (100)");
+    EXPECT_EQ(likenessText(lastKind()).toStdString(),
+              "100 ranks: 0-99\nThey have the same state, event number and last 10 MPI calls.");
 }
 
 TEST_F(RankFoldingTest, TheCallsOfRunningRanksAreNotCompared) {
