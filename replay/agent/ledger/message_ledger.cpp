@@ -66,6 +66,10 @@ void MessageLedger::settle(std::size_t index, bool isLowestPossible) {
     STOPLINE_ASSERT(receive.request == 0 && m_blocked > 0, "only a complete receive gets an ordinal");
     m_unsettled.erase(m_unsettled.begin() + std::ptrdiff_t(index));
     --m_blocked;
+    number(receive, isLowestPossible);
+}
+
+void MessageLedger::number(const UnsettledReceive& receive, bool isLowestPossible) {
     const std::int64_t ordinal = addReceived(receive.channel, 1);
     if (m_onReceive) {
         m_onReceive({.place = receive.place,
@@ -82,6 +86,10 @@ void MessageLedger::noteReceive(const MessageLabel& label, std::uint64_t place) 
     }
     if (label.kind == MessageLabel::Kind::Posted) {
         m_unsettled.push_back({.channel = {label.channel}, .request = label.partner});
+        return;
+    }
+    if (label.partner == 0 && label.kind != MessageLabel::Kind::Empty && m_unsettled.empty()) {
+        number({.channel = {label.channel}, .place = place}, false); // no earlier receive can block it
         return;
     }
     std::size_t index = m_unsettled.size();

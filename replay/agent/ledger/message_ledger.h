@@ -53,6 +53,7 @@ class MessageLedger {
   private:
     [[nodiscard]] bool isBlocked(std::size_t index) const;
     void settle(std::size_t index, bool isLowestPossible = false);
+    void number(const UnsettledReceive& receive, bool isLowestPossible);
 
     /// Returns the count before the change.
     std::int64_t addReceived(const trace::MessageChannel& channel, std::int64_t messages);

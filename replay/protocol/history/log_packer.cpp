@@ -5,6 +5,7 @@
 #include "tracelib/format/byte_reader.h"
 #include "tracelib/format/varint.h"
 
+#include <bit>
 #include <utility>
 #include <zstd.h>
 
@@ -86,10 +87,12 @@ bool suitsModel(const CallRecord& record) {
            record.bytes <= kMostInputBytes;
 }
 
+/// The hash only chooses a model, so a collision costs space and nothing else.
 template <typename... Parts>
 std::uint64_t hashOfParts(Parts... parts) {
-    const std::uint64_t words[] = {parts...};
-    return trace::contentHash(words, sizeof words);
+    std::uint64_t hash = 0;
+    ((hash = std::rotl((hash ^ parts) * 0x9e3779b97f4a7c15ULL, 32)), ...);
+    return hash;
 }
 
 class CallUnpacker {
@@ -187,8 +190,10 @@ void LogPacker::addLiteral(bool isRemembered) {
 }
 
 void LogPacker::addDifferences(const Words& base) {
+    // Most records equal their models, which a wide comparison shows fastest.
+    const std::size_t words = m_record == base ? 0 : m_record.size();
     std::size_t next = 0;
-    for (std::size_t i = 0; i < m_record.size(); ++i) {
+    for (std::size_t i = 0; i < words; ++i) {
         if (m_record[i] != base[i]) {
             trace::appendVarint(m_structure, i + 1 - std::exchange(next, i + 1));
             trace::appendVarint(m_differences, zigzag(m_record[i] - base[i]));
