@@ -262,6 +262,7 @@ void Session::loop() {
     std::uint32_t seenSequence = 0; // without a state thread
     bool turnOwed = false;
     std::int64_t lastTurn = 0;
+    CommonTicks ticks{std::chrono::milliseconds(tickMs())};
     while (m_leaving == Leaving::No) {
         std::vector<pollfd> waits;
         const auto add = [&waits](int fd, short events) {
@@ -306,11 +307,16 @@ void Session::loop() {
             readSignals();
         }
         // gdb gets several signals for each hit of a conditional breakpoint, and waits for the agent at each.
-        turnOwed = waits[signals].revents != 0 && reapChildren() && ready == 1 && monotonicNs() < lastTurn + kTurnNs;
+        const bool childHasStopped = waits[signals].revents != 0 && reapChildren();
+        turnOwed = childHasStopped && ready == 1 && monotonicNs() < lastTurn + kTurnNs;
         if (turnOwed) {
             continue;
         }
         lastTurn = monotonicNs();
+        // Nothing has happened but a tick, or the rank has filled some chunks of its log.
+        const bool isSignalled = waits[signals].revents != 0;
+        const bool isRoutine = !childHasStopped && ready == (isSignalled ? 1 : 0);
+        const bool isBetweenTicks = !ticks.takeTick() && isRoutine && isSignalled;
         const std::uint32_t sequence = m_mapping.header().stateSequence.load();
         if (waits[state].revents != 0 || (m_stateEvent < 0 && std::exchange(seenSequence, sequence) != sequence)) {
             std::uint64_t count = 0;
@@ -348,7 +354,7 @@ void Session::loop() {
             tellRankSize();
         }
         if (m_rewind) {
-            m_rewind->update();
+            m_rewind->update(isRoutine ? Report::Routine : Report::Exact);
         }
         m_excerpts.update();
         checkRank();
@@ -362,7 +368,7 @@ void Session::loop() {
         if (waitsForBackground) {
             reportBackground();
         }
-        sendState();
+        sendState(isBetweenTicks ? Report::Routine : Report::Exact);
         if (m_leaving == Leaving::No && !m_window.open() && !m_record) {
             m_leaving = Leaving::WindowGone;
         }

@@ -108,7 +108,7 @@ class Session {
     void tellModules(const std::string& modules);
     void killGdb();
     void lookAtMapping(std::int64_t now);
-    void sendState();
+    void sendState(Report report = Report::Exact);
     void fault(const FaultText& fault);
 
     // Recording without gdb (agent_session_record.cpp).
@@ -170,6 +170,7 @@ class Session {
     int m_rankStatus = -1;
     std::int64_t m_recheckUntil = 0; ///< something hints at the rank's end: look often until then
     std::int64_t m_lastCheck = 0;
+    std::uint64_t m_checkedEvent = 0; ///< The rank had recorded this many events at m_lastCheck.
     std::vector<OutputPipe> m_outputs;
     bool m_finish = false;
     bool m_retireAsked = false;

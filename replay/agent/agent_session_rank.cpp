@@ -386,6 +386,10 @@ void Session::checkRank() {
             return;
         }
         m_lastCheck = now;
+        const std::uint64_t event = m_mapping.header().eventCount.load(std::memory_order_relaxed);
+        if (std::exchange(m_checkedEvent, event) != event && !hint) {
+            return; // It has run since the last look. If it has ended too, the next one finds that.
+        }
         const pid_t pid = rankPid();
         const bool isChild = m_mpiPid == 0;
         const bool ended = isChild ? m_childReaped || process::hasEnded(pid) : m_mpiFdReadable || process::hasEnded(pid);
@@ -516,7 +520,7 @@ void Session::lookAtMapping(std::int64_t now) {
     }
 }
 
-void Session::sendState() {
+void Session::sendState(Report report) {
     const std::int64_t now = monotonicNs();
     lookAtMapping(now);
     if (!m_window.open()) {
@@ -549,7 +553,8 @@ void Session::sendState() {
     state.progress.insideCall = header.insideCall.load(std::memory_order_acquire) != 0;
     state.progress.pollOpen = header.pollOpen.load(std::memory_order_acquire) != 0;
     const std::string progress = wire::encode(state.progress);
-    if (text == m_lastState && (progress == m_lastProgress || now - m_lastStateTime < kProgressNs)) {
+    const bool isProgressDue = report == Report::Exact && now - m_lastStateTime >= kProgressNs;
+    if (text == m_lastState && (progress == m_lastProgress || !isProgressDue)) {
         return;
     }
     if (text == m_lastState && m_window.isRelayed()) {

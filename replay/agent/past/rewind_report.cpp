@@ -1,6 +1,7 @@
 #include "replay/agent/past/rewind_report.h"
 
 #include <cstring>
+#include <utility>
 
 namespace stopline::agent {
 
@@ -23,7 +24,16 @@ const char* hazardText(trace::ForkHazard hazard) {
 
 } // namespace
 
-void RewindReport::send() {
+std::uint64_t RewindReport::logBytes(Report report) {
+    const std::uint64_t calls = m_rank.files.end().calls;
+    const bool rests = std::exchange(m_calls, calls) == calls;
+    if (m_sizeTicks.takeTick() || rests || report == Report::Exact) {
+        m_logBytes = m_rank.files.diskBytes();
+    }
+    return m_logBytes;
+}
+
+void RewindReport::send(Report report) {
     if (const std::string_view checkpoints = entryBytes(m_rank.checkpoints.all());
         checkpoints != m_lastCheckpoints) {
         m_lastCheckpoints = checkpoints;
@@ -34,7 +44,7 @@ void RewindReport::send() {
                              .refusal = control.refusal.load(),
                              .diskError = control.diskError.load(),
                              .directory = m_log.space().directory(),
-                             .logBytes = m_rank.files.diskBytes(),
+                             .logBytes = logBytes(report),
                              .memoryBudget = m_budgets.memory().share(),
                              .diskBudget = m_log.space().share(),
                              .replayBytes = m_budgets.memory().replayBytes(),
@@ -47,9 +57,9 @@ void RewindReport::send() {
         state.alone.differsSince = difference.event;
         state.alone.difference.assign(difference.cause, ::strnlen(difference.cause, sizeof difference.cause));
     }
-    if (std::string report = wire::encode(state); report != m_lastReport) {
-        m_rank.window.send(Channel::Rewind, report);
-        m_lastReport = std::move(report);
+    if (std::string encoded = wire::encode(state); encoded != m_lastReport) {
+        m_rank.window.send(Channel::Rewind, encoded);
+        m_lastReport = std::move(encoded);
     }
 }
 

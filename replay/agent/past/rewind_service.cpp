@@ -94,7 +94,7 @@ messages::Progress RewindService::progress() const {
     return {.loggedCalls = m_rank.files.end().calls, .inLoggedCall = m_rank.inCall() != 0};
 }
 
-void RewindService::update() {
+void RewindService::update(Report report) {
     m_budgets.answerRoomQuestion();
     if (m_recorder) {
         m_recorder->flight().update();
@@ -111,7 +111,7 @@ void RewindService::update() {
     m_replays.debugBuild.update(m_budgets.limits());
     m_shadows.advance();
     m_domino.update();
-    m_report.send();
+    m_report.send(answers.empty() ? report : Report::Exact);
     for (const std::string& answer : answers) {
         m_rank.window.send(Channel::Data, answer);
     }

@@ -4,6 +4,7 @@
 #include "replay/agent/past/log_upload.h"
 #include "replay/agent/past/past_service.h"
 #include "replay/agent/past/query_service.h"
+#include "replay/agent/plans/common_ticks.h"
 #include "replay/agent/seekers/digest_taker.h"
 
 namespace stopline::agent {
@@ -30,7 +31,7 @@ class RewindService {
     void holdLibraries(pid_t live);
     /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
     void handle(const Frame& frame, pid_t live);
-    void update();
+    void update(Report report = Report::Exact);
     /// The job may stand still for an image, so update() must be called every TimerLimit::kLookMs.
     [[nodiscard]] bool watchesPause() const { return m_recorder && m_recorder->watchesPause(); }
     void reaped(pid_t pid, int status);

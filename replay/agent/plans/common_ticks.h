@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <utility>
 
 namespace stopline::agent {
@@ -12,6 +13,10 @@ namespace stopline::agent {
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     return std::chrono::ceil<std::chrono::milliseconds>(period - now % period);
 }
+
+/// A message wakes the debugger, which then takes a core too. So a routine report leaves out numbers that
+/// merely grow while the rank runs. They follow at a later tick.
+enum class Report : std::uint8_t { Exact, Routine };
 
 /// Tells its owner when such a period has begun.
 class CommonTicks {

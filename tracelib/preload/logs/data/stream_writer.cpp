@@ -130,6 +130,19 @@ void StreamWriter::startChunk(Chunk& chunk) {
     std::atomic_thread_fence(std::memory_order_release);
 }
 
+/// Each turn of the agent delays this rank and its peers, so a few chunks go together. If they last until its
+/// tick, all agents write at the same time. Further chunks cost memory, which only a long log is worth.
+std::size_t StreamWriter::largeChunksPerTurn() const {
+    constexpr std::size_t kFewest = 2;
+    constexpr std::size_t kPartOfLog = 16;
+    constexpr std::size_t kPartOfChunks = 3; // the others take up what comes while the agent writes
+    if (m_set.chunks.size() < 2 * kFewest) {
+        return 1;
+    }
+    const std::size_t worthwhile = m_length / trace::LargeChunks::kBytes / kPartOfLog;
+    return std::max(kFewest, std::min(worthwhile, m_set.chunks.size() / kPartOfChunks));
+}
+
 int StreamWriter::turnChunk(std::size_t skipped) {
     Chunk* next = m_used != 0 ? freeChunk() : nullptr;
     int error = 0;
@@ -138,11 +151,10 @@ int StreamWriter::turnChunk(std::size_t skipped) {
         next = m_chunk;
     } else {
         m_chunk->state.store(StreamRing::ChunkState::Full, std::memory_order_release);
-        // Each turn of the agent delays this rank and its peers, so a few chunks go together.
         const auto full = std::ranges::count_if(m_set.chunks, [](const Chunk& chunk) {
             return chunk.state.load(std::memory_order_relaxed) == StreamRing::ChunkState::Full;
         });
-        if (hasLargeChunks() ? full >= 2 || m_set.chunks.size() < 4 : full == 4) {
+        if (hasLargeChunks() ? std::cmp_greater_equal(full, largeChunksPerTurn()) : full == 4) {
             kernel(SYS_kill, m_agent, SIGCHLD);
         }
     }

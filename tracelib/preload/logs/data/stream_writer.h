@@ -39,6 +39,8 @@ class StreamWriter {
     int appendInPieces(const std::byte* bytes, std::size_t size);
     void useLargeChunks();
     [[nodiscard]] bool hasLargeChunks() const { return m_set.chunkBytes == trace::LargeChunks::kBytes; }
+    /// Returns the number of full chunks at which the rank wakes its agent.
+    [[nodiscard]] std::size_t largeChunksPerTurn() const;
     /// Returns null if there is none.
     Chunk* freeChunk();
     /// Hands the current chunk over, and starts an empty one `skipped` bytes after its end.
