@@ -40,6 +40,8 @@ function(stopline_preload_unit target)
         $<$<COMPILE_LANGUAGE:CXX>:-O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fvisibility=hidden
             -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>
         $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage -fpch-preprocess>)
+    # A wide load of neighbouring fields has to wait for their narrow stores, and takes more instructions.
+    target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-tree-slp-vectorize>)
     if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
         # It diverts its own returns, so their addresses must have no signature. See also components.cmake.
         target_compile_options(${target} PRIVATE -mbranch-protection=none -fsigned-char -ffp-contract=off)
@@ -93,7 +95,7 @@ function(stopline_preload_dialect dialect)
     set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect})
     set(generated ${entries}.cpp ${entries}_local.cpp ${entries}_fortran.S)
     file(GLOB_RECURSE inputs entry/mpi/*.py ${tracelib}/format/functions*.def)
-    add_custom_command(OUTPUT ${generated} ${entries}_names.cpp ${ARGN}
+    add_custom_command(OUTPUT ${generated} ${entries}_names.cpp ${dialect}/frequent_calls.inc ${ARGN}
         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/entry/mpi/generate_entries.py ${dialect}
             ${tracelib}/format/functions.def ${tracelib}/format/functions_mpi4.def ${entries}.cpp ${entries}_fortran.S
         DEPENDS ${inputs} rank/mpi/call.h
@@ -103,6 +105,7 @@ function(stopline_preload_dialect dialect)
     stopline_preload_folders(units ${dialect})
     foreach(unit IN LISTS units)
         target_include_directories(${unit} SYSTEM PRIVATE ${STOPLINE_${name}_INCLUDE})
+        target_include_directories(${unit} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${dialect})
         target_compile_definitions(${unit} PRIVATE STOPLINE_DIALECT_${name})
         add_dependencies(${unit} stopline_${dialect}_generated)
     endforeach()

@@ -15,7 +15,7 @@ target_link_libraries(map_run PRIVATE stopline_trace_reader stopline_warnings st
 
 # Programs that the preloaded library traces, started by map_run.
 set(c_programs p2p requests polls collectives comms threads ends signatures progress windows files neighbors
-    processes freed restarts state errors turns)
+    processes freed restarts state errors turns type_sizes)
 set(fortran_programs fortran_mpif.f fortran_use.f90 fortran_f08.f90)
 
 # stopline_trace_programs(<folder> <list of outputs> CC <wrapper> FORT <wrapper> C <name>... FORTRAN <file>...)

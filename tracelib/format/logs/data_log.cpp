@@ -22,7 +22,7 @@ bool isWellFormedInput(const CallRecord& record) {
 
 } // namespace
 
-std::uint64_t contentHash(const void* bytes, std::size_t size) {
+[[gnu::flatten, gnu::noinline]] std::uint64_t contentHash(const void* bytes, std::size_t size) {
     constexpr std::size_t kWideBytes = 512;
     return size >= kWideBytes && machine::hasWideHash() ? machine::wideHash(bytes, size)
                                                         : XXH3_64bits(bytes, size);
@@ -33,11 +33,18 @@ std::uint64_t chainHash(std::uint64_t before, const void* bytes, std::size_t siz
     return XXH3_64bits(both, sizeof both);
 }
 
-std::uint32_t recordChecksum(const CallRecord& record) {
-    const auto* start = reinterpret_cast<const std::byte*>(&record);
-    const std::size_t bytes = asInput(record) != nullptr ? sizeof(InputRecord) : record.bytes;
-    return static_cast<std::uint32_t>(
-        contentHash(start + sizeof record.checksum, bytes - sizeof record.checksum));
+/// The two commonest sizes are constants here, for which the hash needs half of its instructions.
+[[gnu::flatten]] std::uint32_t recordChecksum(const CallRecord& record) {
+    constexpr std::size_t kSkipped = sizeof record.checksum;
+    constexpr std::size_t kOneMessage = sizeof(CallRecord) + sizeof(Effect) + sizeof(Payload);
+    const std::byte* const start = reinterpret_cast<const std::byte*>(&record) + kSkipped;
+    if (asInput(record) != nullptr) {
+        return static_cast<std::uint32_t>(XXH3_64bits(start, sizeof(InputRecord) - kSkipped));
+    }
+    if (record.bytes == kOneMessage) {
+        return static_cast<std::uint32_t>(XXH3_64bits(start, kOneMessage - kSkipped));
+    }
+    return static_cast<std::uint32_t>(contentHash(start, record.bytes - kSkipped));
 }
 
 const CallRecord* validRecord(std::span<const std::byte> bytes) {

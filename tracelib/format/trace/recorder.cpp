@@ -34,8 +34,21 @@ constexpr TimeNs kExactError = TimeNs{1} << (kExactShift - 1);
 /// A rank's first events stay within kExactError. A short trace is small anyway, and is looked at closely.
 constexpr std::uint64_t kPreciseEvents = 4096;
 
+/// Higher ids take more than one byte.
+constexpr std::uint32_t kHighestShortId = 0x7f;
+
 /// Most bytes that a time takes.
 constexpr std::uint32_t kMostTimeBytes = 1 + 10;
+
+/// A code of 0 has only made up for an error.
+bool isPrediction(std::uint8_t usual, TimeNs step) {
+    return usual != kExactTime && (usual != 0 || step == 0);
+}
+
+TimeNs errorOf(std::uint8_t code, TimeNs delta) {
+    const TimeNs error = delta - kDeltaOfCode[code];
+    return error < 0 ? -error : error;
+}
 
 /// The streams of a block, in their order.
 struct Streams {
@@ -121,15 +134,16 @@ void Recorder::switchOff(int error) {
     }
 }
 
+inline bool Recorder::repeatsCode(std::uint8_t usual, TimeNs step, TimeNs delta) const {
+    const TimeNs allowed = m_lastEvent < kPreciseEvents ? std::min(m_tolerance, kExactError) : m_tolerance;
+    return isPrediction(usual, step) && errorOf(usual, delta) <= allowed;
+}
+
 inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, TimeNs delta, std::byte* out) {
-    const auto distance = [delta](std::uint8_t code) {
-        const TimeNs error = delta - kDeltaOfCode[code];
-        return error < 0 ? -error : error;
-    };
     const bool early = m_lastEvent < kPreciseEvents;
     const auto usual = static_cast<std::uint8_t>(~lastCode);
-    const bool predicted = usual != kExactTime && (usual != 0 || step == 0); // a code of 0 only made up for an error
-    if (predicted && distance(usual) <= (early ? std::min(m_tolerance, kExactError) : m_tolerance)) [[likely]] {
+    const bool predicted = isPrediction(usual, step);
+    if (repeatsCode(usual, step, delta)) [[likely]] {
         m_time += kDeltaOfCode[usual];
         out[0] = static_cast<std::byte>(usual);
         return 0;
@@ -140,7 +154,7 @@ inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, Tim
     const TimeNs allowed = precise ? kExactError : m_tolerance;
     const bool typical = !predicted ? step < allowed : delta < kDeltaOfCode[usual] && step < kDeltaOfCode[usual] / 2;
     const std::uint8_t code = codeOfDelta(precise ? delta : step);
-    if ((precise || typical) && distance(code) <= allowed) {
+    if ((precise || typical) && errorOf(code, delta) <= allowed) {
         lastCode = static_cast<std::uint8_t>(~code);
         m_time += kDeltaOfCode[code];
         out[0] = static_cast<std::byte>(code);
@@ -156,8 +170,12 @@ inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, Tim
     return static_cast<std::uint32_t>(exact.used());
 }
 
+inline bool Recorder::hasRoom(std::size_t size) const {
+    return m_ids + m_times + kPlainEventBytes + size <= kStagingBytes;
+}
+
 inline bool Recorder::makeRoom(std::size_t size) {
-    if (m_ids + m_times + kPlainEventBytes + size > kStagingBytes) [[unlikely]] {
+    if (!hasRoom(size)) [[unlikely]] {
         flush();
     }
     return !m_off;
@@ -166,7 +184,7 @@ inline bool Recorder::makeRoom(std::size_t size) {
 /// Writes an event but for failures of a poll: those go behind it.
 inline void Recorder::put(std::uint32_t id, std::size_t size, TimeNs execution) {
     std::byte* ids = m_staging + m_ids;
-    if (id - 1 < 0x7f) [[likely]] {
+    if (id - 1 < kHighestShortId) [[likely]] {
         *ids = static_cast<std::byte>(id);
         ++m_ids;
     } else {
@@ -202,16 +220,37 @@ void Recorder::putFailures(std::uint64_t failures) {
 }
 
 inline std::uint64_t Recorder::publish() {
-    m_header->stagedIds.store(m_ids, std::memory_order_release);
-    m_header->stagedTimes.store(m_times, std::memory_order_release);
+    MappingHeader& header = *m_header;
+    header.stagedIds.store(m_ids, std::memory_order_release);
+    header.stagedTimes.store(m_times, std::memory_order_release);
     const std::uint64_t number = ++m_lastEvent;
-    m_header->eventCount.store(number, std::memory_order_release);
+    header.eventCount.store(number, std::memory_order_release);
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    m_header->busy.store(0, std::memory_order_relaxed);
+    header.busy.store(0, std::memory_order_relaxed);
     return number;
 }
 
+/// Most events of a busy rank stage one byte of each kind. That case needs no call, and so saves no registers.
 [[gnu::flatten]] std::uint64_t Recorder::appendKnown(std::uint32_t id, TimeNs execution) {
+    const TimeNs step = execution - m_lastExecution;
+    const auto usual = static_cast<std::uint8_t>(~m_memory->lastCode[id - 1]);
+    if (id - 1 >= kHighestShortId || m_off || !hasRoom(0) || step < 0 ||
+        !repeatsCode(usual, step, execution - m_time)) [[unlikely]] {
+        return appendUnusual(id, execution);
+    }
+    m_header->busy.store(1, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    m_lastExecution = execution;
+    m_time += kDeltaOfCode[usual];
+    std::byte* const ids = m_staging + m_ids++;
+    std::byte* const times = m_staging + kStagingBytes - ++m_times;
+    *ids = static_cast<std::byte>(id);
+    *times = static_cast<std::byte>(usual);
+    m_memory->packer.add(id, ids, 0, times, 0);
+    return publish();
+}
+
+[[gnu::noinline, gnu::flatten]] std::uint64_t Recorder::appendUnusual(std::uint32_t id, TimeNs execution) {
     m_header->busy.store(1, std::memory_order_relaxed);
     std::atomic_signal_fence(std::memory_order_seq_cst);
     if (makeRoom(0)) [[likely]] {

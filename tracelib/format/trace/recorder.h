@@ -55,7 +55,8 @@ class Recorder {
         }
         DetailsView details;
         fill(details);
-        const std::uint64_t number = appendKeyed(key, details, execution);
+        // With a copy, the caller's key need not be in memory.
+        const std::uint64_t number = appendKeyed(QuickKey(key), details, execution);
         told(details, number);
         return number;
     }
@@ -79,14 +80,18 @@ class Recorder {
 
   private:
     std::uint64_t appendKnown(std::uint32_t id, TimeNs execution);
+    std::uint64_t appendUnusual(std::uint32_t id, TimeNs execution);
     std::uint64_t appendKeyed(const QuickKey& key, const DetailsView& details, TimeNs execution);
     std::uint64_t appendDetails(const QuickKey* key, const DetailsView& details, TimeNs execution,
                                 std::uint64_t pollFailures);
+    [[nodiscard]] bool hasRoom(std::size_t size) const;
     /// Makes room for an event whose own details take `size` bytes; false when the recording is off.
     bool makeRoom(std::size_t size);
     void put(std::uint32_t id, std::size_t size, TimeNs execution);
     void putFailures(std::uint64_t failures);
     std::uint64_t publish();
+    /// Whether the last code of a signature is good enough for this step too.
+    [[nodiscard]] bool repeatsCode(std::uint8_t usual, TimeNs step, TimeNs delta) const;
     /// Codes a step of time into `out`; returns its bytes there, 0 where it is the last code of the signature
     /// again (out[0] holds it). `delta` is `step` plus the error of the reconstructed time.
     [[nodiscard]] std::uint32_t codeTime(std::uint8_t& lastCode, TimeNs step, TimeNs delta, std::byte* out);

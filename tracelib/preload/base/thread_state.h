@@ -29,6 +29,8 @@ struct ThreadState {
     bool inStep;         ///< see StepScope
     bool signalPending;  ///< A checkpoint waits for the end of its step or turn.
     bool allocatesTasks; ///< see TaskScope
+    /// This is the execution time at the entry of the present call, or 0 if no stage has read the clock yet.
+    std::int64_t entryTime;
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 

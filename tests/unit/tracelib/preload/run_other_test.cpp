@@ -57,6 +57,19 @@ TEST(OtherCalls, ErrorsThatAreReturnedHaveTheirCodesAlsoThoseOfSingleRequests) {
     expectEvents(r, "errors", {0, 1});
 }
 
+TEST(OtherCalls, AReusedDatatypeHandleHasItsNewSize) {
+    const JobRun r = run(1, "", "trace_type_sizes");
+    EXPECT_EQ(r.output, "reused 1\n");
+    ASSERT_EQ(r.ranks.size(), 1U);
+    std::vector<std::string> sizes;
+    for (const std::string& line : r.ranks[0].events) {
+        if (word(line, 2) == "Send" && word(line, 1) == "B") {
+            sizes.push_back(word(line, 5));
+        }
+    }
+    EXPECT_EQ(sizes, (std::vector<std::string>{"out=8", "out=2", "out=12", "out=6", "out=16", "out=4"}));
+}
+
 TEST(OtherCalls, NeighborsAndGeneralisedRequests) {
     expectEvents(run(4, "", "trace_neighbors"), "neighbors", {0});
 }

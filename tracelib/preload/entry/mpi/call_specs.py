@@ -28,6 +28,9 @@ ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 WAITING = r"Buffer_(detach|flush)|Comm_(detach|flush)_buffer|(Comm|Win)_set_info|File_get_position_shared"
 IMMEDIATE = r"I[bsr]?send(recv(_replace)?)?|Im?recv|Start(all)?|Request_free|Cancel|Grequest_start"
 
+# The data log's stages are compiled once more for each of these. See rank/mpi/frequent_calls.h.
+FREQUENT = ("Send", "Recv", "Isend", "Irecv", "Wait", "Waitall", "Test")
+
 # The first pattern that matches a function's name, in lower case and without _c, decides.
 LIMITS = {
     r"comm_(spawn.*|accept|connect|join)": "Processes",
@@ -208,20 +211,34 @@ def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> s
             f"{str(waits(name, events)).lower()}}};")
 
 
+def frequent_calls(specs: list[str]) -> str:
+    """The contents of frequent_calls.inc."""
+    versions = "".join(f" X(&kSpec_{name})" for name in FREQUENT)
+    lines = [f"inline {one}" for one in specs] + [f"#define STOPLINE_STAGE_VERSIONS(X) X(kAnyFunction){versions}"]
+    return "\n".join(lines) + "\n"
+
+
+def stage_version(name: str) -> str:
+    return f"<&kSpec_{name}>" if name in FREQUENT else ""
+
+
 def begin_lines(name: str, arguments: Arguments, result: str = "int") -> list[str]:
     """The part of an entry point that precedes the call. It returns if the call is replayed."""
     words = "".join(f", {argument}" for _, argument in arguments)
     concerns = "concernsAbort()" if name == "Abort" else f"concerns(kSpec_{name}.events)"
     in_log = "InputCall::logHas(LogRevision::RemovedFunctions) && " if re.fullmatch(REMOVED, name) else ""
+    begin = "begin" + stage_version(name)
     lines = [f"    const bool logged = {in_log}replayLayer.{concerns};",
-             f"    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0){words})) {{",
+             f"    if (logged && replayLayer.{begin}(kSpec_{name}, __builtin_return_address(0){words})) {{",
              f"        return fromWord<{result}>(replayLayer.result());",
              "    }"]
     return lines + [f"    {argument} = logged ? replayLayer.statuses() : {argument};"
                     for kind, argument in arguments if kind == "MPI_Status*"]
 
 
-END_LINES = ["    if (logged) {", "        replayLayer.end(toWord(returned));", "    }", "    return returned;"]
+def end_lines(name: str) -> list[str]:
+    return ["    if (logged) {", f"        replayLayer.end{stage_version(name)}(toWord(returned));", "    }",
+            "    return returned;"]
 
 
 def read_local_functions(table: str) -> list[tuple[str, str, Arguments]]:
@@ -264,7 +281,7 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
     if name in ("Comm_set_errhandler", "Errhandler_set"):
         lines += ["    if (comm == mpi.predefined.world && returned == MPI_SUCCESS) {",
                   "        worldErrorHandler = toWord(errhandler);", "    }"]
-    return "\n".join(lines + (END_LINES if logged else ["    return returned;"]) + ["}"])
+    return "\n".join(lines + (end_lines(name) if logged else ["    return returned;"]) + ["}"])
 
 
 def name_table(names: list[str]) -> str:

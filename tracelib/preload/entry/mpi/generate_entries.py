@@ -160,7 +160,7 @@ def roles_of_classes(rows):
 
 # The stages of a traced call. resources/docs/internals/preload.md describes them.
 ENTRY = """{tables}
-STOPLINE_EXPORT int MPI_{name}({prototype}) {{
+STOPLINE_EXPORT {inlining}int MPI_{name}({prototype}) {{
     const PythonCall pythonCall;
     const LibraryScope scope;
     if (mpi.real.{name} == nullptr && (findReal(), mpi.real.{name} == nullptr)) {{
@@ -188,9 +188,13 @@ STOPLINE_EXPORT int MPI_{name}({prototype}) {{
 STOPLINE_EXPORT int PMPI_{name}({prototype}) __attribute__((alias("MPI_{name}")));"""
 
 
+def spec_of(row: "Row") -> str:
+    events = "Poll" if row.call_class in ("Test", "Iprobe", "Improbe", "WinTest") else "Call"
+    return call_specs.spec(row.name, row.arguments, events)
+
+
 def entry(row, class_roles):
     status = next((name for _, name in row.arguments if name in ("status", "statuses")), None)
-    events = "Poll" if row.call_class in ("Test", "Iprobe", "Improbe", "WinTest") else "Call"
     plain = ", ".join(name for _, name in row.arguments)
     init = row.call_class == "Init"
     roles = roles_of(row)
@@ -200,7 +204,8 @@ def entry(row, class_roles):
     if row.name in ("Comm_create_from_group", "Intercomm_create_from_groups"):
         passes += " && !startSessionRecording()"
     blocks = {
-        "tables": [call_specs.spec(row.name, row.arguments, events), check_specs.handle_table(row.name, row.arguments)],
+        "tables": [spec_of(row)] * (row.name not in call_specs.FREQUENT)
+        + [check_specs.handle_table(row.name, row.arguments)],
         "outside": check_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_frame_address(0))")
         * (not init and row.name != "Session_init"),
         "untraced": check_specs.nested_call(row.name, row.call_class, row.arguments, f"{callee}({plain})"),
@@ -208,10 +213,10 @@ def entry(row, class_roles):
         "check_before": check_specs.before_traced(row.name, row.arguments),
         "roles": [f"    a.{member} = {roles.get(member, '{}')};" for member in sorted(class_roles)],
         "check_after": check_specs.after_traced(row.name, row.arguments),
-        "log_end": call_specs.END_LINES}
+        "log_end": call_specs.end_lines(row.name)}
     return ENTRY.format(
         name=row.name, prototype=row.prototype(), call_class=row.call_class, status=status or "nullptr",
-        passes=passes, callee=callee,
+        passes=passes, callee=callee, inlining="__attribute__((flatten)) " * (row.name in call_specs.FREQUENT),
         head="[&](MPI_Status* statusPlace)" if status else "[&](const SpawnWords& spawn)" if spawns else "[&]",
         inner=", ".join("statusPlace" if name == status else REPLACED.get(name, name) if spawns else name
                         for _, name in row.arguments),
@@ -306,6 +311,10 @@ def main():
         write_open_mpi4(of_mpi4, os.path.dirname(entries))
         rows = [row for row in rows if not row.name.endswith("_c")]  # Open MPI 5 has no large counts
     write_entries(rows, entries)
+    folder = os.path.join(os.path.dirname(entries), dialect)
+    os.makedirs(folder, exist_ok=True)
+    with open(os.path.join(folder, "frequent_calls.inc"), "w", encoding="utf-8") as out:
+        out.write(call_specs.frequent_calls([spec_of(row) for row in rows if row.name in call_specs.FREQUENT]))
     write_trampolines(rows, dialect, trampolines)
     call_specs.write_local_entries(dialect, [row.name for row in rows], entries.replace(".cpp", "_local.cpp"))
 

@@ -146,7 +146,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
     }
 }
 
-inline void ReplayLayer::setInCall(bool inCall) {
+[[gnu::always_inline]] inline void ReplayLayer::setInCall(bool inCall) {
     // The checkpoint signal can come between any two instructions, and thread.inCall keeps it from switching
     // modes.
     std::atomic_signal_fence(std::memory_order_seq_cst);
@@ -206,7 +206,21 @@ void ReplayLayer::checkAssignments(bool runs) {
     }
 }
 
-void ReplayLayer::leaveCall() {
+void ReplayLayer::leaveReplayedCall(std::uint64_t completed) {
+    if (isProbe()) [[unlikely]] {
+        workerRest.noteCall(completed);
+        if (m_replay->probe.afterCalls == completed) {
+            trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+        }
+    }
+    checkAssignments(true);
+    dataLog.replayer.checkOrder();
+    m_replay->verify.untouched.store(0, std::memory_order_relaxed);
+    stackResidue.noteReturn();
+    unsetFill.afterCall();
+}
+
+[[gnu::always_inline]] inline void ReplayLayer::leaveCall() {
     if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls - 1, true}))
         [[unlikely]] {
         checkpoint(dataLog.state.event != threadCall.eventAtEntry && !dataLog.state.pollOpen
@@ -219,25 +233,15 @@ void ReplayLayer::leaveCall() {
     // Once this thread has given the turn away, another one can complete the next call.
     const std::uint64_t completed = dataLog.state.position.calls;
     setInCall(false);
-    if (isProbe()) [[unlikely]] {
-        workerRest.noteCall(completed);
-        if (m_replay->probe.afterCalls == completed) {
-            trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
-        }
-    }
     if (rank.replays()) {
-        checkAssignments(true);
-        dataLog.replayer.checkOrder();
-        m_replay->verify.untouched.store(0, std::memory_order_relaxed);
-        stackResidue.noteReturn();
-        unsetFill.afterCall();
+        leaveReplayedCall(completed);
     }
     if (memoryWatcher != nullptr) [[unlikely]] {
         watchedCallEnds(threadCall.call.words, dataLog.state.event);
     }
 }
 
-inline CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
+[[gnu::always_inline]] inline CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
     thread.inCall = true;
     std::atomic_signal_fence(std::memory_order_seq_cst);
     const auto outcome =
@@ -246,7 +250,7 @@ inline CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
     return outcome;
 }
 
-CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
+[[gnu::always_inline]] inline CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
     if (memoryWatcher != nullptr) [[unlikely]] {
         watchedCallBegins();
     }
@@ -290,6 +294,20 @@ CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
     return outcome;
 }
 
+[[gnu::always_inline]] inline bool ReplayLayer::isScheduled(TimeNs time) {
+    return m_schedule.isDue(*m_control, dataLog.state.event, dataLog.state.position.totalBytes(), time);
+}
+
+[[gnu::always_inline]] inline bool ReplayLayer::checkpointIsDue() {
+    if (rank.replays()) {
+        return checkpointIsDueInReplay();
+    }
+    const TimeNs time = thread.entryTime = executionTime(clockNow());
+    m_control->lastCallTime.store(time, std::memory_order_relaxed);
+    return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None &&
+           m_schedule.avoidTasks(isScheduled(time), runtimeRegions.spoilCheckpoint());
+}
+
 bool ReplayLayer::beginAside() {
     const LoggedCall& call = threadCall.call;
     threadCall.statuses = call.get<MPI_Status*>(call.has(Role::Statuses) ? Role::Statuses : Role::Status);
@@ -299,10 +317,12 @@ bool ReplayLayer::beginAside() {
     return !threadCall.isAside;
 }
 
+template <const CallSpec* kSpec>
 bool ReplayLayer::beginCall() {
     const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Anything);
     const KeepErrno keep;
-    const CallSpec& spec = *threadCall.call.spec;
+    CallView call(threadCall.call, kSpec);
+    const CallSpec& spec = *call.spec;
     threadCall.takesTurns = threadCall.takesTurns || &thread == dataLog.owner || !isPlainQuery(spec);
     const auto outcome = threadCall.takesTurns ? enterCall(&threadCall.call) : CallTurn::Outcome::Refused;
     if (outcome == CallTurn::Outcome::Refused) [[unlikely]] {
@@ -316,24 +336,23 @@ bool ReplayLayer::beginCall() {
     if (spec.limit != DataLimit::None) [[unlikely]] {
         endDataLog(spec.limit);
     }
-    if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+    if (call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.beforeCall();
     }
-    if (threadCall.call.has(Role::Displacements)) [[unlikely]] {
+    if (call.has(Role::Displacements)) [[unlikely]] {
         dataLog.addresses.exchange(threadCall.call);
     } else if (spec.action == Action::GetAddress) [[unlikely]] {
         dataLog.addresses.noteAddress(threadCall.call.words[0]);
     }
-    if (threadCall.call.events != Events::None && m_control->interval != 0 && checkpointIsDue())
-        [[unlikely]] {
+    if (call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
-    if (HistoryPause::isWanted(m_control->history) && threadCall.call.events != Events::None && m_mpiIsReady)
+    if (HistoryPause::isWanted(m_control->history) && call.events != Events::None && m_mpiIsReady)
         [[unlikely]] {
         cutHistory(CheckpointKind::BeforeCall);
     }
-    if (jointReplay.isOn() && threadCall.call.events != Events::None) [[unlikely]] {
+    if (jointReplay.isOn() && call.events != Events::None) [[unlikely]] {
         if (trace::CheckpointSlot* slot = jointReplay.dueCheckpoint();
             slot != nullptr && !runtimeRegions.spoilCheckpoint()) {
             checkpoint(CheckpointKind::BeforeCall, slot);
@@ -342,9 +361,9 @@ bool ReplayLayer::beginCall() {
     if (spec.action == Action::Finalize) [[unlikely]] {
         checkpointEnd(trace::kAtFinalize);
     }
-    m_verification.beforeCall(*m_control, threadCall.call);
-    if (threadCall.call.has(Role::SendCount)) {
-        stackResidue.exchange(threadCall.call);
+    m_verification.beforeCall(*m_control, call);
+    if (call.has(Role::SendCount)) {
+        stackResidue.exchange(call);
     }
     if (spec.action == Action::CreateKey) [[unlikely]] {
         dataLog.callbacks.add(threadCall.call, !InputCall::logHas(LogRevision::Arrivals));
@@ -361,7 +380,7 @@ bool ReplayLayer::beginCall() {
     if (watchesNans(*m_control)) [[unlikely]] {
         lookForNanBefore(threadCall.call);
     }
-    contributionLog.note(threadCall.call);
+    contributionLog.note(call);
     CallTurn::Suspension* suspension = thread.hasTurn ? callTurn.prepareSuspension(threadCall.call) : nullptr;
     if (suspension != nullptr && !suspension->keepsTurn && suspension->entry.save(threadCall.frame))
         [[unlikely]] {
@@ -370,9 +389,9 @@ bool ReplayLayer::beginCall() {
         replayCall();
         return true;
     }
-    dataLog.logger.before(threadCall.call, suspension != nullptr ? &suspension->statuses : nullptr);
+    dataLog.logger.before<kSpec>(threadCall.call, suspension != nullptr ? &suspension->statuses : nullptr);
     threadCall.statuses = dataLog.logger.statuses();
-    if (threadCall.call.events == Events::None) { // it has no Frame
+    if (call.events == Events::None) { // it has no Frame
         callTurn.suspend();
     }
     return false;
@@ -412,11 +431,14 @@ void ReplayLayer::replayCall() {
     leaveCall();
 }
 
+template <const CallSpec* kSpec>
 void ReplayLayer::end(Word result) {
+    CallView call(threadCall.call, kSpec);
     const LibraryWork work(trace::LibraryPart::DataLog, result == MPI_SUCCESS ? LibraryWork::Reads::Accepted
                                                                               : LibraryWork::Reads::Anything);
     const int savedErrno = errno;
     const bool hadTurn = thread.hasTurn || thread.suspended;
+    thread.entryTime = 0;
     callTurn.resume();
     if (std::exchange(threadCall.isAside, false) || (hadTurn && !thread.hasTurn)) [[unlikely]] {
         if (!threadCall.takesTurns && threadLog.servesThread()) {
@@ -428,20 +450,20 @@ void ReplayLayer::end(Word result) {
     if (thread.hasTurn && rank.recorder.lastEvent() != dataLog.state.event) {
         threadLog.flush(); // a stored log, which lacks the rings, then has the steps before each event
     }
-    m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
-    if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
+    m_verification.beforeReturn(call, dataLog.state.position.calls);
+    if (call.spec->action == Action::Init) [[unlikely]] {
         exchangeInitEffects();
     }
-    const bool replayable = dataLog.logger.after(threadCall.call, result);
+    const bool replayable = dataLog.logger.after<kSpec>(threadCall.call, result);
     const bool sentNan = watchesNans(*m_control) && result == MPI_SUCCESS &&
                          lookForNanAfter(threadCall.call, threadCall.eventAtEntry);
-    if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+    if (call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.afterCall();
     }
     if (dataLog.logger.ended()) [[unlikely]] {
         rank.logMode = LogMode::Off;
         dataLog.logger.windows().close();
-    } else if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
+    } else if (call.spec->action == Action::Init) [[unlikely]] {
         rank.programThreads.afterMpiInit(*m_control, [](int tid) { return threadSlots.hasThread(tid); });
         m_mpiIsReady = true;
         rank.forkSafety.afterMpiInit();
@@ -452,8 +474,8 @@ void ReplayLayer::end(Word result) {
         }
     } else if (!replayable && !dataLog.logger.isPaused() && m_gapCheckpoints++ < kMostGapCheckpoints)
         [[unlikely]] {
-        checkpoint(threadCall.call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
-                                                                : CheckpointKind::AtEvent);
+        checkpoint(call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
+                                                     : CheckpointKind::AtEvent);
     }
     leaveCall();
     if (sentNan) [[unlikely]] {
@@ -461,6 +483,12 @@ void ReplayLayer::end(Word result) {
     }
     errno = savedErrno;
 }
+
+#define STOPLINE_INSTANTIATE(spec)                                                                           \
+    template bool ReplayLayer::beginCall<spec>();                                                            \
+    template void ReplayLayer::end<spec>(Word);
+STOPLINE_STAGE_VERSIONS(STOPLINE_INSTANTIATE)
+#undef STOPLINE_INSTANTIATE
 
 void ReplayLayer::wrapCallbacks(void*& copy, void*& remove, void*& state) {
     static constexpr auto kCopy = [](MPI_Comm object, int key, void* number, void* value, void* result,
@@ -561,16 +589,7 @@ void ReplayLayer::awaitShadow() const {
     }
 }
 
-bool ReplayLayer::checkpointIsDue() {
-    const auto isDue = [this](TimeNs time) {
-        return m_schedule.isDue(*m_control, dataLog.state.event, dataLog.state.position.totalBytes(), time);
-    };
-    if (!rank.replays()) {
-        const TimeNs time = now();
-        m_control->lastCallTime.store(time, std::memory_order_relaxed);
-        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None &&
-               m_schedule.avoidTasks(isDue(time), runtimeRegions.spoilCheckpoint());
-    }
+bool ReplayLayer::checkpointIsDueInReplay() {
     if (dataLog.replayer.trust().racePass != trace::RacePass::None) {
         return false;
     }
@@ -587,9 +606,9 @@ bool ReplayLayer::checkpointIsDue() {
         return m_schedule.isDueBefore(m_replay->lastEvent, dataLog.state.event, now());
     }
     if (leadsOtherBuild()) {
-        return isDue(now());
+        return isScheduled(now());
     }
-    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue(now());
+    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isScheduled(now());
 }
 
 void ReplayLayer::cutHistory(CheckpointKind kind) {
@@ -616,6 +635,7 @@ void ReplayLayer::checkpointEnd(trace::EndCheckpoint which) {
 }
 
 void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end, HistoryPause* pause) {
+    thread.entryTime = 0; // the time of the fork is no part of the call
     if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
         m_control->interval = 0; // also when the program has taken the signal over
     }

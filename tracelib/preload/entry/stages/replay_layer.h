@@ -55,8 +55,8 @@ class ReplayLayer {
         return threadCall.callbacks != 0 && !thread.inCall && thread.depth != 0;
     }
     /// Returns true if the call was replayed and has its result(). Otherwise the caller performs the call,
-    /// and then calls end().
-    template <typename... Arguments>
+    /// and then calls end(). `kSpec` selects the version of both; see frequent_calls.h.
+    template <const CallSpec* kSpec = kAnyFunction, typename... Arguments>
     [[gnu::always_inline]] bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
         static_assert(sizeof...(arguments) <= trace::kArgumentBases);
         threadCall.call.spec = &spec;
@@ -66,10 +66,11 @@ class ReplayLayer {
         threadCall.call.site = toWord(site);
         [[maybe_unused]] Word* word = threadCall.call.words;
         ((*word++ = toWord(arguments)), ...);
-        return beginCall();
+        return beginCall<kSpec>();
     }
     [[nodiscard]] Word result() const { return threadCall.result; }
     [[nodiscard]] MPI_Status* statuses() const { return threadCall.statuses; }
+    template <const CallSpec* kSpec = kAnyFunction>
     void end(Word result);
     /// Puts wrappers that log each invocation in the place of the functions of a new attribute key.
     static void wrapCallbacks(void*& copy, void*& remove, void*& state);
@@ -95,6 +96,9 @@ class ReplayLayer {
     CallTurn::Outcome enterCall(const LoggedCall* call);
     CallTurn::Outcome takeTurn(const LoggedCall* call);
     void leaveCall();
+    /// Does the part of leaveCall() that follows the end of the turn in a replay.
+    void leaveReplayedCall(std::uint64_t completed);
+    template <const CallSpec* kSpec>
     bool beginCall();
     bool beginAside();
     void replayCall();
@@ -105,6 +109,8 @@ class ReplayLayer {
     void calledByUnknownThread(Events events);
     [[nodiscard]] TimeNs now() const;
     [[nodiscard]] bool checkpointIsDue();
+    [[nodiscard]] bool checkpointIsDueInReplay();
+    [[nodiscard]] bool isScheduled(TimeNs time);
     void awaitShadow() const;
     /// `end` is the slot of a checkpoint that only verifies replays.
     void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr,

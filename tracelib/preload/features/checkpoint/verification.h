@@ -13,14 +13,14 @@ class Verification {
     [[nodiscard]] static bool hasRoom(const trace::DataControl& control);
     static void startAlone(const trace::VerifyOrder& order);
 
-    void beforeCall(trace::DataControl& control, const LoggedCall& call) {
+    [[gnu::always_inline]] void beforeCall(trace::DataControl& control, CallView call) {
         if (const Action action = call.spec->action; action == Action::Init || action == Action::Finalize ||
                                                      action == Action::AttachBuffer) [[unlikely]] {
             beforeRareCall(control, call);
         }
     }
     /// Call it before the last part of a call. `calls` is the number of calls before that part.
-    void beforeReturn(const LoggedCall& call, std::uint64_t calls) {
+    [[gnu::always_inline]] void beforeReturn(CallView call, std::uint64_t calls) {
         if (call.spec->action == Action::DetachBuffer) [[unlikely]] {
             m_attached.lastCall = calls;
         }

@@ -13,15 +13,6 @@ namespace stopline::preload {
 
 namespace {
 
-/// MPI has not checked the handle yet, so only one that is certainly valid may be examined.
-const TypeLayout* layoutOfValidType(MPI_Datatype type) {
-    if (const TypeLayout* layout = dataLog.layouts.known(type)) {
-        return layout;
-    }
-    const bool isValid = isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull;
-    return isValid ? dataLog.layouts.of(type) : nullptr;
-}
-
 /// False if the memory is unreadable.
 bool appendToContribution(trace::Contribution& contribution, Word address, std::int64_t bytes) {
     const auto size = static_cast<std::size_t>(bytes);
@@ -73,7 +64,7 @@ void ContributionLog::noteReduction(const LoggedCall& call) {
         call.spec->timing == Timing::Persistent || rank.phase != Phase::Live) {
         return;
     }
-    const TypeLayout* layout = layoutOfValidType(call.get<MPI_Datatype>(Role::RecvType));
+    const TypeLayout* layout = dataLog.layouts.ofUnchecked(call.get<MPI_Datatype>(Role::RecvType));
     if (layout == nullptr || layout->size <= 0 || layout->size > kMostBytes / count) {
         return;
     }

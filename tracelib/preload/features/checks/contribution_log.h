@@ -11,7 +11,7 @@ class ContributionLog {
   public:
     void open(const trace::DataControl& control);
     /// Call it before MPI, which may overwrite the contribution or never return.
-    void note(const LoggedCall& call) {
+    [[gnu::always_inline]] void note(CallView call) {
         if (call.spec->action >= Action::Reduce && call.spec->action <= Action::Exscan &&
             m_rings != nullptr) {
             noteReduction(call);

@@ -48,8 +48,7 @@ void addFreedNow(DetailsView& d) {
 
 void Frame::notePauseOfPoll() {
     const RankLock lock;
-    if (const TimeNs pause = executionTime(clockNow()) - ownPoll().left;
-        pause >= trace::kShortestWorkNs && pollIsOpen()) {
+    if (const TimeNs pause = takeEntryTime() - ownPoll().left; pause >= trace::kShortestWorkNs && pollIsOpen()) {
         ownPoll().work += pause;
     }
 }

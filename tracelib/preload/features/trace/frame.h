@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/order/online.h"
 #include "tracelib/preload/features/sent/sent.h"
 #include "tracelib/preload/features/threads/call_turn.h"
+#include "tracelib/preload/features/trace/type_sizes.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/mpi/fortran.h"
@@ -43,15 +44,8 @@ inline std::uint64_t bytesOf(std::int64_t count, MPI_Datatype type) {
     if (count <= 0 || keyOf(type) == 0 || type == mpi.predefined.datatypeNull) {
         return 0;
     }
-    int size = knownSize(type);
-    if (size >= 0) {
-        return static_cast<std::uint64_t>(count) * static_cast<std::uint64_t>(size);
-    }
-    const Asking asking;
-    if (mpi.real.Type_size(type, &size) != MPI_SUCCESS || size < 0) {
-        return 0;
-    }
-    return static_cast<std::uint64_t>(count) * static_cast<std::uint64_t>(size);
+    const int known = knownSize(type);
+    return static_cast<std::uint64_t>(count) * (known >= 0 ? static_cast<std::uint64_t>(known) : typeSizes.of(type));
 }
 
 /// True where a call that failed has taken its message all the same, so that its status says which one.
@@ -130,7 +124,7 @@ class Frame {
             const RankLock lock;
             DetailsView d = details(EventKind::Begin);
             fill(d);
-            number = rank.recorder.append(d, executionTime(clockNow()));
+            number = rank.recorder.append(d, takeEntryTime());
             tell(d, number);
         }
         m_event = number;
@@ -153,7 +147,7 @@ class Frame {
         {
             const RankLock lock;
             before();
-            number = rank.recorder.append(keyOf(EventKind::Begin, facts), executionTime(clockNow()),
+            number = rank.recorder.append(keyOf(EventKind::Begin, facts), takeEntryTime(),
                                           [&](DetailsView& d) {
                                               d = details(EventKind::Begin);
                                               fill(d);
@@ -325,7 +319,7 @@ class Frame {
         ownPoll().source = d.recvPeer;
         ownPoll().tag = d.recvTag;
         rank.openPolls.store(openPolls() | std::uint64_t{1} << pollSlot(), std::memory_order_relaxed);
-        ownPoll().began = ownPoll().left = executionTime(clockNow());
+        ownPoll().began = ownPoll().left = takeEntryTime();
         ownPoll().work = 0;
         const std::uint64_t number = rank.recorder.append(d, ownPoll().began);
         rank.header->pollFailures.store(0, std::memory_order_release);

@@ -5,7 +5,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/logs/data/fortran_communicator.h"
-#include "tracelib/preload/logs/data/message_labeller.h"
+#include "tracelib/preload/logs/data/message_labeller_calls.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/written_data.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -24,15 +24,15 @@ namespace {
 constexpr Word kFirstAddress = 4096;
 constexpr std::uint64_t kMostRestoredBroadcastBytes = 256;
 
-Role requestRole(const LoggedCall& call) {
+[[gnu::always_inline]] inline Role requestRole(CallView call) {
     return call.has(Role::Requests) ? Role::Requests : Role::Request;
 }
 
-Role statusRole(const LoggedCall& call) {
+[[gnu::always_inline]] inline Role statusRole(CallView call) {
     return call.has(Role::Statuses) ? Role::Statuses : Role::Status;
 }
 
-bool saysNo(const LoggedCall& call) {
+[[gnu::always_inline]] inline bool saysNo(CallView call) {
     return call.has(Role::Flag) && *call.get<const int*>(Role::Flag) == 0;
 }
 
@@ -40,12 +40,11 @@ bool movesData(Action action) {
     return action >= Action::Message && action <= Action::Pack;
 }
 
+/// A contiguous effect must have proved unreadable.
 std::optional<Word> unreadableBlockOf(const Effect& effect, Word start) {
     const Word first = start + effect.offset;
-    if (effect.runs != 0) {
-        return rank.readable.unreadableBlock(first, trace::runsOf(effect), effect.value);
-    }
-    return rank.readable.has(first, effect.value) ? std::nullopt : std::optional(first);
+    return effect.runs != 0 ? rank.readable.unreadableBlock(first, trace::runsOf(effect), effect.value)
+                            : first;
 }
 
 /// MPI reuses the handle of a freed request.
@@ -124,7 +123,7 @@ void CallLogger::end(DataLimit limit) {
     m_control->limit.compare_exchange_strong(none, limit);
 }
 
-inline void CallLogger::beginRecord() {
+[[gnu::always_inline]] inline void CallLogger::beginRecord() {
     const CallRecord header{};
     m_record.clear();
     m_record.append(&header, sizeof header);
@@ -138,18 +137,19 @@ void CallLogger::endOnError(int error) {
     }
 }
 
-inline void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
+[[gnu::always_inline]] inline void CallLogger::write(std::size_t stream, const std::byte* bytes,
+                                                     std::size_t size) {
     endOnError(m_streams[stream].append(bytes, size));
 }
 
-void CallLogger::commit(std::uint32_t function, std::uint64_t key, const LoggedCall* call) {
-    const std::span<std::byte> bytes = m_record.bytes();
-    if (m_record.failed() || bytes.size() > UINT32_MAX) {
-        end(DataLimit::Memory);
-    }
-    const std::span<const std::byte> effects = bytes.subspan(sizeof(CallRecord));
-    const std::uint64_t event = rank.recorder.lastEvent();
-    const bool eventless = event == m_state->event;
+[[gnu::always_inline]] inline void CallLogger::publishLength(std::size_t stream) {
+    const std::uint64_t length = m_streams[stream].length();
+    m_state->position.bytes[stream] = length;
+    m_control->streams[stream].length.store(length, std::memory_order_release);
+}
+
+bool CallLogger::repeatsLastRecord(std::uint64_t key, const LoggedCall* call) {
+    const std::span<const std::byte> effects = m_record.bytes().subspan(sizeof(CallRecord));
     const auto repeats = [&](std::uint64_t earlier) {
         const RepeatedCalls::Entry* last = m_state->repeated.find(earlier);
         return last != nullptr && last->size == effects.size() &&
@@ -159,18 +159,28 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key, const LoggedC
         const std::optional<Word> site = latestSites.siteOf(*call);
         return site && (*site == call->site || repeats(call->keyAt(*site)));
     };
+    return repeats(key) && (call == nullptr || repeatsAnySite());
+}
+
+[[gnu::always_inline]] inline void CallLogger::commit(std::uint32_t function, std::uint64_t key,
+                                                      const LoggedCall* call) {
+    const std::span<std::byte> bytes = m_record.bytes();
+    if (m_record.failed() || bytes.size() > UINT32_MAX) {
+        end(DataLimit::Memory);
+    }
+    const std::uint64_t event = rank.recorder.lastEvent();
+    const bool eventless = event == m_state->event;
     const SpinGuard guard(m_writesCalls);
     ++m_state->position.calls;
     m_state->event = event;
-    if (!eventless || RepeatedCalls::alwaysHasRecord(function) || !repeats(key) ||
-        (call != nullptr && !repeatsAnySite())) {
+    if (!eventless || RepeatedCalls::alwaysHasRecord(function) || !repeatsLastRecord(key, call)) {
         auto& record = *reinterpret_cast<CallRecord*>(bytes.data());
         record = {0,        static_cast<std::uint32_t>(bytes.size()), m_state->position.calls, event,
                   function, static_cast<std::uint32_t>(key)};
         record.checksum = trace::recordChecksum(record);
         write(trace::kCallStream, bytes.data(), bytes.size());
         if (eventless) {
-            m_state->repeated.store(key, effects);
+            m_state->repeated.store(key, bytes.subspan(sizeof(CallRecord)));
         }
         if (eventless && call != nullptr) {
             latestSites.note(*call);
@@ -179,10 +189,8 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key, const LoggedC
     if (ended()) {
         return;
     }
-    for (const std::size_t i : {trace::kContentStream, trace::kCallStream}) {
-        m_state->position.bytes[i] = m_streams[i].length();
-        m_control->streams[i].length.store(m_streams[i].length(), std::memory_order_release);
-    }
+    publishLength(trace::kContentStream);
+    publishLength(trace::kCallStream);
     m_control->calls.store(m_state->position.calls, std::memory_order_release);
 }
 
@@ -196,7 +204,7 @@ void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const 
     commit(kind, kind + 1);
 }
 
-std::uint64_t CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
+[[gnu::flatten]] std::uint64_t CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
     constexpr std::byte kPadding[8] = {};
     const std::size_t padding = trace::paddedTo8(data.size()) - data.size();
     record.header.function = trace::kInputRecord;
@@ -208,15 +216,17 @@ std::uint64_t CallLogger::input(trace::InputRecord record, std::span<const std::
     record.header.call = m_state->position.calls + 1;
     record.header.event = m_state->event;
     record.header.checksum = trace::recordChecksum(record.header);
-    for (const auto part : {std::as_bytes(std::span(&record, 1)), data, std::span(kPadding, padding)}) {
-        if (!part.empty() && !ended()) {
-            write(trace::kCallStream, part.data(), part.size());
-        }
+    if (!ended()) {
+        write(trace::kCallStream, reinterpret_cast<const std::byte*>(&record), sizeof record);
+    }
+    if (!data.empty() && !ended()) {
+        write(trace::kCallStream, data.data(), data.size());
+    }
+    if (padding != 0 && !ended()) {
+        write(trace::kCallStream, kPadding, padding);
     }
     if (!ended()) {
-        const std::uint64_t length = m_streams[trace::kCallStream].length();
-        m_state->position.bytes[trace::kCallStream] = length;
-        m_control->streams[trace::kCallStream].length.store(length, std::memory_order_release);
+        publishLength(trace::kCallStream);
     }
     return position;
 }
@@ -247,7 +257,9 @@ void CallLogger::takeUp(InterruptedCall& call) {
     }
 }
 
-void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) {
+template <const CallSpec* kSpec>
+void CallLogger::before(const LoggedCall& logged, Pool<MPI_Status, 16>* statuses) {
+    CallView call(logged, kSpec); // GCC would keep a const view in memory
     beginRecord();
     m_number = m_state->position.calls + 1;
     if (m_windows.concerns(call)) [[unlikely]] {
@@ -302,12 +314,15 @@ void CallLogger::expectArrivals(const LoggedCall& call) {
             m_arrivals.expect(call, m_pending[number].effects.bytes(), number);
         }
     }
-    if (EffectList* const transfers = canDescribeInAdvance(call) ? m_transfers.of(call) : nullptr) {
+    if (EffectList* const transfers =
+            canDescribeInAdvance(call) ? m_transfers.of(call, dataLog.layouts) : nullptr) {
         m_arrivals.expect(call, transfers->bytes(), 0);
     }
 }
 
-bool CallLogger::after(const LoggedCall& call, Word result) {
+template <const CallSpec* kSpec>
+bool CallLogger::after(const LoggedCall& logged, Word result) {
+    CallView call(logged, kSpec); // GCC would keep a const view in memory
     if (ended()) {
         return true;
     }
@@ -348,10 +363,11 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     if (call.events == Events::Call && rank.handlers.runs() != m_handlerRuns) [[unlikely]] {
         logHandlerRuns();
     }
+    const std::uint64_t key = call.key();
     if (messageLabeller.isOn()) {
-        messageLabeller.flush(call);
+        messageLabeller.flush(key);
     }
-    commit(spec.id, call.key(), &call);
+    commit(spec.id, key, &logged);
     return m_replayable;
 }
 
@@ -415,7 +431,7 @@ void CallLogger::logError(const LoggedCall& call) {
     }
 }
 
-void CallLogger::act(const LoggedCall& call) {
+[[gnu::always_inline]] inline void CallLogger::act(CallView call) {
     switch (call.spec->action) {
     case Action::Pack:
         return logPacked(call);
@@ -478,8 +494,8 @@ void CallLogger::act(const LoggedCall& call) {
     }
 }
 
-void CallLogger::store(const LoggedCall& call, std::uint32_t argument, std::size_t offset,
-                       std::size_t bytes) {
+[[gnu::always_inline]] inline void CallLogger::store(CallView call, std::uint32_t argument,
+                                                     std::size_t offset, std::size_t bytes) {
     if (bytes > 0) {
         m_record.add(EffectKind::Store, argument, toWord(offset), bytes);
         m_record.append(fromWord<const char*>(call.words[argument]) + offset, bytes);
@@ -497,8 +513,9 @@ void CallLogger::storeHandle(const LoggedCall& call, std::uint32_t argument, std
     m_record.add(EffectKind::StoreHandle, argument, toWord(index * bytes), encodeHandle(handle));
 }
 
-void CallLogger::logOutputs(const LoggedCall& call) {
+[[gnu::always_inline]] inline void CallLogger::logOutputs(CallView call) {
     const bool no = saysNo(call);
+#pragma GCC unroll 5
     for (const Output& output : call.spec->outputs) {
         if (output.kind == Output::Kind::None) {
             break;
@@ -541,8 +558,8 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
     }
 }
 
-[[gnu::flatten]] void CallLogger::logPayload(const LoggedCall& call, const Effect& described,
-                                             std::uint64_t receivedBytes) {
+[[gnu::always_inline]] inline void CallLogger::logPayload(CallView call, const Effect& described,
+                                                          std::uint64_t receivedBytes) {
     const std::uint64_t size =
         described.kind == EffectKind::Received ? std::min(described.value, receivedBytes) : described.value;
     if (size == 0 || ended()) {
@@ -550,28 +567,34 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
     }
     const std::size_t at = m_record.bytes().size();
     constexpr std::size_t kPlainBytes = sizeof(Effect) + sizeof(trace::Payload);
-    m_record.append(&described, kPlainBytes);
-    m_record.append(&trace::payloadOf(described) + 1, trace::effectBytes(described) - kPlainBytes);
-    if (m_record.failed()) {
+    const std::size_t describedBytes = trace::effectBytes(described);
+    std::byte* const room = m_record.extend(describedBytes);
+    if (room == nullptr) {
         return;
     }
-    auto* effect = reinterpret_cast<Effect*>(m_record.bytes().data() + at);
+    std::memcpy(room, &described, kPlainBytes);
+    if (describedBytes > kPlainBytes) {
+        std::memcpy(room + kPlainBytes, &trace::payloadOf(described) + 1, describedBytes - kPlainBytes);
+    }
+    auto* effect = reinterpret_cast<Effect*>(room);
     effect->value = size;
     const Word start = m_state->base(call, effect->base);
     const bool transferred = effect->kind != EffectKind::Sent ||
                              (call.spec->timing == Timing::Now && call.spec->action != Action::Start);
     const LibraryWork work(trace::LibraryPart::DataLog,
                            transferred ? LibraryWork::Reads::Accepted : LibraryWork::Reads::Buffer);
-    if (const std::optional<Word> block = unreadableBlockOf(*effect, start)) [[unlikely]] {
-        onUnreadable(*block, transferred);
-        m_record.truncate(at);
-        return;
+    if (described.runs != 0 || !rank.readable.has(start + described.offset, size)) [[unlikely]] {
+        if (const std::optional<Word> block = unreadableBlockOf(*effect, start)) {
+            onUnreadable(*block, transferred);
+            m_record.truncate(at);
+            return;
+        }
     }
     if (isPaused()) [[unlikely]] {
         m_record.truncate(at);
         return;
     }
-    const bool isSent = effect->kind == EffectKind::Sent;
+    const bool isSent = described.kind == EffectKind::Sent;
     const bool isOmitted = !isSent && messageLabeller.isOn() && messageLabeller.omits(call, size);
     // The hash of kept contents follows from them.
     const bool isHashed = !messageLabeller.isOn() || ((isSent || isOmitted) && messageLabeller.samples(call));
@@ -595,12 +618,15 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
         }
     } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&
                call.spec->timing == Timing::Now) {
-        // A root often broadcasts a decision that it takes by cycle counts. Its replay must follow the live
-        // one.
-        trace::forEachBlock(described, [&](std::int64_t offset, std::uint64_t part) {
-            store(call, described.base, static_cast<std::size_t>(offset), part);
-        });
+        keepBroadcast(call, described);
     }
+}
+
+/// A root often broadcasts a decision that it takes by cycle counts. Its replay must follow the live one.
+void CallLogger::keepBroadcast(const LoggedCall& call, const Effect& described) {
+    trace::forEachBlock(described, [&](std::int64_t offset, std::uint64_t part) {
+        store(call, described.base, static_cast<std::size_t>(offset), part);
+    });
 }
 
 /// An invalid buffer is left to MPI, which faults as it does without Stopline. The log goes on until then, so
@@ -641,21 +667,58 @@ void CallLogger::logPacked(const LoggedCall& call) {
     annotatePacking(call, m_record);
 }
 
-void CallLogger::transfer(const LoggedCall& call) {
-    EffectList* const transfers = m_transfers.of(call);
-    if (transfers == nullptr) {
-        const Timing timing = call.spec->timing;
-        if (messageLabeller.isOn()) { // its messages would not be counted
-            end(DataLimit::Datatype);
-        }
-        if (timing == Timing::Now) {
-            interrupt(GapCause::Datatype);
-        } else if (timing == Timing::Request && !call.has(Role::Window)) {
-            interruptCompletion(call, GapCause::Datatype);
+void CallLogger::onUnknownDatatype(const LoggedCall& call) {
+    const Timing timing = call.spec->timing;
+    if (messageLabeller.isOn()) { // its messages would not be counted
+        end(DataLimit::Datatype);
+    }
+    if (timing == Timing::Now) {
+        interrupt(GapCause::Datatype);
+    } else if (timing == Timing::Request && !call.has(Role::Window)) {
+        interruptCompletion(call, GapCause::Datatype);
+    } else {
+        end(DataLimit::Datatype);
+    }
+}
+
+[[gnu::always_inline]] inline void CallLogger::postpone(CallView call, const Effect& effect,
+                                                        std::uint32_t& number, std::uint32_t& lastBase) {
+    const Timing timing = call.spec->timing;
+    examineStart(call.words[effect.base] + effect.offset +
+                 (effect.runs != 0 ? trace::runsOf(effect).front().offset : 0));
+    if (number == 0) {
+        if (timing == Timing::FileEnd) {
+            number = m_pending.add(keyOf(call.get<MPI_File>(Role::File)));
+        } else if (timing == Timing::Epoch) {
+            number = m_pending.add(~HandleKey{m_state->position.calls}); // no handle
         } else {
-            end(DataLimit::Datatype);
+            number = m_pending.add(keyOf(*call.get<const MPI_Request*>(Role::Request)));
         }
-        return;
+        if (number != 0 && call.has(Role::Window)) {
+            m_pending.awaitEpoch(number, keyOf(call.get<MPI_Win>(Role::Window)), call.get<int>(Role::Target));
+        }
+    }
+    PendingTransfers::Entry& entry = m_pending[number];
+    entry.since = m_state->position.calls;
+    entry.variable = call.get(Role::Request);
+    entry.hasOwnHandle |= effect.kind == EffectKind::Received;
+    entry.persistent = timing == Timing::Persistent;
+    entry.active = !entry.persistent;
+    const std::uint32_t base = filledBaseOf(number) + (effect.kind == EffectKind::Sent ? 1 : 0);
+    if (base != lastBase) {
+        remember(call, effect.base, lastBase = base);
+    }
+    entry.effects.add(effect.kind, base, effect.offset, effect.value, effect.runs);
+    entry.effects.append(&effect + 1, trace::effectBytes(effect) - sizeof effect);
+    if (number == 0 || entry.effects.failed()) {
+        end(DataLimit::Memory);
+    }
+}
+
+[[gnu::always_inline]] inline void CallLogger::transfer(CallView call) {
+    EffectList* const transfers = m_transfers.of(call, dataLog.layouts);
+    if (transfers == nullptr) {
+        return onUnknownDatatype(call);
     }
     if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
         annotateNeighbors(call, m_record);
@@ -669,43 +732,13 @@ void CallLogger::transfer(const LoggedCall& call) {
     const Timing timing = call.spec->timing;
     std::uint32_t number = 0;
     std::uint32_t lastBase = 0;
-    trace::forEachEffect(transfers->bytes(), [&](const Effect& effect) {
-        const bool isSent = effect.kind == EffectKind::Sent;
-        if (timing == Timing::Now || (isSent && timing != Timing::Persistent)) {
+    for (const Effect& effect : *transfers) {
+        if (timing == Timing::Now || (effect.kind == EffectKind::Sent && timing != Timing::Persistent)) {
             logPayload(call, effect, effect.kind == EffectKind::Received ? statusBytes(*m_statuses) : kWhole);
-            return;
+        } else {
+            postpone(call, effect, number, lastBase);
         }
-        examineStart(call.words[effect.base] + effect.offset +
-                     (effect.runs != 0 ? trace::runsOf(effect).front().offset : 0));
-        if (number == 0) {
-            if (timing == Timing::FileEnd) {
-                number = m_pending.add(keyOf(call.get<MPI_File>(Role::File)));
-            } else if (timing == Timing::Epoch) {
-                number = m_pending.add(~HandleKey{m_state->position.calls}); // no handle
-            } else {
-                number = m_pending.add(keyOf(*call.get<const MPI_Request*>(Role::Request)));
-            }
-            if (number != 0 && call.has(Role::Window)) {
-                m_pending.awaitEpoch(number, keyOf(call.get<MPI_Win>(Role::Window)),
-                                     call.get<int>(Role::Target));
-            }
-        }
-        PendingTransfers::Entry& entry = m_pending[number];
-        entry.since = m_state->position.calls;
-        entry.variable = call.get(Role::Request);
-        entry.hasOwnHandle |= effect.kind == EffectKind::Received;
-        entry.persistent = timing == Timing::Persistent;
-        entry.active = !entry.persistent;
-        const std::uint32_t base = filledBaseOf(number) + (isSent ? 1 : 0);
-        if (base != lastBase) {
-            remember(call, effect.base, lastBase = base);
-        }
-        entry.effects.add(effect.kind, base, effect.offset, effect.value, effect.runs);
-        entry.effects.append(&effect + 1, trace::effectBytes(effect) - sizeof effect);
-        if (number == 0 || entry.effects.failed()) {
-            end(DataLimit::Memory);
-        }
-    });
+    }
     if (number != 0 && messageLabeller.isOn()) {
         messageLabeller.noteRequest(call, number);
     }
@@ -744,16 +777,17 @@ void CallLogger::start(const LoggedCall& call) {
     }
 }
 
-void CallLogger::complete(const LoggedCall& call) {
+[[gnu::always_inline]] inline void CallLogger::complete(CallView call) {
     if (saysNo(call)) {
         return;
     }
     if (m_lacksSentData) [[unlikely]] {
         return onUnreadable(0, true); // MPI has survived the buffer
     }
-    const auto one = [&](Word index, Word status) {
+    const LoggedCall& whole = call;
+    const auto one = [this, &whole](Word index, Word status) {
         if (index >= 0) { // not MPI_UNDEFINED
-            deliver(call, keyOf(m_requests.data()[index]), m_statuses[status]);
+            deliver(whole, keyOf(m_requests.data()[index]), m_statuses[status]);
         }
     };
     if (call.has(Role::Index)) {
@@ -910,5 +944,11 @@ void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool 
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
     commit(trace::kCallbackRecord, m_state->position.calls); // a key that never repeats
 }
+
+#define STOPLINE_INSTANTIATE(spec)                                                                           \
+    template void CallLogger::before<spec>(const LoggedCall&, Pool<MPI_Status, 16>*);                        \
+    template bool CallLogger::after<spec>(const LoggedCall&, Word);
+STOPLINE_STAGE_VERSIONS(STOPLINE_INSTANTIATE)
+#undef STOPLINE_INSTANTIATE
 
 } // namespace stopline::preload

@@ -8,6 +8,7 @@
 #include "tracelib/preload/logs/data/stream_writer.h"
 #include "tracelib/preload/logs/data/transfers.h"
 #include "tracelib/preload/logs/data/window_logger.h"
+#include "tracelib/preload/rank/mpi/frequent_calls.h"
 
 namespace stopline::preload {
 
@@ -32,12 +33,15 @@ class CallLogger {
     void open(trace::DataControl& control, LogState& state);
 
     /// `statuses` is room for those that the program ignores, if other calls can come between.
-    void before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses = nullptr);
+    /// `kSpec` selects the version of before() and after(); see frequent_calls.h.
+    template <const CallSpec* kSpec>
+    void before(const LoggedCall& logged, Pool<MPI_Status, 16>* statuses);
     /// Returns the status or statuses to pass to MPI: the length of a message is needed even if the program
     /// ignores it.
     [[nodiscard]] MPI_Status* statuses() const { return m_statuses; }
     /// Returns false if a replay cannot pass this call.
-    bool after(const LoggedCall& call, Word result);
+    template <const CallSpec* kSpec>
+    bool after(const LoggedCall& logged, Word result);
     /// Logs a clock reading or random bytes.
     void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
 
@@ -77,14 +81,16 @@ class CallLogger {
     void swapCall(InterruptedCall& other);
     void beginRecord();
     void commit(std::uint32_t function, std::uint64_t key, const LoggedCall* call = nullptr);
+    [[nodiscard]] bool repeatsLastRecord(std::uint64_t key, const LoggedCall* call);
+    void publishLength(std::size_t stream);
     void endOnError(int error);
     void write(std::size_t stream, const std::byte* bytes, std::size_t size);
 
-    void act(const LoggedCall& call);
-    void logOutputs(const LoggedCall& call);
+    void act(CallView call);
+    void logOutputs(CallView call);
     void logHandlerRuns();
     void logError(const LoggedCall& call);
-    void store(const LoggedCall& call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
+    void store(CallView call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
     void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
     void remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base);
     void interrupt(GapCause cause);
@@ -97,14 +103,18 @@ class CallLogger {
         return trace::kArgumentBases + kKeptPointers + 2 * number;
     }
     void expectArrivals(const LoggedCall& call);
-    void transfer(const LoggedCall& call);
-    void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
+    void transfer(CallView call);
+    /// Enters an effect that takes place later. `number` and `lastBase` start at 0, and belong to the call.
+    void postpone(CallView call, const Effect& effect, std::uint32_t& number, std::uint32_t& lastBase);
+    void onUnknownDatatype(const LoggedCall& call);
+    void logPayload(CallView call, const Effect& described, std::uint64_t receivedBytes);
+    void keepBroadcast(const LoggedCall& call, const Effect& described);
     void onUnreadable(Word buffer, bool transferred);
     void examineStart(Word buffer);
     void examineWrittenData(const LoggedCall& call);
     void logPacked(const LoggedCall& call);
     void start(const LoggedCall& call);
-    void complete(const LoggedCall& call);
+    void complete(CallView call);
     void deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status);
     void freeRequest();
     void deliverFreed(const LoggedCall& call);

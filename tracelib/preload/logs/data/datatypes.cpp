@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/datatypes.h"
 
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/mpi/type_contents.h"
 #include "tracelib/preload/rank/mpi/type_walk.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -28,6 +29,10 @@ void TypeLayout::describe(EffectList& effects, EffectKind kind, std::uint32_t ar
     if (trace::hasSignature(kind)) {
         effects.append(stored.further().data(), stored.further().size_bytes());
     }
+}
+
+const TypeLayout* TypeLayouts::examinePredefined(MPI_Datatype type) {
+    return isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull ? examine(type) : nullptr;
 }
 
 const TypeLayout* TypeLayouts::examine(MPI_Datatype type) {

@@ -33,6 +33,11 @@ class TypeLayouts {
         const Entry& entry = entryOf(type);
         return entry.generation == generation() && entry.type == type ? &entry.layout : nullptr;
     }
+    /// Asks MPI only about a predefined type, so the handle may be invalid too.
+    const TypeLayout* ofUnchecked(MPI_Datatype type) {
+        const TypeLayout* layout = known(type);
+        return layout != nullptr ? layout : examinePredefined(type);
+    }
     /// The generation changes when a handle may have got another meaning. It is never 0.
     [[nodiscard]] std::uint64_t generation() const {
         return m_generation.load(std::memory_order_relaxed) + 1;
@@ -51,6 +56,7 @@ class TypeLayouts {
 
     Entry& entryOf(MPI_Datatype type) { return m_entries[keyOf(type) % kEntries]; }
     const TypeLayout* examine(MPI_Datatype type);
+    const TypeLayout* examinePredefined(MPI_Datatype type);
     bool flatten(MPI_Datatype type);
     bool flattenContents(const Contents& contents);
     bool flattenSubarray(const Contents& contents);

@@ -45,6 +45,18 @@ void findHandleImages() {
     }
 }
 
+[[gnu::noinline]] const std::byte* gatherBlocks(const Effect& effect, Word start, auto& room) {
+    if (effect.value >= std::uint64_t{1} << machine::kAddressBits || !room.reserve(effect.value)) {
+        return nullptr;
+    }
+    std::byte* out = room.data();
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
+        std::memcpy(out, fromWord<const void*>(dataLog.addresses.locate(start, offset)), bytes);
+        out += bytes;
+    });
+    return room.data();
+}
+
 } // namespace
 
 std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record) {
@@ -93,18 +105,10 @@ bool LogState::remember(std::uint64_t number, Word pointer) {
 }
 
 const std::byte* LogState::packed(const Effect& effect, Word start) {
-    if (effect.runs == 0) {
-        return fromWord<const std::byte*>(dataLog.addresses.locate(start, effect.offset));
+    if (effect.runs != 0) {
+        return gatherBlocks(effect, start, m_packed);
     }
-    if (effect.value >= std::uint64_t{1} << machine::kAddressBits || !m_packed.reserve(effect.value)) {
-        return nullptr;
-    }
-    std::byte* out = m_packed.data();
-    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
-        std::memcpy(out, fromWord<const void*>(dataLog.addresses.locate(start, offset)), bytes);
-        out += bytes;
-    });
-    return m_packed.data();
+    return fromWord<const std::byte*>(dataLog.addresses.locate(start, effect.offset));
 }
 
 bool isPredefinedType(Word type) {

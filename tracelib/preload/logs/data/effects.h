@@ -15,6 +15,16 @@ using trace::EffectKind;
 /// A growing sequence of effects. It can be moved with memcpy.
 class EffectList {
   public:
+    struct Iterator {
+        const std::byte* at;
+
+        const Effect& operator*() const { return *reinterpret_cast<const Effect*>(at); }
+        [[gnu::always_inline]] void operator++() { at += trace::effectBytes(**this); }
+        friend bool operator==(Iterator, Iterator) = default;
+    };
+    [[nodiscard]] Iterator begin() { return {bytes().data()}; }
+    [[nodiscard]] Iterator end() { return {bytes().data() + m_size}; }
+
     void clear() { m_size = 0; }
     /// `size` is an earlier size of bytes().
     void truncate(std::size_t size) { m_size = size; }
@@ -26,24 +36,29 @@ class EffectList {
         return {reinterpret_cast<std::byte*>(m_words.data()), m_size};
     }
 
-    void add(EffectKind kind, std::uint32_t base = 0, std::int64_t offset = 0, std::uint64_t value = 0,
-             std::uint32_t runs = 0) {
+    [[gnu::always_inline]] void add(EffectKind kind, std::uint32_t base = 0, std::int64_t offset = 0,
+                                    std::uint64_t value = 0, std::uint32_t runs = 0) {
         const Effect effect{kind, base & 0xffffffU, runs, offset, value};
         append(&effect, sizeof effect);
     }
     /// It is inlined, so that most copies have a constant size.
     [[gnu::always_inline]] void append(const void* data, std::size_t size) {
-        if (size == 0) {
-            return;
+        const std::size_t padded = trace::paddedTo8(size);
+        if (std::byte* const room = size != 0 ? extend(padded) : nullptr) {
+            std::memset(room + padded - 8, 0, 8);
+            std::memcpy(room, data, size);
         }
-        const std::size_t end = m_size + trace::paddedTo8(size);
-        if (!m_words.reserve(end / 8)) {
+    }
+    /// Returns the room for so many further bytes, a multiple of 8. Returns null without memory.
+    [[gnu::always_inline]] std::byte* extend(std::size_t size) {
+        const std::size_t begin = m_size;
+        if (!m_words.reserve((begin + size) / 8)) [[unlikely]] {
             m_failed = true;
-            return;
+            return nullptr;
         }
-        m_words[end / 8 - 1] = 0;
-        std::memcpy(m_words.data() + m_size / 8, data, size);
-        m_size = end;
+        std::byte* const room = reinterpret_cast<std::byte*>(m_words.data()) + begin;
+        m_size = begin + size;
+        return room;
     }
 
   private:
@@ -104,7 +119,7 @@ class LogState {
     /// Returns true once another thread than the main one has made a call.
     [[nodiscard]] bool isShared() const { return m_shared.load(std::memory_order_relaxed); }
 
-    [[nodiscard]] Word base(const LoggedCall& call, std::uint64_t number) {
+    [[nodiscard, gnu::always_inline]] Word base(CallView call, std::uint64_t number) {
         if (number < trace::kArgumentBases) {
             return call.words[number];
         }

@@ -1,9 +1,4 @@
-#include "tracelib/preload/logs/data/message_labeller.h"
-
-#include "tracelib/preload/base/memo.h"
-#include "tracelib/preload/logs/data/data_log.h"
-
-#include <utility>
+#include "tracelib/preload/logs/data/message_labeller_calls.h"
 
 namespace stopline::preload {
 
@@ -15,34 +10,12 @@ constinit MessageLabeller messageLabeller{};
 
 namespace {
 
-/// Other threads can make calls between the begin and the end of a blocking one.
-__thread bool hasAnnouncedSends __attribute__((tls_model("initial-exec")));
-
 /// Both ends of a block must agree on this, and the type signatures give them the same size.
 bool isRegeneratedBlock(Action action, std::int64_t bytes, int peers) {
     constexpr std::int64_t kMostKeptResultBytes = 4096;
     constexpr std::int64_t kMostKeptBlockBytes = 128; // its labels would take more
     const bool hasOneSource = action == Action::Bcast || action == Action::Scatter;
     return bytes > kMostKeptBlockBytes && bytes * (hasOneSource ? 1 : peers) > kMostKeptResultBytes;
-}
-
-bool isLabelledCollective(const LoggedCall& call) {
-    const Action action = call.spec->action;
-    return action >= Action::Bcast && action <= Action::Alltoall && call.spec->timing == Timing::Now;
-}
-
-bool isLabelledMessage(const LoggedCall& call) {
-    return call.spec->action == Action::Message && call.has(Role::Comm) && !call.has(Role::Partitions);
-}
-
-bool sendsMessage(const LoggedCall& call) {
-    return isLabelledMessage(call) && call.has(Role::SendBuffer) &&
-           call.get<int>(Role::Dest) != MPI_PROC_NULL;
-}
-
-bool receivesMessage(const LoggedCall& call) {
-    return isLabelledMessage(call) && call.has(Role::RecvBuffer) &&
-           call.get<int>(Role::Source) != MPI_PROC_NULL;
 }
 
 bool isInPlaceAt(const LoggedCall& call, const BufferRoles& roles) {
@@ -60,22 +33,6 @@ bool MessageLabeller::isMatchedProbe(const LoggedCall& call) {
 void MessageLabeller::giveUp(CountingObstacle obstacle) {
     m_control->obstacle.store(obstacle);
     dataLog.logger.end(trace::DataLimit::Function);
-}
-
-std::optional<MessageLabeller::Communicator> MessageLabeller::communicatorOf(const LoggedCall& call,
-                                                                             bool isChecked) {
-    const auto handle = call.get<MPI_Comm>(Role::Comm);
-    const RankLock lock;
-    const bool isValid = isChecked || mpi.comms.indexOf(keyOf(handle)) != kNoComm;
-    const CommEntry* entry = isValid ? mpi.comms.find(rank.recorder, handle) : nullptr;
-    if (entry == nullptr || !entry->isCommunicator) {
-        return std::nullopt;
-    }
-    return Communicator{.handle = handle,
-                        .id = entry->id,
-                        .rank = entry->rank,
-                        .peers = entry->remoteSize != 0 ? entry->remoteSize : entry->size,
-                        .isInter = entry->remoteSize != 0};
 }
 
 std::optional<std::uint32_t> MessageLabeller::worldRankOf(const Communicator& comm, int peer) {
@@ -99,32 +56,8 @@ std::optional<std::uint32_t> MessageLabeller::worldRankOf(const Communicator& co
     return known.worldRank >= 0 ? std::optional(std::uint32_t(known.worldRank)) : std::nullopt;
 }
 
-MessageLabeller::Block MessageLabeller::blockOf(const LoggedCall& call, const BufferRoles& roles, int peer,
-                                                bool isChecked) {
-    static constexpr TypeLayout kNoData{};
-    // In MPI_Gatherv and its like, both buffers name the offsets, but only one has a block for each peer.
-    const bool hasOffsets = call.has(roles.counts) && call.has(roles.offsets);
-    const auto isNull = [&call](Role role) { return call.has(role) && call.get(role) == 0; };
-    if (isNull(roles.counts) || isNull(roles.types) || (hasOffsets && isNull(roles.offsets))) {
-        return {};
-    }
-    Block block{.argument = call.argument(roles.buffer), .layout = &kNoData};
-    block.count = call.has(roles.counts) ? call.element(roles.counts, peer) : call.get(roles.count);
-    if (block.count <= 0) {
-        return block;
-    }
-    const auto type = call.has(roles.types) ? call.get<const MPI_Datatype*>(roles.types)[peer]
-                                            : call.get<MPI_Datatype>(roles.type);
-    const bool mayAsk = isChecked || (isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull);
-    block.layout = mayAsk ? dataLog.layouts.of(type) : dataLog.layouts.known(type);
-    if (block.layout != nullptr) {
-        const std::int64_t first = hasOffsets ? call.element(roles.offsets, peer) : block.count * peer;
-        block.offset = first * (call.has(roles.types) ? 1 : block.layout->extent);
-    }
-    return block;
-}
-
-bool MessageLabeller::addSend(const Communicator& comm, int peer, std::int32_t tag, const Block& block) {
+[[gnu::flatten]] bool MessageLabeller::addSend(const Communicator& comm, int peer, std::int32_t tag,
+                                               const Block& block) {
     const std::optional<std::uint32_t> receiver = worldRankOf(comm, peer);
     if (!receiver) {
         return false;
@@ -169,32 +102,6 @@ bool MessageLabeller::labelCollectiveSends(const LoggedCall& call, const Communi
     return true;
 }
 
-bool MessageLabeller::labelSends(const LoggedCall& call, bool isChecked) {
-    const bool isMessage = sendsMessage(call) && call.spec->timing != Timing::Persistent;
-    if (!isMessage && !isLabelledCollective(call)) {
-        return true;
-    }
-    const std::optional<Communicator> comm = communicatorOf(call, isChecked);
-    if (!comm) {
-        return false;
-    }
-    if (!isMessage) {
-        return labelCollectiveSends(call, *comm, isChecked);
-    }
-    const Block block = blockOf(call, kSendRoles, 0, isChecked);
-    return block.layout != nullptr &&
-           (block.layout->size == 0 ||
-            addSend(*comm, call.get<int>(Role::Dest), call.get<int>(Role::SendTag), block));
-}
-
-void MessageLabeller::announce(const LoggedCall& call) {
-    hasAnnouncedSends = call.spec->timing == Timing::Now && labelSends(call, false);
-    if (hasAnnouncedSends) {
-        log(call, trace::kSendLabels, m_sends);
-    }
-    m_sends.clear();
-}
-
 void MessageLabeller::expect(const MessageChannel& channel, std::uint64_t bytes, std::uint32_t request) {
     if (!m_expected.reserve(m_expectedCount + 1)) {
         dataLog.logger.end(trace::DataLimit::Memory);
@@ -222,27 +129,6 @@ void MessageLabeller::expectCollective(const LoggedCall& call, const Communicato
                     .tag = MessageChannel::kCollectiveTag},
                    std::uint64_t(bytes), 0);
         }
-    }
-}
-
-void MessageLabeller::noteTransfer(const LoggedCall& call, const MPI_Status* status) {
-    if (!std::exchange(hasAnnouncedSends, false) && !labelSends(call, true)) {
-        return giveUp(CountingObstacle::ForeignPeer);
-    }
-    const bool receives = receivesMessage(call);
-    if (receives && call.has(Role::SendBuffer) && call.has(Role::Request)) { // its status is not reliable
-        return giveUp(CountingObstacle::CombinedRequest);
-    }
-    if (call.spec->timing != Timing::Now || (!receives && !isLabelledCollective(call))) {
-        return;
-    }
-    const std::optional<Communicator> comm = communicatorOf(call, true);
-    if (!comm) {
-        giveUp(CountingObstacle::ForeignPeer);
-    } else if (!receives) {
-        expectCollective(call, *comm);
-    } else if (const std::uint64_t bytes = statusBytes(*status); bytes != 0) {
-        expect({.communicator = comm->id, .source = status->MPI_SOURCE, .tag = status->MPI_TAG}, bytes, 0);
     }
 }
 
@@ -318,7 +204,7 @@ void MessageLabeller::noteProbe(const LoggedCall& call, const MPI_Status& status
     }
 }
 
-bool MessageLabeller::omits(const LoggedCall& call, std::uint64_t bytes) {
+[[gnu::flatten]] bool MessageLabeller::omits(const LoggedCall& call, std::uint64_t bytes) {
     const std::size_t first = m_nextExpected;
     std::uint64_t covered = 0;
     bool keeps = call.events == Events::None; // a call without events need not have a record
@@ -337,37 +223,16 @@ bool MessageLabeller::omits(const LoggedCall& call, std::uint64_t bytes) {
     return !keeps;
 }
 
-bool MessageLabeller::samples(const LoggedCall& call) {
-    const std::uint64_t serial = dataLog.state.position.calls + 1;
-    if (m_control->hashesAll != 0 || call.events == Events::None || m_sampledCall == serial) {
-        return true;
-    }
-    std::uint32_t& sampled =
-        m_sampledSeconds[(mixKey(call.spec->id, call.site) >> 40) % std::size(m_sampledSeconds)];
-    const std::uint32_t second = m_control->second.load(std::memory_order_relaxed);
-    if (std::exchange(sampled, second) == second) {
-        return false;
-    }
-    m_sampledCall = serial;
-    return true;
-}
-
-void MessageLabeller::log(const LoggedCall& call, std::uint32_t kind, EffectList& labels) {
+[[gnu::flatten]] void MessageLabeller::log(std::uint64_t key, std::uint32_t kind, EffectList& labels) {
     if (labels.failed()) {
         dataLog.logger.end(trace::DataLimit::Memory);
-    } else if (!labels.bytes().empty()) {
+    } else {
         trace::InputRecord record{};
         record.header.arguments = kind;
-        record.key = call.key();
+        record.key = key;
         dataLog.logger.input(record, labels.bytes());
     }
     labels.clear();
-}
-
-void MessageLabeller::flush(const LoggedCall& call) {
-    log(call, trace::kSendLabels, m_sends);
-    log(call, trace::kReceiveLabels, m_receives);
-    m_expectedCount = m_nextExpected = 0;
 }
 
 } // namespace stopline::preload

@@ -8,7 +8,8 @@
 namespace stopline::preload {
 
 /// The process has one instance, `messageLabeller`. CallLogger calls it, so it belongs to the thread that has
-/// the turn. All members but isOn() need open().
+/// the turn. All members but isOn() need open(). Those that each call passes are defined in
+/// message_labeller_calls.h.
 class MessageLabeller {
   public:
     void open(trace::HistoryControl& control) { m_control = &control; }
@@ -17,10 +18,10 @@ class MessageLabeller {
     /// The labels of a matched probe need its status.
     [[nodiscard]] static bool isMatchedProbe(const LoggedCall& call);
     /// Logs the sends of a blocking call before it begins, because they can arrive although it never returns.
-    void announce(const LoggedCall& call);
+    void announce(CallView call);
 
     // These follow a call that has succeeded, each before the payloads that it concerns.
-    void noteTransfer(const LoggedCall& call, const MPI_Status* status);
+    void noteTransfer(CallView call, const MPI_Status* status);
     /// Call it when the call has made this entry of the PendingTransfers.
     void noteRequest(const LoggedCall& call, std::uint32_t number);
     /// Call it for each effect of a persistent request that is started.
@@ -32,9 +33,9 @@ class MessageLabeller {
     /// contents.
     [[nodiscard]] bool omits(const LoggedCall& call, std::uint64_t bytes);
     /// Returns true if the call's sends and omitted payloads get hashes: once a second at each call site.
-    [[nodiscard]] bool samples(const LoggedCall& call);
-    /// Logs the labels. The call's record must follow.
-    void flush(const LoggedCall& call);
+    [[nodiscard]] bool samples(CallView call);
+    /// Logs the labels of the call with this key. The call's record must follow.
+    void flush(std::uint64_t key);
 
     /// Ends the log.
     void giveUp(trace::CountingObstacle obstacle);
@@ -68,9 +69,9 @@ class MessageLabeller {
 
     /// With `isChecked`, MPI has accepted the arguments. Otherwise these fail where they would have to ask
     /// it.
-    static std::optional<Communicator> communicatorOf(const LoggedCall& call, bool isChecked);
-    static Block blockOf(const LoggedCall& call, const BufferRoles& roles, int peer, bool isChecked);
-    bool labelSends(const LoggedCall& call, bool isChecked);
+    static std::optional<Communicator> communicatorOf(CallView call, bool isChecked);
+    static Block blockOf(CallView call, const BufferRoles& roles, int peer, bool isChecked);
+    bool labelSends(CallView call, bool isChecked);
     bool labelCollectiveSends(const LoggedCall& call, const Communicator& comm, bool isChecked);
     bool addSend(const Communicator& comm, int peer, std::int32_t tag, const Block& block);
     void expectCollective(const LoggedCall& call, const Communicator& comm);
@@ -78,7 +79,12 @@ class MessageLabeller {
     void expect(const trace::MessageChannel& channel, std::uint64_t bytes, std::uint32_t request);
     void addReceive(const trace::MessageLabel& label) { m_receives.append(&label, sizeof label); }
     std::optional<std::uint32_t> worldRankOf(const Communicator& comm, int peer);
-    void log(const LoggedCall& call, std::uint32_t kind, EffectList& labels);
+    /// Logs and clears the labels, if there are any.
+    void logAny(std::uint64_t key, std::uint32_t kind, EffectList& labels);
+    void log(std::uint64_t key, std::uint32_t kind, EffectList& labels);
+
+    /// Other threads can make calls between the begin and the end of a blocking one.
+    [[gnu::tls_model("initial-exec")]] static inline constinit thread_local bool hasAnnouncedSends = false;
 
     trace::HistoryControl* m_control = nullptr;
     EffectList m_sends;

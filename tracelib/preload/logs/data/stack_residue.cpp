@@ -18,7 +18,7 @@ constexpr Word kNearBytes = 4096;
 
 } // namespace
 
-void StackResidue::exchange(const LoggedCall& call) {
+void StackResidue::exchangeBytes(const LoggedCall& call) {
     constexpr std::uint64_t kKey = 0x72'6573'6964'7565;
     constexpr Word kMostBytes = 256;
     if (&thread != dataLog.owner) {

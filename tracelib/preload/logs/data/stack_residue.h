@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/preload/rank/mpi/call.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <span>
 
@@ -12,7 +13,12 @@ namespace stopline::preload {
 class StackResidue {
   public:
     /// Call it before a call. It logs the bytes of a small message on the stack, and a replay finds them.
-    void exchange(const LoggedCall& call);
+    [[gnu::always_inline]] void exchange(CallView call) {
+        // A replay must also forget the message of its last call.
+        if (call.get<MPI_Datatype>(Role::SendType) == mpi.predefined.byte || rank.replays()) {
+            exchangeBytes(call);
+        }
+    }
     /// Call it in a replay, before the library returns to the program. It copies the stack that is then dead.
     void noteReturn();
     /// Returns the bytes that the present call has sent live. The result is empty if the log has only their
@@ -23,6 +29,8 @@ class StackResidue {
     [[nodiscard]] bool explains(std::span<const std::byte> message, std::span<const std::byte> live) const;
 
   private:
+    void exchangeBytes(const LoggedCall& call);
+
     static constexpr Word kCopyBytes = Word{8} << 20;
 
     std::span<const std::byte> m_live;

@@ -36,7 +36,7 @@ constexpr bool exchangesData(Action action) {
     return action >= Action::Message && action <= Action::NeighborAlltoall;
 }
 
-inline bool replacesItsMessage(const LoggedCall& call) {
+[[gnu::always_inline]] inline bool replacesItsMessage(CallView call) {
     return call.spec->action == Action::Message &&
            call.argument(Role::SendBuffer) == call.argument(Role::RecvBuffer);
 }
@@ -116,9 +116,9 @@ class TransferWalk {
         }
     }
 
-    void exchange(int sent, int received) {
-        blocks(kSendRoles, sent);
-        blocks(kRecvRoles, received);
+    void exchange(int sentBlocks, int receivedBlocks) {
+        blocks(kSendRoles, sentBlocks);
+        blocks(kRecvRoles, receivedBlocks);
     }
 
     void presentBlocks(const BufferRoles& roles, const Neighbors::Side& side) {

@@ -1,6 +1,5 @@
 #include "tracelib/preload/logs/data/transfers.h"
 
-#include "tracelib/preload/base/memo.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
@@ -12,7 +11,7 @@ namespace stopline::preload {
 
 namespace {
 
-[[gnu::noinline]] bool describeTransfers(const LoggedCall& call, EffectList& effects) {
+bool describeTransfers(const LoggedCall& call, EffectList& effects) {
     bool known = true;
     const auto describe = [&](const Transfer& transfer) {
         const BufferRoles& roles = transfer.roles;
@@ -29,29 +28,13 @@ namespace {
 
 } // namespace
 
-EffectList* TransferDescriptions::of(const LoggedCall& call) {
-    const bool isMessage =
-        call.spec->action == Action::Message && !call.has(Role::Partitions) && !replacesItsMessage(call);
-    const Key key{call.spec,
-                  dataLog.layouts.generation(),
-                  call.get(Role::SendCount),
-                  call.get(Role::SendType),
-                  call.get(Role::RecvCount),
-                  call.get(Role::RecvType),
-                  call.get(Role::Dest) == MPI_PROC_NULL,
-                  call.get(Role::Source) == MPI_PROC_NULL};
-    const std::uint64_t hash =
-        mixKey(call.spec->id, (key.sendCount + key.recvCount) ^ (key.sendType + key.recvType) << 12);
-    // Sends and receives have their own halves, so the two sides of an exchange never displace each other.
-    Description& found =
-        isMessage ? m_messages[key.sendType != 0 ? 1 : 0][(hash >> 48) % kMessages] : m_other;
-    if (isMessage && found.key == key) [[likely]] {
-        return &found.effects;
+EffectList* TransferDescriptions::describe(const LoggedCall& call, Description& description) {
+    description.effects.clear();
+    if (describeTransfers(call, description.effects) && !description.effects.failed()) {
+        return &description.effects;
     }
-    found.effects.clear();
-    const bool described = describeTransfers(call, found.effects) && !found.effects.failed();
-    found.key = described ? key : Key{};
-    return described ? &found.effects : nullptr;
+    description.key = {};
+    return nullptr;
 }
 
 void hashInPlaceData(const LoggedCall& call, EffectList& effects) {

@@ -16,7 +16,7 @@ class WindowLogger {
   public:
     void open(trace::DataControl& control, EffectList& record, StreamWriter& contents);
 
-    [[nodiscard]] bool concerns(const LoggedCall& call) const {
+    [[nodiscard, gnu::always_inline]] bool concerns(CallView call) const {
         return call.spec->window != WindowAction::None || (m_count > 0 && call.spec->events != Events::None);
     }
     void before(const LoggedCall& call);

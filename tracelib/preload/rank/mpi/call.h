@@ -162,52 +162,82 @@ struct CallSpec {
 /// This function is generated. Returns null for an unknown id.
 const char* loggedFunctionName(std::uint32_t id);
 
-/// One call in progress: its description, its site and its arguments. Each thread has one in its ThreadCall.
-/// The words can point into the program's memory, and are valid only during the call.
-class LoggedCall {
+/// Finds the arguments of a call by their roles. A derived class supplies `spec`, `site` and `words`.
+class CallArguments {
   public:
     static constexpr Word kSiteOffsets = 4096; ///< A key has only the offset of the site in its page.
 
+    [[nodiscard, gnu::always_inline]] bool has(this const auto& call, Role role) {
+        return call.spec->roles[static_cast<std::size_t>(role)] >= 0;
+    }
+    [[nodiscard, gnu::always_inline]] std::uint32_t argument(this const auto& call, Role role) {
+        return static_cast<std::uint8_t>(call.spec->roles[static_cast<std::size_t>(role)]);
+    }
+    template <typename T = Word>
+    [[nodiscard, gnu::always_inline]] T get(this const auto& call, Role role) {
+        return fromWord<T>(call.has(role) ? call.words[call.argument(role)] : 0);
+    }
+    /// Returns an element of an array of int, MPI_Aint or MPI_Count.
+    [[nodiscard, gnu::always_inline]] std::int64_t element(this const auto& call, Role role, std::int64_t i) {
+        const Word array = call.get(role);
+        return (call.spec->wide >> call.argument(role) & 1) != 0 ? fromWord<const std::int64_t*>(array)[i]
+                                                                 : fromWord<const int*>(array)[i];
+    }
+
+    /// Identifies the function, its caller and its integer arguments, wherever the program is loaded.
+    [[nodiscard, gnu::always_inline]] std::uint64_t key(this const auto& call) {
+        return call.keyAt(call.site);
+    }
+    /// Returns the key that the call would have at another site.
+    [[nodiscard, gnu::always_inline]] std::uint64_t keyAt(this const auto& call, Word caller) {
+        std::uint64_t hash = mix(call.spec->id, caller & (kSiteOffsets - 1));
+#pragma GCC unroll 4
+        for (unsigned rest = call.spec->integers; rest != 0; rest &= rest - 1) {
+            hash = mix(hash, call.words[__builtin_ctz(rest)]);
+        }
+        // A datatype made from addresses describes the replay's memory only if they are the same.
+        for (Word i = 0; call.get(Role::Displacements) != 0 && i < call.words[0]; ++i) {
+            hash = mix(hash, call.element(Role::Displacements, i));
+        }
+        return hash;
+    }
+
+  private:
+    static std::uint64_t mix(std::uint64_t hash, Word word) {
+        hash = (hash ^ static_cast<std::uint64_t>(word)) * 0x9e3779b97f4a7c15ULL;
+        return hash ^ hash >> 32;
+    }
+};
+
+/// One call in progress: its description, its site and its arguments. Each thread has one in its ThreadCall.
+/// The words can point into the program's memory, and are valid only during the call.
+class LoggedCall : public CallArguments {
+  public:
     const CallSpec* spec;
     Events events; ///< It is also None for a call that is made inside a traced one.
     bool begun;    ///< A callback or another thread's call has come between, so the begin event is past.
     bool resumed;  ///< The checkpoint was taken inside it, so its buffers may have changed.
     Word site;
     Word words[trace::kArgumentBases];
+};
 
-    [[nodiscard]] bool has(Role role) const { return spec->roles[static_cast<std::size_t>(role)] >= 0; }
-    [[nodiscard]] std::uint32_t argument(Role role) const {
-        return static_cast<std::uint8_t>(spec->roles[static_cast<std::size_t>(role)]);
-    }
-    template <typename T = Word>
-    [[nodiscard]] T get(Role role) const {
-        return fromWord<T>(has(role) ? words[argument(role)] : 0);
-    }
-    /// Returns an element of an array of int, MPI_Aint or MPI_Count.
-    [[nodiscard]] std::int64_t element(Role role, std::int64_t i) const {
-        return (spec->wide >> argument(role) & 1) != 0 ? get<const std::int64_t*>(role)[i]
-                                                       : get<const int*>(role)[i];
-    }
+/// Refers to a LoggedCall, with a description that can be a constant. A function that takes a view is always
+/// inlined, so that the compiler removes the branches that a frequent call cannot take. See frequent_calls.h.
+class CallView : public CallArguments {
+  public:
+    /// `known` is null, or equal to the call's description.
+    [[gnu::always_inline]] CallView(const LoggedCall& call, const CallSpec* known = nullptr)
+        : spec(known != nullptr ? known : call.spec), events(call.events), site(call.site), words(call.words),
+          m_call(call) {}
+    [[gnu::always_inline]] operator const LoggedCall&() const { return m_call; }
 
-    /// Identifies the function, its caller and its integer arguments, wherever the program is loaded.
-    [[nodiscard]] std::uint64_t key() const { return keyAt(site); }
-    /// Returns the key that the call would have at another site.
-    [[nodiscard]] std::uint64_t keyAt(Word caller) const {
-        std::uint64_t hash = spec->id;
-        const auto mix = [&hash](Word word) {
-            hash = (hash ^ static_cast<std::uint64_t>(word)) * 0x9e3779b97f4a7c15ULL;
-            hash ^= hash >> 32;
-        };
-        mix(caller & (kSiteOffsets - 1));
-        for (unsigned rest = spec->integers; rest != 0; rest &= rest - 1) {
-            mix(words[__builtin_ctz(rest)]);
-        }
-        // A datatype made from addresses describes the replay's memory only if they are the same.
-        for (Word i = 0; get(Role::Displacements) != 0 && i < words[0]; ++i) {
-            mix(element(Role::Displacements, i));
-        }
-        return hash;
-    }
+    const CallSpec* spec;
+    const Events& events;
+    const Word& site;
+    const Word* words;
+
+  private:
+    const LoggedCall& m_call;
 };
 
 /// Looks up MPI's definition by its profiling name, or else by its plain one. Serial stand-ins for MPI may

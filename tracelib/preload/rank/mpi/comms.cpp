@@ -126,11 +126,8 @@ const CommEntry* CommTable::anyWithPeers() {
     return nullptr;
 }
 
-CommEntry* CommTable::lookUp(HandleKey handle) {
+CommEntry* CommTable::search(HandleKey handle) {
     CommEntry* entries = m_entries.data();
-    if (m_lastUsed < m_count && entries[m_lastUsed].handle == handle) {
-        return &entries[m_lastUsed];
-    }
     for (std::size_t i = 0; i < m_count; ++i) {
         if (entries[i].handle == handle) {
             m_lastUsed = i;

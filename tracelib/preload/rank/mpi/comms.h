@@ -62,9 +62,11 @@ class CommTable {
     void settle(std::uint32_t serial);
     /// A window or file made from all members of `parent`.
     CommIndex addOn(trace::Recorder& recorder, trace::CommKind kind, CommEntry* parent, HandleKey handle);
-    /// The index of a communicator, window or file that is known; kNoComm otherwise.
+    /// The entry of a communicator, window or file that is known; null otherwise.
+    [[nodiscard]] CommEntry* known(HandleKey handle) { return handle == 0 ? nullptr : lookUp(handle); }
+    /// The index of such an entry; kNoComm without one.
     [[nodiscard]] CommIndex indexOf(HandleKey handle) {
-        const CommEntry* entry = handle == 0 ? nullptr : lookUp(handle);
+        const CommEntry* entry = known(handle);
         return entry == nullptr ? kNoComm : entry->index;
     }
     /// A constructor of `parent` gave this rank nothing: the ordinals of the others must stay equal.
@@ -80,7 +82,10 @@ class CommTable {
         CommEntry entry;
         std::uint32_t serial;
     };
-    [[nodiscard]] CommEntry* lookUp(HandleKey handle);
+    [[nodiscard]] CommEntry* lookUp(HandleKey handle) {
+        return m_lastUsed < m_count && m_entries[m_lastUsed].handle == handle ? &m_entries[m_lastUsed] : search(handle);
+    }
+    [[nodiscard]] CommEntry* search(HandleKey handle);
     CommEntry* insert(const CommEntry& entry);
     CommIndex add(trace::Recorder& recorder, trace::CommKind kind, CommEntry* parent, MPI_Comm comm, JobKey spawned);
     bool readMembersOf(const CommEntry& entry);

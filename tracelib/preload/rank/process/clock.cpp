@@ -11,6 +11,8 @@
 
 namespace stopline::preload {
 
+constinit ClockAnchor clockAnchor{};
+
 namespace {
 
 int (*nextClock)(clockid_t, timespec*);
@@ -27,14 +29,8 @@ constexpr TimeNs kShortestInterval = 10'000'000; ///< between two anchors, for t
 constexpr TimeNs kLongestTrust = 40'000'000;     ///< after that the kernel is asked again
 constexpr TimeNs kGreatestError = 20'000;
 
-struct Counter {
-    enum class Use : std::uint8_t { Unknown, Never, Measuring, Running } use;
-    std::uint64_t anchorTicks;
-    TimeNs anchorNs;
-    std::uint64_t scale;      ///< ns a tick, times 2^32
-    std::uint64_t trustTicks; ///< how far from the anchor the scale is good
-};
-Counter counter;
+enum class CounterUse : std::uint8_t { Unknown, Never, Measuring, Running };
+CounterUse counterUse;
 
 /// Both clocks at one moment; a pair with an interruption between is read again.
 void readBoth(std::uint64_t& ticks, TimeNs& ns) {
@@ -55,43 +51,6 @@ bool kernelTrustsCounter() {
     return machine::followsCycleCounter(name);
 }
 
-TimeNs scaled(std::uint64_t ticks) {
-    return static_cast<TimeNs>((static_cast<Wide>(ticks) * counter.scale) >> 32);
-}
-
-/// Reads the kernel's clock and takes a new anchor when the last one is old enough.
-TimeNs anchor() {
-    if (counter.use == Counter::Use::Unknown) {
-        counter.use = kernelTrustsCounter() ? Counter::Use::Measuring : Counter::Use::Never;
-        readBoth(counter.anchorTicks, counter.anchorNs);
-        return counter.anchorNs;
-    }
-    if (counter.use == Counter::Use::Never) {
-        return kernelNow();
-    }
-    std::uint64_t ticks = 0;
-    TimeNs ns = 0;
-    readBoth(ticks, ns);
-    const TimeNs elapsed = ns - counter.anchorNs;
-    if (elapsed < kShortestInterval) {
-        return ns;
-    }
-    const std::uint64_t passed = ticks - counter.anchorTicks;
-    if (counter.use == Counter::Use::Running && elapsed < 2 * kLongestTrust) {
-        const TimeNs error = counter.anchorNs + scaled(passed) - ns;
-        if (error > kGreatestError || error < -kGreatestError) {
-            counter.use = Counter::Use::Never;
-            return ns;
-        }
-    }
-    counter.scale = static_cast<std::uint64_t>((static_cast<Wide>(elapsed) << 32) / passed);
-    counter.trustTicks = static_cast<std::uint64_t>((static_cast<Wide>(kLongestTrust) << 32) / counter.scale);
-    counter.anchorTicks = ticks;
-    counter.anchorNs = ns;
-    counter.use = Counter::Use::Running;
-    return ns;
-}
-
 } // namespace
 
 void findRealClock() {
@@ -102,17 +61,37 @@ int realClock(clockid_t clock, timespec* time) {
     return nextClock != nullptr ? nextClock(clock, time) : static_cast<int>(syscall(SYS_clock_gettime, clock, time));
 }
 
-TimeNs clockNow() {
-    if (rank.multiple) {
+TimeNs clockFromKernel() {
+    if (rank.multiple || counterUse == CounterUse::Never) {
         return kernelNow();
     }
-    if (counter.use == Counter::Use::Running) [[likely]] {
-        const std::uint64_t passed = machine::readCycleCounter() - counter.anchorTicks;
-        if (passed < counter.trustTicks) [[likely]] {
-            return counter.anchorNs + scaled(passed);
+    if (counterUse == CounterUse::Unknown) {
+        counterUse = kernelTrustsCounter() ? CounterUse::Measuring : CounterUse::Never;
+        readBoth(clockAnchor.ticks, clockAnchor.ns);
+        return clockAnchor.ns;
+    }
+    std::uint64_t ticks = 0;
+    TimeNs ns = 0;
+    readBoth(ticks, ns);
+    const TimeNs elapsed = ns - clockAnchor.ns;
+    if (elapsed < kShortestInterval) {
+        return ns;
+    }
+    const std::uint64_t passed = ticks - clockAnchor.ticks;
+    if (counterUse == CounterUse::Running && elapsed < 2 * kLongestTrust) {
+        const TimeNs error = clockAnchor.timeAfter(passed) - ns;
+        if (error > kGreatestError || error < -kGreatestError) {
+            counterUse = CounterUse::Never;
+            clockAnchor.trustTicks = 0;
+            return ns;
         }
     }
-    return anchor();
+    clockAnchor.scale = static_cast<std::uint64_t>((static_cast<Wide>(elapsed) << 32) / passed);
+    clockAnchor.trustTicks = static_cast<std::uint64_t>((static_cast<Wide>(kLongestTrust) << 32) / clockAnchor.scale);
+    clockAnchor.ticks = ticks;
+    clockAnchor.ns = ns;
+    counterUse = CounterUse::Running;
+    return ns;
 }
 
 } // namespace stopline::preload

@@ -3,6 +3,7 @@
 
 #include "tracelib/format/mapping.h"
 #include "tracelib/format/trace/recorder.h"
+#include "tracelib/machine/machine.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/rank/process/fork_safety.h"
 #include "tracelib/preload/rank/process/gpu_use.h"
@@ -15,6 +16,7 @@
 #include <atomic>
 #include <climits>
 #include <cstdint>
+#include <utility>
 
 /// To repeat an assignment, gdb sets this event number and a breakpoint in the function, which is called from then on.
 extern "C" __attribute__((visibility("hidden"))) volatile std::uint64_t stopline_watched_event;
@@ -169,12 +171,40 @@ bool debuggerIsThere();
 void findRealClock();
 /// The system's clock, whatever the program is given.
 int realClock(clockid_t clock, timespec* time);
+/// The cycle counter's reading at a known time, and its rate.
+struct ClockAnchor {
+    std::uint64_t ticks;
+    TimeNs ns;
+    std::uint64_t scale;      ///< ns a tick, times 2^32
+    std::uint64_t trustTicks; ///< how far from the anchor the scale is good; 0 while the counter is not used
+
+    [[nodiscard]] TimeNs timeAfter(std::uint64_t passed) const {
+        __extension__ using Wide = unsigned __int128;
+        return ns + static_cast<TimeNs>((static_cast<Wide>(passed) * scale) >> 32);
+    }
+};
+extern ClockAnchor clockAnchor;
+/// Reads the kernel's clock, and takes a new anchor when the last one is old enough.
+TimeNs clockFromKernel();
 /// CLOCK_MONOTONIC in ns.
-TimeNs clockNow();
+[[gnu::always_inline]] inline TimeNs clockNow() {
+    if (!rank.multiple && clockAnchor.trustTicks != 0) [[likely]] {
+        const std::uint64_t passed = machine::readCycleCounter() - clockAnchor.ticks;
+        if (passed < clockAnchor.trustTicks) [[likely]] {
+            return clockAnchor.timeAfter(passed);
+        }
+    }
+    return clockFromKernel();
+}
 /// Execution time of a moment.
-inline TimeNs executionTime(TimeNs moment) {
+[[gnu::always_inline]] inline TimeNs executionTime(TimeNs moment) {
     return moment - rank.header->originNs.load(std::memory_order_relaxed) -
            rank.header->heldNs.load(std::memory_order_relaxed);
+}
+/// Execution time of the begin of the present call. Only the first use in a call can spare a reading of the clock.
+[[gnu::always_inline]] inline TimeNs takeEntryTime() {
+    const TimeNs known = std::exchange(thread.entryTime, 0);
+    return known != 0 ? known : executionTime(clockNow());
 }
 
 } // namespace stopline::preload
