@@ -28,9 +28,9 @@ class Run:
         return re.search(pattern, self.text(), re.M) or sys.exit(f"no match for {pattern} in:\n{self.text()}")
 
     def own_time(self) -> float:
-        """The time that a NAS benchmark, GROMACS or one of our programs reports, which leaves out the start."""
-        found = re.search(r"Time in seconds = *(\S+)|Time: +\S+ +(\S+)", self.text())
-        return float(found[1] or found[2]) if found else self.wall
+        """The time that a NAS benchmark, GROMACS, LAMMPS or one of our programs reports, which leaves out the start."""
+        found = re.search(r"Time in seconds = *(\S+)|Time: +\S+ +(\S+)|Loop time of (\S+)", self.text())
+        return float(found[1] or found[2] or found[3]) if found else self.wall
 
 
 def run(*command: object, codes: tuple[int, ...] = (0,), on_line: Callable[[str], None] | None = None) -> Run:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the cost of recording and the time of moves on the release build. See resources/docs/performance.md.
 
-It builds what it needs in build/bench. Without a row's name it prints all rows, which takes about 40 minutes.
+It builds what it needs in build/bench. Without a row's name it prints all rows, which takes about 50 minutes.
 """
 import argparse
 import os
@@ -19,6 +19,7 @@ from time import monotonic
 
 import real_sizes
 import stencil_rows
+from census import census
 from runs import Run, is_settled, run, script, spread
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -32,6 +33,7 @@ NPB_RANKS = {"cg": 2, "mg": 2, "ft": 2, "is": 2, "ep": 2, "lu": 2, "sp": 4, "bt"
 # The grids of class A with a fifth of the time steps. LU skips two lines before each one that it reads.
 NPB_FIFTHS = {"inputlu.data": "".join(f"\n\n{line}\n" for line in ("1 50", "50", "2", "1.2", "5*1e-8", "64 64 64")),
               "inputsp.data": "80\n0.0015\n64 64 64\n", "inputbt.data": "40\n0.0008\n64 64 64\n"}
+PEPTIDE = Path("/usr/share/lammps/examples/peptide")  # of Debian's lammps-examples
 WATER_TOPOLOGY = '#include "oplsaa.ff/forcefield.itp"\n#include "oplsaa.ff/spc.itp"\n[ system ]\nwater\n[ molecules ]\n'
 WATER_RUN = "dt = 0.001\nnsteps = 3000\ncoulombtype = PME\nrcoulomb = 0.8\nrvdw = 0.8\n"
 
@@ -109,11 +111,45 @@ class Rows:
         run("gmx", "grompp")
         self.overhead("GROMACS", *job(2, "gmx_mpi", "-nobackup", "mdrun", "-ntomp", 1, "-pin", "off"))
 
+    def with_history(self, *command: object) -> Run:
+        """It takes its sets as often as by default."""
+        result = run(self.stopline, "record", "--history", "1T", "-o", "history.stopline", *command)
+        result.find(r"reaches from [\d.]+s to [\d.]+s.*extracts")
+        shutil.rmtree("history.stopline.history")
+        return result
+
+    def lammps(self) -> None:
+        """A solvated peptide with PPPM. The first run of each way also counts the work of all processes."""
+        def command(steps: int) -> tuple[object, ...]:
+            text = re.sub(r"^run\s+\d+", f"run {steps}", (PEPTIDE / "in.peptide").read_text(), flags=re.M)
+            Path("in.peptide").write_text(text)
+            return job(2, "lmp", "-in", "in.peptide", "-log", "none")
+
+        shutil.copy(PEPTIDE / "data.peptide", ".")
+        seconds, trial_steps = self.options.seconds, 300
+        long = command(int(trial_steps * seconds / run(*command(trial_steps)).own_time()))
+        ways = {"plain": lambda: run(*long), "debugging run": lambda: script(self.stopline, WHOLE_RUN, *long),
+                "--history": lambda: self.with_history(*long)}
+        counts: dict[str, list[str]] = {}
+
+        def loop_time(name: str) -> float:
+            if name in counts:
+                return ways[name]().own_time()
+            result, counts[name] = census(ways[name], 0.25 * seconds, 0.85 * seconds)
+            return result.own_time()
+
+        plain, columns = self.alternate(*(partial(loop_time, name) for name in ways))
+        for name, ratios in zip(list(ways)[1:], columns):
+            show(f"LAMMPS: {name} / plain", median(ratios), f"plain {plain:.1f} s; {spread(ratios)}")
+        for name, lines in counts.items():
+            print(f"LAMMPS, {name}:", *lines, sep="\n  ", flush=True)
+
     def pingpong(self) -> None:
-        command = job(2, self.bin / "bench_calls", "any", 500_000)
+        command = job(2, self.bin / "bench_calls", "any", self.options.calls)
         ways = {"plain": lambda: run(*command),
                 "record": lambda: run(self.stopline, "record", "-o", "run.stopline", *command),
                 "debugging run": lambda: script(self.stopline, WHOLE_RUN, *command),
+                "--history": lambda: self.with_history(*command),
                 "check": lambda: run(self.stopline, "check", *command)}
 
         def per_call(way: Callable[[], Run]) -> float:
@@ -245,8 +281,8 @@ class Rows:
                  f"{sum(int(event) > 2 for event in events)} checkpoints after MPI_Init")
 
 
-ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
-        "search", "stencil", "rollbacks", "checkpoints", "scaling", "symbols", "imports", "locks")
+ROWS = ("npb", "gromacs", "lammps", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino",
+        "restore", "search", "stencil", "rollbacks", "checkpoints", "scaling", "symbols", "imports", "locks")
 
 
 def main() -> None:
@@ -259,6 +295,8 @@ def main() -> None:
     parser.add_argument("--short", action="store_true", help="a fifth of the steps of LU, SP and BT, for more pairs")
     parser.add_argument("--repeat", type=int, default=5, help="the fewest pairs of runs")
     parser.add_argument("--patience", type=float, default=120, help="seconds per row in which to narrow its interval")
+    parser.add_argument("--seconds", type=float, default=32, help="of a plain run of LAMMPS")
+    parser.add_argument("--calls", type=int, default=500_000, help="of each rank in the ping-pong")
     parser.add_argument("--events", type=int, default=300_000_000, help="of the long recording for the first Go")
     parser.add_argument("rows", nargs="*", metavar="ROW", help=", ".join(ROWS))
     options = parser.parse_args()
@@ -280,6 +318,8 @@ def main() -> None:
                 print("imports: left out; give --python")
             elif name == "gromacs" and shutil.which("gmx_mpi") is None:
                 print("gromacs: left out; gmx_mpi is not installed")
+            elif name == "lammps" and not (shutil.which("lmp") and PEPTIDE.exists()):
+                print("lammps: left out; install Debian's lammps and lammps-examples")
             else:
                 getattr(rows, name)()
 

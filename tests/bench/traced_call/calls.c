@@ -1,7 +1,8 @@
-/* usage: calls null|pingpong|any|farm|test|iprobe COUNT [REPEATS [DOUBLES]]: processor and wall time per MPI call of rank 0,
+/* usage: calls null|pingpong|any|exchange|farm|test|iprobe COUNT [REPEATS [DOUBLES]]: processor and wall time per MPI call of rank 0,
    in ns, on stdout: the smallest of REPEATS runs of COUNT calls.
    null: sends and receives with MPI_PROC_NULL, nothing but the cost of a call. pingpong: DOUBLES (1) times 8 bytes between
-   two ranks. any: the same, received from any source. farm: rank 0 receives from any source and answers whoever it was, the others ask.
+   two ranks, or from a single one to itself. any: the same, received from any source. exchange: the same with requests.
+   farm: rank 0 receives from any source and answers whoever it was, the others ask.
    test, iprobe: polls that fail.
    The clocks are read without libc, so that a replay that gives back recorded times is measured, too. */
 #define _GNU_SOURCE
@@ -12,6 +13,13 @@
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
+
+#if __has_include(<valgrind/callgrind.h>)
+#include <valgrind/callgrind.h>
+#else
+#define CALLGRIND_START_INSTRUMENTATION
+#define CALLGRIND_STOP_INSTRUMENTATION
+#endif
 
 enum { MOST = 1 << 20 };
 static double data[MOST];
@@ -27,11 +35,21 @@ static void messages(int count, int rank, int peer, int source, int doubles) {
     for (i = 0; i < count / 2; ++i) {
         if (rank == 0) {
             MPI_Send(data, doubles, MPI_DOUBLE, peer, 1, MPI_COMM_WORLD);
-            MPI_Recv(data, doubles, MPI_DOUBLE, source, 2, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+            MPI_Recv(data, doubles, MPI_DOUBLE, source, 1, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
         } else {
             MPI_Recv(data, doubles, MPI_DOUBLE, source, 1, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
-            MPI_Send(data, doubles, MPI_DOUBLE, peer, 2, MPI_COMM_WORLD);
+            MPI_Send(data, doubles, MPI_DOUBLE, peer, 1, MPI_COMM_WORLD);
         }
+    }
+}
+
+static void exchange(int count, int peer, int doubles) {
+    int i;
+    MPI_Request requests[2];
+    for (i = 0; i < count / 3; ++i) {
+        MPI_Irecv(data + MOST - doubles, doubles, MPI_DOUBLE, peer, 1, MPI_COMM_WORLD, &requests[0]);
+        MPI_Isend(data, doubles, MPI_DOUBLE, peer, 1, MPI_COMM_WORLD, &requests[1]);
+        MPI_Waitall(2, requests, MPI_STATUSES_IGNORE);
     }
 }
 
@@ -78,21 +96,25 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &ranks);
-    peer = null || ranks != 2 ? MPI_PROC_NULL : 1 - rank;
+    peer = null || ranks > 2 ? MPI_PROC_NULL : ranks - 1 - rank;
     messages(2000, rank, peer, peer, 1); /* warm */
     for (repeat = 0; repeat < repeats; ++repeat) {
         MPI_Barrier(MPI_COMM_WORLD);
         cpu = secondsOf(CLOCK_THREAD_CPUTIME_ID);
         begin = secondsOf(CLOCK_MONOTONIC);
+        CALLGRIND_START_INSTRUMENTATION;
         if (strcmp(what, "test") == 0) {
             tests(count);
         } else if (strcmp(what, "iprobe") == 0) {
             probes(count);
+        } else if (strcmp(what, "exchange") == 0) {
+            exchange(count, peer, doubles);
         } else if (strcmp(what, "farm") == 0) {
             farm(count, rank, ranks);
         } else {
             messages(count, rank, peer, any ? MPI_ANY_SOURCE : peer, doubles);
         }
+        CALLGRIND_STOP_INSTRUMENTATION;
         seconds = secondsOf(CLOCK_MONOTONIC) - begin;
         cpu = secondsOf(CLOCK_THREAD_CPUTIME_ID) - cpu;
         best = seconds < best ? seconds : best;
