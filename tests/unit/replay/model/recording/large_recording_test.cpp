@@ -42,7 +42,7 @@ TEST_F(LargeRecording, ShowsItsStartFirstAndStaysSmall) {
     std::unique_ptr<Recording> start;
     std::vector<int> percents;
     const LoadObserver observer{[&](std::unique_ptr<Recording> preview) { start = std::move(preview); },
-                                [&](int percent) { percents.push_back(percent); }};
+                                [&](int percent) { percents.push_back(percent); }, nullptr};
     LoadedRecording loaded;
     ASSERT_EQ(loadRecording(QString::fromStdString(m_path), loaded, nullptr, 0, Tallied::No, &observer),
               QString());
@@ -86,7 +86,7 @@ TEST_F(LargeRecording, CancellingStopsWithinABlock) {
     std::atomic<bool> cancelled{false};
     int blocks = 0;
     const LoadObserver observer{[](std::unique_ptr<Recording> /*start*/) {},
-                                [&](int) { cancelled = ++blocks >= 3; }};
+                                [&](int) { cancelled = ++blocks >= 3; }, nullptr};
     LoadedRecording loaded;
     EXPECT_EQ(loadRecording(QString::fromStdString(m_path), loaded, &cancelled, 0, Tallied::No, &observer),
               QStringLiteral("cancelled"));
