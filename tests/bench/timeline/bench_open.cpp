@@ -64,7 +64,7 @@ bool measure(const char* path) {
     const double baseline = decodingSeconds(path);
     Stopwatch watch(baseline);
     const LoadObserver observer{[&](std::unique_ptr<Recording> /*start*/) { watch.print("preview"); },
-                                [](int) {}};
+                                [](int) {}, nullptr};
     LoadedRecording loaded;
     const QString error =
         loadRecording(QString::fromLocal8Bit(path), loaded, nullptr, 0, Tallied::No, &observer);
