@@ -499,14 +499,24 @@ bool AgentLink::Impl::readMapping() {
     if (ownMapping == nullptr) {
         return false;
     }
-    if (range.isLimited()) {
-        range.limit(0, 0); // Only an agent makes excerpts.
-    }
-    bool complete = false;
-    while (!complete) {
-        if (!takeTrace(ownMapping->copyForWindow(trace(image, range)), image, range, complete)) {
-            return false;
+    const auto readInto = [this](trace::RankImage& copy, TraceRange& itsRange) {
+        bool complete = false;
+        while (!complete && takeTrace(ownMapping->copyForWindow(trace(copy, itsRange)), copy, itsRange, complete)) {
         }
+        return complete;
+    };
+    // Only an agent makes excerpts. The link keeps its own if the rank has made no further event.
+    bool isUpToDate = false;
+    if (range.isLimited()) {
+        full = std::make_unique<FullTrace>(image, 0);
+        full->notePiece(readInto(full->image(), full->range()));
+        isUpToDate = full->events() != 0 && full->events() == trace::eventCountOf(image);
+        if (!isUpToDate) {
+            range.limit(0, 0);
+        }
+    }
+    if (!isUpToDate && !readInto(image, range)) {
+        return false;
     }
     for (std::string part; !(part = ownMapping->noted(std::uint64_t(values.size()))).empty();) {
         values.append(part.data(), qsizetype(part.size()));

@@ -1,4 +1,5 @@
 """Jobs on several hosts. The argument names one test."""
+import itertools
 import os
 import re
 import socket
@@ -372,6 +373,11 @@ class Tests(unittest.TestCase):
             answers = re.findall(rf"(?m)^> {verb}\n((?:[^>].*\n)*)", printed)
             return [re.findall(r"(?m)^ *\[\d+\].*? ((?:before|after) \d+)", answer) for answer in answers]
 
+        def loaded_from(log):
+            """The first loaded event of rank 0, whenever that has changed."""
+            starts = re.findall(r"load: rank 0 starts at event (\d+)", Path(log).read_text())
+            return [int(event) for event, _ in itertools.groupby(["1", *starts])][1:]
+
         Path("hosts").write_text("".join(f"{name} slots=32\n" for name in ADDRESSES))
         os.environ["STOPLINE_RECENT_EVENTS"] = "16"
         self.start_script("break sleepy_ring.c:27; run; wait stopped; print token; print size; delete 1; next; ranks; "
@@ -393,9 +399,7 @@ class Tests(unittest.TestCase):
         self.assertEqual(listed("ranks"), [present, rolled_back, present, past, present])
         self.assertEqual(listed("frontier past"), [past, places("after 6")])
         self.assertEqual(listed("frontier future"), [places(("after 66", [0]), "before 67")])
-        starts = {name: set(re.findall(r"load: rank 0 starts at event (\d+)", Path(name).read_text()))
-                  for name in ("partial", "log")}
-        self.assertEqual(starts, {"partial": {"53"}, "log": {"53", "5", "1"}})
+        self.assertEqual((loaded_from("partial"), loaded_from("log")), ([53], [53, 5, 1]))
         sharing = re.findall(r'one line of (\d+) gdbs\n[^\n]*\^done,value="96"', Path("log").read_text())
         self.assertEqual(sum(map(int, sharing)), 96)
         self.assertLess(len(sharing), 96)

@@ -26,17 +26,22 @@ def simulated(ranks: int, pattern: str, rounds: int) -> tuple[object, ...]:
     return "--launcher", PROGRAMS / "simulated_launcher", "-n", ranks, PROGRAMS / "idle", pattern, rounds, "hang"
 
 
+def starts_in(log: Path) -> list[int]:
+    """Returns the first loaded event of rank 0 whenever that has changed."""
+    starts = re.findall(r"load: rank 0 starts at event (\d+)", log.read_text())
+    return [int(event) for event, _ in itertools.groupby(["1", *starts])][1:]
+
+
 class Tests(Case):
     maxDiff = None
 
     def logged(self, verbs: str, *job: object, code: int = 0) -> tuple[str, list[int]]:
-        """Returns the script's output, and the first loaded event of rank 0 whenever that has changed."""
+        """Returns the script's output, and the starts in its log."""
         log = self.folder / "log"
         log.unlink(missing_ok=True)
         opens = 2 if job[0] == "open" else 0
         output = self.script(verbs, *job[:opens], "--debug-log", log, "--wait", 100, *job[opens:], code=code)
-        starts = re.findall(r"load: rank 0 starts at event (\d+)", log.read_text())
-        return output, [int(event) for event, _ in itertools.groupby(["1", *starts])][1:]
+        return output, starts_in(log)
 
     def compared(self, verbs: str, *job: object) -> tuple[str, list[int]]:
         """Runs the script with a full and with a partial load."""
@@ -86,20 +91,20 @@ class Tests(Case):
         self.assertEqual(starts, [1565, 1449, 969, 1])
 
     def test_kill(self) -> None:
-        """The kill decodes nothing. The Undo runs the job again, in the order of all its wildcard receives."""
+        """The kill decodes nothing. The move runs the job again, in the order of all its wildcard receives."""
         _, starts = self.compared(TO_THE_END + "kill; ranks; point 0 1597 before; " + FRONTIERS, *RELAY)
         self.assertEqual(starts, [1565])
         output, starts = self.compared(TO_THE_END + "continue; wait events 2 1205; kill; point 0 1509 before; " +
                                        "stopline past; go; expect print step rank 0 = 188; compared", *RELAY, "hang")
         self.assertIn("[0] before 1509 MPI_Isend", output)
-        self.assertEqual(starts[-2:], [1447, 1])
+        self.assertEqual(starts, [1565, 1447, 1])
 
     def test_kill_of_a_large_job(self) -> None:
         """The job has 15 million events."""
         self.environment["STOPLINE_GDB_RANKS"] = "0"
         output, starts = self.logged("run; wait events 127 120003; kill; shell cp log at-kill; point 0 90003 before; "
                                      "stopline past", *simulated(128, "long-halo", 10_000))
-        self.assertEqual(set(re.findall(r"starts at event (\d+)", (self.folder / "at-kill").read_text())), {"104379"})
+        self.assertEqual(starts_in(self.folder / "at-kill"), [104_379])
         self.assertIn("[127] after 90002 MPI_Allreduce", output)
         self.assertEqual(starts, [104_379, 57_505])
 
@@ -113,9 +118,8 @@ class Tests(Case):
                 time.sleep(0.05)
             process.terminate()
             self.assertEqual(process.wait(100), 128 + signal.SIGTERM)
-        log = (self.folder / "log").read_text()
-        self.assertEqual(set(re.findall(r"starts at event (\d+)", log)), {"1565"})
-        self.assertNotIn("fetching the earlier events", log)
+        self.assertEqual(starts_in(self.folder / "log"), [1565])
+        self.assertNotIn("fetching the earlier events", (self.folder / "log").read_text())
 
     def test_opened_recording(self) -> None:
         self.call(self.stopline, "record", *RELAY)

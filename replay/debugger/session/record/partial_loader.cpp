@@ -4,7 +4,6 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/tasks/callback_task.h"
 #include "replay/debugger/job/rank_table.h"
-#include "replay/debugger/job/rank_turns.h"
 #include "replay/debugger/rewind/past_processes.h"
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/core/core.h"
@@ -156,7 +155,7 @@ void PartialLoader::watch(RankProcess* rank) {
 void PartialLoader::onProgress(const agent::RankStatus& before, const agent::RankStatus& now) {
     m_reported += std::max(now.event, before.event).value() - before.event.value();
     if (now.ended) {
-        onRankGone();
+        expectEnd();
     }
     if (m_mode != Mode::Small) {
         return;
@@ -191,25 +190,15 @@ void PartialLoader::expectEnd() {
     STOPLINE_LOG("load: fetching the earlier events without decoding them");
     m_keepsFullTraces = true;
     const std::uint64_t most = eventsOfFullLoad();
+    // An agent may leave without answering its rank's last pull. These requests precede the kill.
     for (const RankProcess* rank : m_ranks.liveProcesses()) {
         rank->link()->keepFullTrace(most);
-    }
-}
-
-/// The launcher may soon end the other agents, so this does not wait for the last pulls of their ranks.
-void PartialLoader::onRankGone() {
-    if (m_isEnding) {
-        return;
-    }
-    expectEnd();
-    if (m_keepsFullTraces) {
-        visitInTurns(m_ranks.liveProcesses(), this,
-                     [](RankProcess& rank) { rank.link()->pull([](bool /*ok*/) {}); });
+        rank->link()->pull([](bool /*ok*/) {});
     }
 }
 
 void PartialLoader::onAgentGone(const RankProcess& rank) {
-    onRankGone();
+    expectEnd();
     if (isFullTraceAhead(*rank.link())) { // The agent has left in the middle of a pull.
         reloadSoon();
     }

@@ -49,7 +49,7 @@ class PartialLoader final : public QObject, public PartialLoadApi {
 
     /// Call it for each live process.
     void watch(RankProcess* rank);
-    /// The agents will leave soon, so the links' pulls now also fetch the earlier events.
+    /// The agents will leave soon, so this and each later pull also fetch the earlier events.
     void expectEnd();
     /// Call it before the processes are deleted. Without expectEnd(), the earlier events count as dropped.
     void releaseJob();
@@ -84,7 +84,6 @@ class PartialLoader final : public QObject, public PartialLoadApi {
     void abandon();
     void dropLoad();
     void onProgress(const agent::RankStatus& before, const agent::RankStatus& now);
-    void onRankGone();
     void onAgentGone(const RankProcess& rank);
     void reloadSoon();
     [[nodiscard]] std::uint64_t recentEvents() const;
