@@ -104,12 +104,10 @@ class Tests(Case):
     def test_guide_crash(self) -> None:
         self.check("tutorial-crash.md", built("seasons"), built("seasons"), built("profile"))
 
-    def test_blow_up(self) -> None:
-        self.check("tutorial-blow-up.md", built("room"))
-
     def test_guide_number(self) -> None:
         river = built("river")
-        self.check("tutorial-nan.md", river, river, river, f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
+        self.check("tutorial-nan.md", river, river, river, f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}",
+                   built("room"))
 
     def test_input(self) -> None:
         self.check("tutorial-input.md", built("rod"), built("rod"))
@@ -125,7 +123,7 @@ class Tests(Case):
         self.environment["PATH"] = f"{prefix}/bin:{os.environ['PATH']}"
         self.docs = prefix / "share/doc/stopline/resources/docs"
         for test in (self.test_guide_tutorial, self.test_guide_value, self.test_guide_hang, self.test_guide_crash,
-                     self.test_blow_up, self.test_guide_number, self.test_input, self.test_guide_check):
+                     self.test_guide_number, self.test_input, self.test_guide_check):
             test()
         self.assertCountEqual([*self.performed, "tutorial-batch.md"],
                               [page.name for page in self.docs.glob("tutorial*.md")])
