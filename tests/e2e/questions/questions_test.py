@@ -174,6 +174,12 @@ class Tests(QuestionCase):
         self.assertEqual(invalid["data"]["visits"][0]["statistics"][0]["numbers"], 12500)
         self.assertGreaterEqual(self.translations(), 4)
 
+    def test_when_in_many_short_steps(self):
+        self.build()
+        self.ask(EXITED + f"when own > 15000 * 5000 at {at('REDUCE')} rank 0-1/2; expect print step rank 0 = 15000",
+                 *job("./app", 20000, 12))
+        self.assertGreaterEqual(self.translations(), 1)
+
     def test_busy_line_with_threads(self):
         self.build("-fopenmp")
         lines, every, one, cell = self.ask(
