@@ -22,7 +22,8 @@ void DiagramWidget::Impl::zoomAt(double factor, QPointF at) {
     const AxisView whole = wholeView(model, axis, frame.plot.width());
     const AxisView next =
         view.zoomed(factor, x, zoomAnchor, leastSpan(), std::max(whole.span() * 3 / 2, leastSpan()));
-    if (factor < 1 && next.begin < whole.begin) {
+    // The widest view need not reach the start, if its centre is near the end.
+    if (factor < 1 && (next.begin < whole.begin || next.span() > whole.span())) {
         askForEarlierEvents(false);
     }
     if (next == view) {
