@@ -205,7 +205,10 @@ class UnmatchedSearch {
                        ? NearDifference(std::ranges::find(differs, true) - differs.begin())
                        : NearDifference::Several;
         };
-        const auto best = std::ranges::min_element(m_sent, {}, difference);
+        // Of equally near messages, one that fills the buffer exactly was more probably meant.
+        const auto best = std::ranges::min_element(m_sent, {}, [&](const Message& message) {
+            return std::pair(difference(message), message.bytes != asked.recvBytes);
+        });
         if (best == m_sent.end() || difference(*best) == NearDifference::Several) {
             if (const MaybeCall send = nullPeerCall(source, true, comm, asked.recvTag)) {
                 report(*send, receive,

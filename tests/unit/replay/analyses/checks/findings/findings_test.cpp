@@ -116,6 +116,16 @@ TEST(Findings, NearMatchInThePeer) {
     }
 }
 
+TEST(Findings, NearMatchPrefersTheMessageThatFits) {
+    test::Job job(2);
+    job[0].send(1, 99, 4);
+    job[0].send(1, 3, 8);
+    blockedRecv(job, 1, 0);
+    blockedBarrier(job, 0);
+    EXPECT_EQ(findingTexts(job).at(1),
+              "Rank 1 waits for tag 0, but the pending message from rank 0 has tag 3.");
+}
+
 TEST(Findings, NearMatchInTheCommunicator) {
     test::Job job(2);
     CommInfo copy = worldComm(2);
