@@ -20,6 +20,10 @@ class Tests(MarkedCase):
     def test_crash(self):
         self.assertEqual(self.run_marked("places.c", "crash"), CRASH)
 
+    def test_kill_after_a_crash(self):
+        text = self.script("run; wait stopped 1; stack 1; kill; findings", "-n", 2, self.program_of("places.c"), "crash")
+        self.assertEqual(self.marked(text), CRASH)
+
     def test_helper(self):
         reports = ["--sarif", "r.sarif", "--html", "r.html"]
         self.assertEqual(self.run_marked("places.c", "helper", options=reports), HELPER)

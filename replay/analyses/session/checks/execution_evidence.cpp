@@ -147,33 +147,39 @@ void ExecutionEvidence::addLinesOfJob(Evidence& evidence) const {
     };
 }
 
-bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
+bool ExecutionEvidence::readsCrash(RankId rank, const std::function<void()>& done) {
     constexpr int kMostFrames = 64;
+    RankProcess* process = m_ranks.live(rank);
+    if (process == nullptr || !process->stopped() || process->view().why != StopWhy::Signal) {
+        return false;
+    }
+    const int signal = signalOfName(process->lastStop().signalName);
+    if (!isOwnFault(signal)) {
+        return false;
+    }
+    const EventIndex event = process->view().place.event;
+    if (!m_crashes.contains(rank) || m_crashes[rank].event != event) {
+        m_crashes[rank] = {event, signal, std::nullopt};
+        askFaultyPart(*process, [this, rank](trace::LibraryPart part) { // answered before the stack
+            if (m_crashes.contains(rank)) {
+                m_crashes[rank].faultyPart = part;
+            }
+        });
+        readSourceStack(process, process->thread(), kMostFrames,
+                        [this, rank, done](const Result<QVector<mi::Frame>>& frames) {
+                            if (m_crashes.contains(rank)) {
+                                m_crashes[rank].stack = frames ? stackFromGdb(frames.value()) : CallStack();
+                            }
+                            done();
+                        });
+    }
+    return !m_crashes[rank].stack;
+}
+
+bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
     bool due = false;
-    for (RankProcess* process : m_ranks.liveProcesses()) {
-        const RankId rank = process->rank();
-        const int signal = signalOfName(process->lastStop().signalName);
-        if (!process->stopped() || process->view().why != StopWhy::Signal || !isOwnFault(signal)) {
-            continue;
-        }
-        const EventIndex event = process->view().place.event;
-        if (!m_crashes.contains(rank) || m_crashes[rank].event != event) {
-            m_crashes[rank] = {event, signal, std::nullopt};
-            askFaultyPart(*process, [this, rank](trace::LibraryPart part) { // answered before the stack
-                if (m_crashes.contains(rank)) {
-                    m_crashes[rank].faultyPart = part;
-                }
-            });
-            readSourceStack(process, process->thread(), kMostFrames,
-                            [this, rank, done](const Result<QVector<mi::Frame>>& frames) {
-                                if (m_crashes.contains(rank)) {
-                                    m_crashes[rank].stack =
-                                        frames ? stackFromGdb(frames.value()) : CallStack();
-                                }
-                                done();
-                            });
-        }
-        due = due || !m_crashes[rank].stack;
+    for (const RankProcess* process : m_ranks.liveProcesses()) {
+        due = readsCrash(process->rank(), done) || due;
     }
     return due;
 }

@@ -24,6 +24,8 @@ class ExecutionEvidence {
     /// Asks gdb for the stacks of the ranks that a fatal signal has stopped. Returns true while an answer is
     /// due; `done` is called with each.
     [[nodiscard]] bool readsCrashes(const std::function<void()>& done);
+    /// Does the same for one rank.
+    [[nodiscard]] bool readsCrash(RankId rank, const std::function<void()>& done);
     [[nodiscard]] CallFacts factsOf(CallRef call);
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const;
     void forget();

@@ -31,6 +31,9 @@ FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEviden
     connect(&m_slice, &QTimer::timeout, this, &FindingMonitor::work);
     connect(&races, &RaceFinder::finished, this, &FindingMonitor::start);
     connect(&core.events, &SessionEvents::stopped, &m_rest, qOverload<>(&QTimer::start));
+    // After a `kill`, nothing would tell of a crash any more.
+    connect(&core.events, &SessionEvents::rankChanged, this,
+            [this](RankId rank) { std::ignore = m_evidence.readsCrash(rank, [this] { start(); }); });
     connect(&core.events, &SessionEvents::jobEnded, &m_rest, qOverload<>(&QTimer::start));
     connect(&core.events, &SessionEvents::timelineReplaced, this, [this] {
         m_analysis.reset();
