@@ -119,7 +119,7 @@ TEST(Findings, NearMatchInThePeer) {
 TEST(Findings, NearMatchPrefersTheMessageThatFits) {
     test::Job job(2);
     job[0].send(1, 99, 4);
-    job[0].send(1, 3, 8);
+    job[0].send(1, 3, 64);
     blockedRecv(job, 1, 0);
     blockedBarrier(job, 0);
     EXPECT_EQ(findingTexts(job).at(1),
