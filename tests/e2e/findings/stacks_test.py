@@ -21,7 +21,8 @@ class Tests(MarkedCase):
         self.assertEqual(self.run_marked("places.c", "crash"), CRASH)
 
     def test_kill_after_a_crash(self):
-        text = self.script("run; wait stopped 1; stack 1; kill; findings", "-n", 2, self.program_of("places.c"), "crash")
+        program = self.program_of("places.c")
+        text = self.script("run; wait stopped 1; stack 1; kill; findings", "-n", 2, program, "crash")
         self.assertEqual(self.marked(text), CRASH)
 
     def test_helper(self):
