@@ -146,7 +146,9 @@ class FoldedWindowTest : public LaptopWindow {
         QTest::mouseClick(button(u"Whole run"_s), Qt::LeftButton);
         EVENTUALLY(loadedFrom(), 1U);
         QVERIFY(!api().recording().timeline().isPartial());
-        QVERIFY(edgeOf(1) >= 0);
+        shoot(u"partialAfterWholeRun"_s);
+        QVERIFY(diagram()->geometry().view.begin <= 0);
+        QVERIFY(diagram()->geometry().view.end >= qint64(events) * viewer::kUnitsPerEvent);
     }
 
     /// The rounds of the ring have the events 3 to 8, and the further message has 9 and 10.

@@ -50,7 +50,8 @@ class Tests(Case):
         self.assertEqual(starts, [])
         self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
         partial, starts = self.logged(verbs, *job)
-        self.assertEqual(partial, full)
+        end = re.compile("^job ended: .*\n", re.MULTILINE)  # It appears whenever the launcher exits.
+        self.assertEqual((end.sub("", partial), end.findall(partial)), (end.sub("", full), end.findall(full)))
         return partial, starts
 
     def test_moves_in_the_loaded_range(self) -> None:
