@@ -44,7 +44,7 @@ class Tests(QuestionCase):
         self.assertEqual([counts(crashed)[number(one)] for one in ("SWEEP", "CRASH", "AFTER")], [4, 1, 0])
 
     def test_optimised_code_is_marked(self):
-        self.build("-O3", "-march=native")
+        self.build("-O3", "-march=native", "-mno-avx512f")  # With masks, one pass of ADD has several elements.
         lines, why, call = self.ask(EXITED + f"counts cells.c; why {at('RESCUE')}; walk sift 2",
                                     *job("./app", 5, 100, ranks=1))
         self.assertEqual([counts(lines)[number(one)] for one in ("SWEEP", "ADD", "RESCUE")], [5, 25, 0])
