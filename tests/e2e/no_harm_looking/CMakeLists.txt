@@ -10,3 +10,5 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     stopline_case_tests(no_harm reruns mpich ${STOPLINE_MPIRUN_MPICH} "explore|job_runs" "")
     stopline_case_tests(no_harm polling mpich ${STOPLINE_MPIRUN_MPICH} "spins|real_deadlocks" "")
 endif()
+# The warning needs 15 s without work, and on a crowded processor the loop's readings of the clock count as work.
+set_tests_properties(e2e.polling.openmpi.clock PROPERTIES RUN_SERIAL TRUE)
