@@ -4,6 +4,7 @@
 
 #include "replay/seeker/mechanisms/expression/accessors.h"
 #include "replay/seeker/mechanisms/expression/classes.h"
+#include "replay/seeker/mechanisms/expression/padding.h"
 
 #include <algorithm>
 
@@ -152,6 +153,9 @@ std::optional<Matrix> matrixOf(const Object& object, const Scope& scope, bool pr
                 return nameOf(one).starts_with("operator()") || nameOf(one).starts_with("operator[]");
             });
             matrix = hasOwn ? ownMatrixOf(part, scope, prefersBrackets) : matrix;
+            if (hasOwn && matrix) {
+                checkForPadding(*matrix, object, scope.point);
+            }
             return hasOwn || matrix.has_value();
         });
     }

@@ -34,6 +34,8 @@ struct Dimension {
     Term lower;
     Term upper;
     Term stride = {}; ///< in bytes
+    /// It fails with the reason if the bounds of a user's class may include more than its elements.
+    Term isUnpadded = Term::word(1);
 
     [[nodiscard]] Term extent() const;
     /// Returns the distance from the first element, in bytes. The term fails outside the bounds.

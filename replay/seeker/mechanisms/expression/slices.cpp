@@ -79,7 +79,8 @@ Object sliceOfMatrix(const FortranArray& matrix, std::span<const SliceRange> ran
         const Dimension& dimension = matrix.dimensions[i];
         SliceRange range = i < ranges.size() ? ranges[i] : SliceRange();
         range.from = range.from.value_or(dimension.lower);
-        const Term end = range.to.value_or(dimension.upper.apply("+", Term::word(1)));
+        const Term end =
+            range.to.value_or(dimension.upper.apply("+", Term::word(1)).provided(dimension.isUnpadded, {}));
         element.storage =
             element.storage.plus(dimension.offsetOf(addSliceAxis(range, end, extents).subscript));
     }
