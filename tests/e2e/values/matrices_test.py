@@ -40,7 +40,8 @@ LIBRARIES = [*(Row(f"all.{name}(i, j)", f"all.{name}") for name in (
                  "dynamic", "fixed", "mapped", "block", "ref", "base", "right", "left", "strided", "padded", "dense")),
              Row("all.vector[4 * i + j]", "all.vector"), Row("all.column(4 * i + j)", "all.column"),
              Row("all.dense[j][i]"), Row("all.vector.y()"), Row("all.dynamic(3 * j + i)"),
-             Row("all.fixed(4 * i + j)")]
+             Row("all.fixed(4 * i + j)"),
+             *(Row(f"all.{call}()", is_stored=False) for call in ("dynamic.sum", "block.maxCoeff", "vector.norm"))]
 LIBRARY_OPTIONS = ("-std=c++17", "-I/usr/include/eigen3", "-I/usr/include/trilinos", "-ltrilinos_kokkoscore",
                    "-ltrilinos_teuchosnumerics", "-ltrilinos_teuchoscomm", "-ltrilinos_teuchoscore")
 RANKS = (0, 1)
@@ -180,6 +181,38 @@ class Tests(ValuesCase):
         self.assertEqual([self.printed(replies[f"print {text}"])[0] for text in texts], truth)
         self.assertEqual(self.visited(replies[f"values field(1) at {look}"]), [truth[:1]])
         self.assertIn("error", replies["print field()"])
+
+    def test_padding_is_never_summed(self) -> None:
+        """Each padded object holds -100 outside its elements."""
+        dense = ("dense", "square", "shaped", "counts", "fixed", "leading")
+        padded = {"padded": "its columns is less", "equal": "is less", "lapack": "only its ld gives",
+                  "rounded": "its columns is less", "ghosts": "is less", "tiled": "its Columns is less"}
+        parts = ("padded[0:2][0:3]", "ghosts[0:2][0:3]", "pointer[1][:]")
+        look = at("LOOK", "padded.cpp")
+        for level in ("-O0", "-O2"):
+            program = self.build("padded.cpp", level)
+            truth = dict(line.split() for line in self.plain_output(program, 1).splitlines())
+            replies = self.replies([
+                f"break {at('STOP', 'padded.cpp')}", "run", "wait", *(f"-print sum(all.{one})" for one in padded),
+                *(f"print sum(all.{one})" for one in (*dense, *parts)), f"-values sum(all.padded) at {look}",
+                f"values sum(all.dense) at {look}", "-print sum(all.behind[0:2][:])"], program, 1)
+            self.assertEqual({one: self.printed(replies[f"print sum(all.{one})"])[0] for one in (*dense, *parts)}, truth)
+            for name, cause in {**padded, "behind[0:2][:]": "is less"}.items():
+                self.assertRegex(str(replies[f"print sum(all.{name})"]), f"may have padding, because .*{cause}")
+            self.assertIn("may have padding", str(replies[f"values sum(all.padded) at {look}"]))
+            self.assertEqual(self.visited(replies[f"values sum(all.dense) at {look}"]), [[truth["dense"]]])
+
+    def test_accessor_of_an_edited_source(self) -> None:
+        """A saved run has the text from which it was built."""
+        source, look = self.gates / "defaults.cpp", at("LOOK", "defaults.cpp")
+        source.write_text((PROGRAMS / source.name).read_text())
+        program = self.build(str(source), "-O2")
+        truth = self.plain_output(program, 1).split()[0]
+        self.replies([f"break {at('STOP', source.name)}", "run", "wait", "save run.stopline"], program, 1)
+        source.write_text(source.read_text().replace("i + 2 * j + 4 * k", "i + 2 * j + 2 * k"))
+        output = self.script(f"print field(1); values field(1) at {look}", "open", "run.stopline")
+        self.assertIn(f"[0] field(1) = {truth}\n", output)
+        self.assertRegex(output, rf"visit 1: (field\(1\) = )?{truth}\n")
 
     def test_stencil_that_begins_in_an_accessor(self) -> None:
         """The first instruction of the line belongs to an inlined call, in which i is larger by one."""

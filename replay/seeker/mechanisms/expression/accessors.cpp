@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/expression/accessors.h"
 
 #include "gdbmi/debuginfo/passed_lines.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/seeker/mechanisms/expression/classes.h"
 #include "replay/seeker/mechanisms/expression/function_body.h"
 #include "replay/seeker/mechanisms/expression/matrices.h"
@@ -110,6 +111,9 @@ std::optional<CastType> builtinTypeNamed(std::string_view name) {
 
 /// The text of a function counts only if the program was built from it.
 void requireUnchanged(const std::string& file, const Scope& scope) {
+    if (source::keptPathOf(file) != file) {
+        return;
+    }
     const char* opened = nullptr;
     const char* name =
         dwfl_module_info(scope.point.module, nullptr, nullptr, nullptr, nullptr, nullptr, &opened, nullptr);

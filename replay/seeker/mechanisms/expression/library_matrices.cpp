@@ -3,6 +3,8 @@
 #include "replay/seeker/mechanisms/expression/accessors.h"
 #include "replay/seeker/mechanisms/expression/classes.h"
 #include "replay/seeker/mechanisms/expression/matrices.h"
+#include "replay/seeker/mechanisms/expression/reductions.h"
+#include "replay/seeker/mechanisms/expression/slices.h"
 
 #include <algorithm>
 #include <charconv>
@@ -339,6 +341,24 @@ std::optional<Term> libraryExtent(const StridedLayout& layout, std::string_view 
                                                                         : std::nullopt;
 }
 
+/// Nothing unless the method of Eigen reduces all elements to a number.
+std::optional<Term> eigenReduction(const Matrix& matrix, std::string_view name) {
+    using enum Reduction::Kind;
+    static const std::map<std::string_view, Reduction::Kind> kKinds{
+        {"sum", Sum}, {"minCoeff", Min}, {"maxCoeff", Max}, {"squaredNorm", Sum}, {"norm", Sum}};
+    const auto kind = kKinds.find(name);
+    // The positions of a reduction around the object would be taken for those of this one.
+    if (kind == kKinds.end() || matrix.first.storage.address->varies) {
+        return std::nullopt;
+    }
+    Elements elements;
+    const Term value = sliceOfMatrix(matrix, {}, elements.extents).value();
+    elements.value = name == "norm" || name == "squaredNorm" ? value.apply("*", value) : value;
+    const Term result = Reduction{.kind = kind->second}.of(elements, Term::Order::LastFastest);
+    return (name == "norm" ? result.convertedTo({NumberType::Kind::Real}).root() : result)
+        .convertedTo(value->type);
+}
+
 } // namespace
 
 std::optional<Matrix> libraryMatrixOf(const Object& object, const Scope& scope, bool prefersBrackets) {
@@ -367,6 +387,10 @@ std::optional<Operand> callLibraryMethod(const Object& object, std::string_view 
         return Operand{.object = layout->first, .isAddress = true};
     }
     Matrix matrix = layout->matrix(arguments.size() != 2);
+    if (const auto number =
+            layout->isEigen && arguments.empty() ? eigenReduction(matrix, name) : std::nullopt) {
+        return Operand{.number = *number};
+    }
     if (layout->hasLinearIndex && arguments.size() == 1 && matrix.dimensions.size() == 2) {
         const Term count = layout->extents[0].apply("*", layout->extents[1]);
         matrix =

@@ -52,6 +52,9 @@ struct All {
     TELL(all.vector.y());
     TELL(all.dynamic(3 * j + i));
     TELL(all.fixed(4 * i + j));
+    TELL(all.dynamic.sum());
+    TELL(all.block.maxCoeff());
+    TELL(all.vector.norm());
 }
 
 [[gnu::noinline]] void fill(All& all, int i, int j, double x) {
