@@ -47,6 +47,33 @@ class Tests(ValuesCase):
     def test_polymorphic_objects_at_o2(self) -> None:
         self.expect_objects("-O2", "-fno-inline")
 
+    def test_polymorphic_arrays(self) -> None:
+        """An argument has its own lower bounds, and a section can have gaps or run backwards."""
+        program, look, end = self.build("class_arrays.f90"), *(at(one, "class_arrays.f90") for one in ("LOOK", "END"))
+        truth = dict(line.split(" is ") for line in self.plain_output(program, 1).splitlines())
+        inside, outside = list(truth)[:-3], list(truth)[-3:]
+        replies = self.replies([
+            f"break {look} if plain(1)%id == 10", f"break {end}", "run", "wait", *(f"print {one}" for one in inside),
+            "array gaps%id", f"values shifted(1)%id at {look}", "set var gaps(2)%id = 99", "continue", "wait",
+            *(f"print {one}" for one in outside[:2]), "print cells%id", "-print cells(1.5)"], program, 1)
+        self.assertEqual({one: re.sub("[(),]", "", self.printed(replies[f"print {one}"])[0]) for one in inside},
+                         {one: truth[one] for one in inside})
+        self.assertEqual(self.data(replies["array gaps%id"])["arrays"][0]["values"], ["10", "12"])
+        self.assertEqual(self.visited(replies[f"values shifted(1)%id at {look}"]), [[truth["shifted(1)%id"]]])
+        self.assertEqual(self.printed(replies["print cells%id"]), ["(10, 11, 99, 13)"])
+        for text in outside[:2]:
+            self.assertEqual(re.sub("[(),]", "", self.printed(replies[f"print {text}"])[0]), truth[text])
+        self.assertIn("must be an integer", str(replies["print cells(1.5)"]))
+
+    def test_lost_values_do_not_end_gdb(self) -> None:
+        cases = (("class_arrays.f90", "END", "print odd(2)%id", "optimised out"),
+                 ("lost_argument.cpp", "LOOK", "parts --values argv", "*argv"))
+        for source, marker, verb, answer in cases:
+            replies = self.replies([f"break {at(marker, source)}", "run", "wait", "gdb 0 set var $first = 17",
+                                    f"-{verb}", "print $first"], self.build(source, "-O2"), 1)
+            self.assertIn(answer, str(replies[verb]))
+            self.assertEqual(self.printed(replies["print $first"]), ["17"])
+
     def expect_assumed_rank(self, *options: str) -> None:
         sheet, row = place("SHEET"), place("ROW")
         replies = self.replies([

@@ -3,16 +3,18 @@ import contextlib
 import itertools
 import math
 import re
-from typing import Any, Iterator, List, Tuple
+from typing import Any, Iterator, List, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.extension import is_container, is_parent, parents_with
+from stopline_gdb.expressions.dummy_bounds import is_plain, lower_bounds
+from stopline_gdb.expressions.extension import holds_array, is_container, is_parent, parents_with
 from stopline_gdb.expressions.scopes import RESERVED
 from stopline_gdb.expressions.shapes import (DIMENSION, DIMENSIONS_OFFSET, REFERENCES, Dimension, Shape, element_type,
                                              value_at)
 from stopline_gdb.expressions.strings import (Unallocated, declared_lower_bounds, is_deferred, is_string_array,
                                               length_component, string_type, text_of)
+from stopline_gdb.source.statements import masked
 
 _MOST_COPIED = 20000  # elements
 _TYPE_WORD = re.compile(r"character|(?:complex|integer|logical|real)(?:_\d+)?")
@@ -41,11 +43,23 @@ def components(value: Any) -> Iterator[Tuple[str, Any]]:
             yield field.name, value[field]
 
 
+def _first_address(value: Any) -> Optional[int]:
+    """Asked for the address of an array or a string that is not in memory, gdb would call malloc in the program."""
+    while value.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY and value.type.sizeof > 0:
+        value = value[value.type.strip_typedefs().range()[0]]
+    is_sequence = value.type.strip_typedefs().code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_STRING)
+    return None if is_sequence or value.address is None else int(value.address)
+
+
 def elements(array: Any) -> Iterator[Any]:
-    """In the order of storage."""
+    """In the order of their subscripts, with the first one fastest."""
     low, high = array.type.strip_typedefs().range()
+    # With a negative stride, gdb counts down from the lowest address instead of the highest.
+    first, last = (_first_address(array[low]), _first_address(array[high])) if high > low else (None, None)
+    shift = max(first - last, 0) if first is not None and last is not None else 0
     for index in range(low, high + 1):
         element = array[index]
+        element = value_at(int(element.address) + shift, element.type) if shift else element
         yield from elements(element) if element.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY else [element]
 
 
@@ -77,14 +91,14 @@ def _types_of_table(table: Any) -> Iterator[Any]:
 
 class Polymorphic:
     def __init__(self, container: Any) -> None:
-        self._data, self._table = container["_data"], container["_vptr"]
         self._container, self._place = container, container.address
-        self.is_array = self._data.type.code == gdb.TYPE_CODE_ARRAY
+        self.is_array = holds_array(container.type)
+        if self.is_array and self._place is None:
+            raise ValueError("The polymorphic array is optimised out here.")
+        self._data, self._table = container["_data"], container["_vptr"]
         self.declared_type = element_type(self._data.type)
 
     def _descriptor(self, offset: int, size: int) -> bytes:
-        if self._place is None:
-            raise ValueError("The polymorphic array is optimised out here.")
         return bytes(gdb.selected_inferior().read_memory(int(self._place) + offset, size))
 
     def address(self) -> int:
@@ -111,7 +125,7 @@ class Polymorphic:
                     return kind
         return self.declared_type
 
-    def _shape(self) -> Shape:
+    def shape(self) -> Shape:
         dimensions: List[Dimension] = []
         kind = self._data.type
         while kind.code == gdb.TYPE_CODE_ARRAY:
@@ -119,12 +133,16 @@ class Polymorphic:
             stride, lower, upper = DIMENSION.unpack(self._descriptor(offset, DIMENSION.size))
             dimensions.append(Dimension(lower, upper, stride * self._element_bytes()))
             kind = kind.target()
+        declared = lower_bounds(int(self._place), len(dimensions)) if is_plain(self._container.type) else None
+        for number, first in enumerate(declared or ()):
+            lower, upper, stride = dimensions[number]
+            dimensions[number] = Dimension(first, first + upper - lower, stride)
         return Shape("the array", self.address(), self.dynamic_type(), dimensions)
 
     def value(self) -> Any:
         if self.address() == 0:
             raise ValueError("The polymorphic object is not allocated or associated.")
-        return self._shape().whole(False) if self.is_array else value_at(self.address(), self.dynamic_type())
+        return self.shape().whole(False) if self.is_array else value_at(self.address(), self.dynamic_type())
 
     def parts(self) -> Iterator[Tuple[str, Any]]:
         """Its elements, or its own and inherited components."""
@@ -140,7 +158,7 @@ class Polymorphic:
             yield "<value>", value
 
     def _elements(self) -> Iterator[Tuple[str, Any]]:
-        shape = self._shape()
+        shape = self.shape()
         for position in itertools.count():
             subscripts = []
             for lower, upper, _ in shape.dimensions:
@@ -157,6 +175,21 @@ class Polymorphic:
 def dynamic(container: Any) -> Any:
     """$_stopline_dynamic(CONTAINER): the object or array with its dynamic type."""
     return Polymorphic(followed(container)).value()
+
+
+def array_shape(container: Any) -> Shape:
+    found = Polymorphic(container)
+    if found.address() == 0:
+        raise ValueError("The polymorphic object is not allocated or associated.")
+    return found.shape()
+
+
+def element_of(container: Any, *subscripts: Any) -> Any:
+    """$_stopline_element(CONTAINER, SUBSCRIPTS). Unlike the whole array, it is never a copy."""
+    numbers = [followed(one) for one in subscripts]
+    if any(one.type.strip_typedefs().code != gdb.TYPE_CODE_INT for one in numbers):
+        raise ValueError("A subscript must be an integer.")
+    return array_shape(followed(container)).element(list(map(int, numbers)))
 
 
 def each(array: Any, path: Any) -> Any:
@@ -205,11 +238,14 @@ def _owner(designator: str, component: str) -> Tuple[str, Any]:
 
 
 def subscripted_text(designator: str, subscripts: str) -> str:
-    """Respells a designator so that gdb finds its elements. gdb would crash without a subscript."""
+    """Spells the designator with its subscripts so that gdb finds them. gdb would crash without a subscript."""
+    kind = followed(gdb.parse_and_eval(designator)).type
+    if is_container(kind) and holds_array(kind) and subscripts.strip() and ":" not in masked(subscripts):
+        return f"$_stopline_element({designator}, {subscripts})"
     designator, kind = _owner(designator, "")
     if not subscripts.strip() and kind.code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_STRING):
         raise ValueError("An array or a string needs a subscript or a range in its parentheses.")
-    return designator
+    return f"{designator}({subscripts})"
 
 
 def component_text(designator: str, component: str, is_inquiry: bool) -> str:
@@ -252,7 +288,10 @@ def inquiry_text(function: str, arguments: str) -> str:
             return f"associated({parts[1]})"
         value = followed(value)
         if is_container(value.type.strip_typedefs()):
-            is_scalar_test = function.lower() == "allocated" and not Polymorphic(value).is_array
+            is_array = Polymorphic(value).is_array
+            if is_array and is_plain(value.type) and function.lower() in ("lbound", "ubound"):
+                return f"{function}($_stopline_dynamic({parts[1]}){parts[2] or ''})"
+            is_scalar_test = function.lower() == "allocated" and not is_array
             return f"{'associated' if is_scalar_test else function}({parts[1]}%_data{parts[2] or ''})"
     return f"{function}({arguments})"
 

@@ -201,12 +201,15 @@ def _through_classes(text: str, is_inquiry: bool = False) -> str:
         while more is not None:
             component = (more[2] or "").lower()
             subscripts = text[end + more.start(1):end + more.end(1)] if more[1] else ""
-            selector = f"%{component}" if component else f"({_through_classes(subscripts)})"
+            subscripts = _through_classes(subscripts)
+            selector = f"%{component}" if component else f"({subscripts})"
             try:
-                if component and not component.startswith("_"):
-                    spelled = classes.component_text(spelled, component, is_inquiry)
+                if not component:
+                    spelled = classes.subscripted_text(spelled, subscripts)
+                elif component.startswith("_"):
+                    spelled += selector
                 else:
-                    spelled = (spelled if component else classes.subscripted_text(spelled, subscripts)) + selector
+                    spelled = classes.component_text(spelled, component, is_inquiry)
             except gdb.error:
                 spelled += selector
             end += more.end()
@@ -274,4 +277,10 @@ def corrected_variables() -> Dict[str, str]:
     return found
 
 
-READER = Reader(evaluate, frame_locals)
+def _polymorphic_shape(container: Any) -> Any:
+    from stopline_gdb.expressions.classes import array_shape
+
+    return array_shape(container)
+
+
+READER = Reader(evaluate, frame_locals, _polymorphic_shape)

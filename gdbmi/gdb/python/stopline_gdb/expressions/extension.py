@@ -13,6 +13,11 @@ def is_container(kind: Any) -> bool:
     return bool(kind.code == gdb.TYPE_CODE_STRUCT and (kind.name or "").startswith("__class_"))
 
 
+def holds_array(container: Any) -> bool:
+    """It looks only at the type, because gdb aborts at the array of a container that is not in memory."""
+    return bool(container.strip_typedefs()["_data"].type.code == gdb.TYPE_CODE_ARRAY)
+
+
 def is_parent(field: Any) -> bool:
     return bool(field.bitpos == 0 and field.type.code == gdb.TYPE_CODE_STRUCT and field.name == field.type.name)
 

@@ -5,7 +5,7 @@ from typing import Any
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.extension import is_container
+from stopline_gdb.expressions.dummy_bounds import is_plain
 from stopline_gdb.expressions.shapes import REFERENCES
 from stopline_gdb.frames.terms import Lost
 
@@ -40,9 +40,9 @@ def is_present(own: Any, name: str) -> bool:
         value = value.referenced_value() if value.type.strip_typedefs().code in REFERENCES else value
         if value.address is not None:
             # The container of a polymorphic argument can be empty, which only an allocatable or a pointer may be.
-            is_plain = is_container(value.type) and value.type.strip_typedefs().name.endswith("t")
-            memory = gdb.selected_inferior()
-            return int(value.address) != 0 and not (is_plain and not any(bytes(memory.read_memory(value.address, 8))))
+            if int(value.address) == 0 or not is_plain(value.type):
+                return int(value.address) != 0
+            return any(bytes(gdb.selected_inferior().read_memory(value.address, 8)))
     raise Lost(f"{name} is optimised out here.")
 
 

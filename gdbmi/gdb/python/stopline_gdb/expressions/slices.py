@@ -4,7 +4,7 @@ from typing import Any, Callable, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.extension import is_container, parents_with
+from stopline_gdb.expressions.extension import holds_array, is_container, parents_with
 from stopline_gdb.expressions.scopes import respelled
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import masked
@@ -14,6 +14,7 @@ class Reader(NamedTuple):
     """Reads the selected frame. Bounds and subscripts are expressions, so the evaluation passes itself to its parts."""
     evaluate: Callable[[str], Any]
     frame_locals: Callable[[], Any]
+    polymorphic_shape: Callable[[Any], Any]
 
 
 class NoArray(ValueError):
@@ -105,8 +106,8 @@ def fortran_slice(reader: Reader, text: str) -> Shape:
     value = reader.evaluate(base)
     if value.type.code == gdb.TYPE_CODE_PTR:
         value = value.dereference()
-    if is_container(value.type) and value["_data"].type.code == gdb.TYPE_CODE_ARRAY:
-        value = reader.evaluate(f"$_stopline_dynamic({base})")
+    if is_container(value.type) and holds_array(value.type):
+        return _local_shape(reader, reader.polymorphic_shape(value)._replace(name=base), group)
     kind = value.type.strip_typedefs()
     if kind.code != gdb.TYPE_CODE_ARRAY:
         raise NoArray(f"{base} is not an array.")

@@ -10,7 +10,7 @@ from stopline_gdb.frames.activations import Activation
 from stopline_gdb.frames.terms import Lost
 from stopline_gdb.frames.viewpoint import function_block
 from stopline_gdb.source.declarations import Procedure, actual_argument
-from stopline_gdb.source.files import source_file
+from stopline_gdb.source.files import is_kept, source_file
 
 
 def block_of(frame: Any) -> Any:
@@ -22,7 +22,7 @@ def block_of(frame: Any) -> Any:
 @functools.lru_cache(maxsize=64)
 def _read(path: str, program: str, line: int) -> Optional[Procedure]:
     try:
-        if os.path.getmtime(path) > os.path.getmtime(program):
+        if not is_kept(path) and os.path.getmtime(path) > os.path.getmtime(program):
             return None
     except OSError:
         return None
@@ -41,7 +41,10 @@ def _symbol_of(frame: Any) -> Any:
 
 
 def procedure_of(frame: Any) -> Procedure:
-    symbol = _symbol_of(frame)
+    return source_of(_symbol_of(frame))
+
+
+def source_of(symbol: Any) -> Procedure:
     found = _read(symbol.symtab.fullname(), symbol.symtab.objfile.filename, symbol.line) if symbol.line else None
     if found is None:
         raise Lost()

@@ -44,6 +44,12 @@ def _scanned(path: str, fortran: bool, _changed_at: int) -> Optional[SourceFile]
     return SourceFile(listing, fortran) if listing else None
 
 
+def is_kept(path: str) -> bool:
+    """The scanner reads a recording's copy of the file. See gdbmi/source/kept_sources.h."""
+    folder = os.environ.get("STOPLINE_KEPT_SOURCES")
+    return folder is not None and os.path.isfile(folder + os.path.normpath(path))
+
+
 def source_file(path: str, fortran: bool) -> Optional[SourceFile]:
     """None if it cannot be read."""
     try:

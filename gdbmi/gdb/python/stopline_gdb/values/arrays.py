@@ -10,8 +10,8 @@ from stopline_gdb.expressions import accessors, maps, shapes
 from stopline_gdb.expressions.effects import checked
 from stopline_gdb.expressions.evaluation import READER, evaluate
 from stopline_gdb.expressions.pointers import owned_pointer
-from stopline_gdb.expressions.slices import (Axis, Shape, UnknownLength, address_of, fortran_slice, last_group,
-                                             member_of, select, split)
+from stopline_gdb.expressions.slices import (Axis, NoArray, Shape, UnknownLength, address_of, fortran_slice,
+                                             last_group, member_of, select, split)
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.source.statements import masked
@@ -213,9 +213,19 @@ def _bare_pointer(text: str) -> Optional[Dict[str, int]]:
     return None
 
 
+def _with_whole_array(text: str) -> str:
+    """Writes a component of all elements, such as cells%mass, with its ranges."""
+    for percent in re.finditer(r"(?<=\w)%", masked(text)):
+        with contextlib.suppress(NoArray):
+            ranges = ",".join(":" * len(fortran_shape(text[:percent.start()])[1]))
+            return f"{text[:percent.start()]}({ranges}){text[percent.start():]}"
+    return text
+
+
 def describe(text: str) -> Dict[str, Any]:
     fortran = in_fortran()
     text = checked(text, fortran).strip()
+    text = _with_whole_array(text) if fortran else text
     member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
     try:
         blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)

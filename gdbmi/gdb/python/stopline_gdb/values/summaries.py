@@ -24,8 +24,13 @@ _values: Dict[str, Any] = {}
 
 def observer(handle: str, is_polymorphic: bool = False) -> Callable[[Any], Any]:
     def visualizer(value: Any) -> Any:
+        try:
+            printer = gdb.default_visualizer(value)
+        except TypeError:  # For a part that it cannot read, gdb passes an empty Value. Any other use of it crashes.
+            _values.pop(handle, None)
+            return None
         _values[handle] = value
-        return ObjectPrinter(value) if is_polymorphic else gdb.default_visualizer(value)
+        return ObjectPrinter(value) if is_polymorphic else printer
     return visualizer
 
 
