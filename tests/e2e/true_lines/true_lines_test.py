@@ -79,6 +79,26 @@ class Tests(TrustCase):
             self.assertIn("may be at line", str(got[verb][0]["data"]["notes"]))
         self.assertRegex(self.stopline("explain", *run, code=None), r"may be at line [\d or]+ instead")
 
+    def test_new_object(self):
+        """One store sets the zeros of a new object and the members that the next statements assign."""
+        self.build("new_object.cpp", "-O2")
+        lines = {"cell.mass": "cell->mass =", "cell.heat": "<Cell>()", "cell.speed": "<Cell>()", "cell.id": "cell->id =",
+                 "cell.owner": "<Cell>()", "field[0]": "field[0] =", "field[1]": "<double[]>(4)",
+                 "counts[0]": "<int[]>(4)", "counts[1]": "counts[1] ="}
+        got = self.ask(f"break {self.at('printf')}; run; wait; " + "".join(f"writes {one}; " for one in lines) +
+                       "origin cell.owner")
+        found = [reply["data"]["writes"][0]["rows"][-1]["location"]["line"] for reply in got["writes"]]
+        self.assertEqual(dict(zip(lines, found)), {one: self.line(text) for one, text in lines.items()})
+        self.assertEqual(got["origin"][0]["data"]["links"][-1]["location"]["line"], self.line("<Cell>()"))
+        self.assertNotIn("may be at line", self.output)
+
+    def test_abort_in_cold_code(self):
+        """The compiler moves the call of abort out of the function, but its variables keep their past."""
+        self.build("cold_abort.c", "-O2")
+        got = self.ask("run; wait; writes state.sum; origin state.sum")
+        self.assertEqual([one["value"] for one in got["writes"][0]["data"]["writes"][0]["rows"]], ["0", "1", "3", "6"])
+        self.assertEqual(got["origin"][0]["data"]["links"][-1]["location"]["line"], self.line("sum += "))
+
     def test_first_line(self):
         self.build("first_line.c", "-O2")
         walks = self.ask("break advance; run; wait; walk; continue; wait; continue; wait; walk")["walk"]

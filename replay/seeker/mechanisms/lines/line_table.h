@@ -38,9 +38,7 @@ class LineTable {
         [[nodiscard]] std::optional<expression::Scope> scopeAt(Address address) const;
         [[nodiscard]] bool isOptimised() const;
         /// It identifies the function with its rarely run part.
-        [[nodiscard]] Address entry() const {
-            return function->hotPart != 0 ? function->hotPart : function->begin;
-        }
+        [[nodiscard]] Address entry() const { return function->entry(); }
     };
     using Rows = std::vector<Code>;
 

@@ -31,6 +31,8 @@ struct Function {
     /// here.
     Address hotPart = 0;
 
+    /// Each call that reaches this code begins there.
+    [[nodiscard]] Address entry() const { return hotPart != 0 ? hotPart : begin; }
     [[nodiscard]] const Row& rowAt(Address address) const;
     [[nodiscard]] std::string name() const;
     /// Its source is no header of the C++ library.

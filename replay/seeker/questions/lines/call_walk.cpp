@@ -22,7 +22,7 @@ Mark shownMoment(const LineInquiry& asked) {
 }
 
 Address entryOf(const StackFrame& frame) {
-    return frame.function->hotPart != 0 ? frame.function->hotPart : frame.function->begin;
+    return frame.function->entry();
 }
 
 bool isFrameOf(const std::string& function, const StackFrame& frame) {

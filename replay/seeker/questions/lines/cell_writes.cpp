@@ -134,7 +134,7 @@ class WriteSearch {
                     "has a Python number there, which is replaced and not written; use `origin` or `values`");
             }
             if (const StackFrame* owner = frameHolding(stack, probe.registers().sp(), *address)) {
-                entry = m_search.inFrame(*owner, {owner->function->begin});
+                entry = m_search.inFrame(*owner, {owner->function->entry()});
             }
             if (!m_python.covers(stack)) {
                 m_name = NamedCell::find(m_image, probe, m_request.expression, *address, cell.bytes.size());

@@ -93,7 +93,7 @@ std::optional<VisitedLine> VisitedLine::withEntries(const ProgramImage& image) c
         line.columns[i].whyGdb.clear();
         for (auto& [address, scope] : line.columns[i].scopes) {
             const Function& function = *image.functionAt(address);
-            line.entries.insert(function.hotPart != 0 ? function.hotPart : function.begin);
+            line.entries.insert(function.entry());
             scope.point.knowsEntry = true;
             line.columns[i].evaluators[address] = expression::compile(texts[i], scope);
         }

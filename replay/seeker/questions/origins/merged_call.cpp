@@ -40,8 +40,7 @@ std::optional<int> lineOfMergedCall(const HistorySearch& search, const Mark& mom
         return std::nullopt;
     }
     // The way to this call begins after the previous one, or at the entry of the function.
-    std::set<Address> code{frame.pc,
-                           frame.function->hotPart != 0 ? frame.function->hotPart : frame.function->begin};
+    std::set<Address> code{frame.pc, frame.function->entry()};
     for (const auto& [address, line] : entries) {
         code.insert(address);
     }

@@ -290,7 +290,7 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         const Stack stack = m_search.image().unwind(probe.tracee());
         if (const StackFrame* owner = frameHolding(stack, probe.registers().sp(), m_address)) {
             // Earlier writes were to other variables.
-            wanted = m_search.inFrame(*owner, {owner->function->begin});
+            wanted = m_search.inFrame(*owner, {owner->function->entry()});
             isPrivate = isPrivateFrame(stack, *owner);
         }
         return m_search.watch(probe, m_address, m_value.size()).front();

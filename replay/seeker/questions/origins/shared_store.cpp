@@ -13,6 +13,7 @@
 #include <dwarf.h>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <span>
 
 namespace stopline::seek {
@@ -80,6 +81,29 @@ expression::Term addressOfTarget(const std::string& text, const expression::Scop
                                                           : expression::Term::optimisedOut();
 } catch (const expression::Unsupported&) {
     return expression::Term::optimisedOut();
+}
+
+/// The statement gives all parts of a new object their first values.
+bool createsObject(const source::Statement& statement, const expression::AssignedName& target) {
+    const std::set<std::string> names = expression::namesIn(statement);
+    const auto equals = std::ranges::find(statement.tokens, "=", &source::Token::text);
+    const bool hasBraces =
+        expression::wordAt(statement, std::size_t(equals - statement.tokens.begin()) + 1) == "{";
+    return names.contains("new") || names.contains("make_unique") || names.contains("make_shared") ||
+           (target.declares && hasBraces);
+}
+
+std::uint64_t sizeOfTarget(const std::string& text, const expression::Scope& scope) try {
+    const auto object = expression::compileObject(text, scope);
+    return object ? expression::sizeOfType(object->type) : 0;
+} catch (const expression::Unsupported&) {
+    return 0;
+}
+
+/// A store in the inlined code of a library counts for the statement that has called it.
+int lineOfStore(debuginfo::ProcessImage& files, Address store, const std::string& file) {
+    const debuginfo::CodeLine innermost = files.innermostLineAt(store);
+    return innermost.file == file ? innermost.line : files.lineAt(store).value_or(innermost).line;
 }
 
 bool isScalarVariable(const expression::AssignedName& target, const expression::Scope& scope) {
@@ -253,7 +277,7 @@ SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memo
     for (const flow::Instruction* one : code.instructionsOf(memory, *function)) {
         const flow::Argument* access = one->access();
         if (access != nullptr && access->writes && (isFrameSlot || !isOnStack(*access))) {
-            storing.insert(image.files().innermostLineAt(one->address).line);
+            storing.insert(lineOfStore(image.files(), one->address, line->file));
         }
     }
     const std::string text = source::readText(line->file);
@@ -284,14 +308,24 @@ SharedStore::SharedStore(ProgramImage& image, const process::ProcessMemory& memo
     m_hasFurtherStores = storesOfStatement(statements, line->line, storing) > 1;
     m_withoutStore = dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()));
     std::erase_if(m_withoutStore, hasStore);
-    for (const source::Statement& one : assignmentsAround(statements, line->line)) {
+    // A new object is often reached through a smart pointer.
+    expression::Scope targetScope = *scope;
+    const std::span<const source::Statement> around = assignmentsAround(statements, line->line);
+    const auto creates = [&](const source::Statement& one) {
+        return !scope->fortran && createsObject(one, expression::assignedBy(one).front());
+    };
+    targetScope.readsAccessors = std::ranges::any_of(around, creates);
+    for (const source::Statement& one : around) {
         const expression::AssignedName target = expression::assignedBy(one).front();
         m_targets.push_back({.line = one.firstLine(),
                              .isOwn = one.firstLine() <= line->line && line->line <= one.lastLine(),
                              .hasStore = hasStore(one.firstLine()),
                              .isScalar = isScalarVariable(target, *scope),
                              .variable = target.text != target.variable ? target.variable : std::string(),
-                             .address = addressOfTarget(target.text, *scope)});
+                             .creates = creates(one),
+                             .text = target.text,
+                             .address = addressOfTarget(target.text, targetScope),
+                             .bytes = sizeOfTarget(target.text, targetScope)});
     }
 }
 
@@ -327,10 +361,44 @@ std::vector<int> SharedStore::linesForOneCell(const Target& own, Address cell,
     return linesOfSameVariable(own);
 }
 
+std::optional<std::vector<int>> SharedStore::linesInNewObject(const Target& own, Address cell,
+                                                              const expression::ThreadView& thread) const {
+    const auto isPartOf = [](const Target& part, const Target& whole) {
+        return whole.creates && !part.creates && whole.line < part.line &&
+               part.text.starts_with(whole.text) &&
+               part.text.find_first_of(".-[", whole.text.size()) == whole.text.size();
+    };
+    const auto creator = std::ranges::find_last_if(
+        m_targets, [&](const Target& one) { return own.creates ? &one == &own : isPartOf(own, one); });
+    if (creator.empty() || (!own.creates && !m_isWide && !m_hasFurtherStores)) {
+        return std::nullopt;
+    }
+    std::vector<int> candidates;
+    for (const Target& part : m_targets | std::views::reverse) {
+        if (!isPartOf(part, creator.front()) || (part.hasStore && !part.isOwn)) {
+            continue;
+        }
+        const auto address = part.bytes != 0 ? valueOfAddress(part.address, thread) : std::nullopt;
+        if (!address) {
+            candidates.insert(candidates.begin(), part.line);
+        } else if (*address <= cell && cell < *address + part.bytes) {
+            return part.isOwn ? std::vector<int>() : std::vector{part.line};
+        }
+    }
+    candidates.insert(candidates.begin(), creator.front().line);
+    if (const auto line = std::ranges::find(candidates, own.line); line != candidates.end()) {
+        std::iter_swap(candidates.begin(), line);
+    }
+    return candidates == std::vector{own.line} ? std::nullopt : std::optional(candidates);
+}
+
 std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadView& thread) const {
     const auto own = std::ranges::find_if(m_targets, &Target::isOwn);
     if (own == m_targets.end()) {
         return {};
+    }
+    if (const auto lines = linesInNewObject(*own, cell, thread)) {
+        return *lines;
     }
     if (!m_isWide) {
         return linesForOneCell(*own, cell, thread);

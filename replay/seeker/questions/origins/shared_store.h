@@ -39,9 +39,16 @@ class SharedStore {
         bool hasStore = false; ///< its statement has one of its own
         bool isScalar = false; ///< a whole variable that is one number
         std::string variable = {};
+        bool creates = false; ///< it initialises all parts of a new object
+        std::string text = {};
         expression::Term address = expression::Term::optimisedOut();
+        std::uint64_t bytes = 0; ///< It is 0 if the size is unknown.
     };
 
+    /// An optimiser joins the initialisation of an object with the assignments to its parts that follow.
+    /// Returns nothing unless the store's own line is one of those.
+    [[nodiscard]] std::optional<std::vector<int>>
+    linesInNewObject(const Target& own, Address cell, const expression::ThreadView& thread) const;
     /// The store's own line and the assignments to its variable that have no store, if there are any.
     [[nodiscard]] std::vector<int> linesOfSameVariable(const Target& own) const;
     /// A store of one cell can have the line of the statement that has computed a part of its value.
