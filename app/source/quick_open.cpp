@@ -60,7 +60,8 @@ void QuickOpen::chooseOnlyDefinition(const QString& name) {
 
 void QuickOpen::search() {
     static const QRegularExpression lineSuffix(u":\\d*$"_s);
-    m_matches = matchSources(m_index->entries(), m_entry->text().trimmed().remove(lineSuffix)).mid(0, 200);
+    const QString pattern = m_entry->text().trimmed().remove(lineSuffix);
+    m_matches = matchSources(m_index->entries() + m_index->bindings(), pattern).mid(0, 200);
     m_rows.setRowCount(0);
     for (const SourceLocation& match : std::as_const(m_matches)) {
         const QFileInfo file(match.file);

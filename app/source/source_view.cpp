@@ -298,7 +298,7 @@ void SourceView::connectEditor(SourceEditor* editor) {
             if (!expression.isEmpty() && !overlay.stopLabelOf(line).isEmpty()) {
                 menu->addSection(overlay.stopLabelOf(line));
             }
-            addValueActions(*menu, m_session, *m_look, expression);
+            addValueActions(*menu, m_session, *m_look, expression, wholeArrayOf(expression));
         } else {
             overlay.addIterationActions(*menu, line, expression);
         }

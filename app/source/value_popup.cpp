@@ -2,6 +2,7 @@
 
 #include "app/widgets/search_control.h"
 #include "app/widgets/short_values.h"
+#include "app/widgets/value_actions.h"
 
 #include <QApplication>
 #include <QBoxLayout>
@@ -9,7 +10,6 @@
 #include <QLabel>
 #include <QMouseEvent>
 #include <QPointer>
-#include <QRegularExpression>
 #include <QToolButton>
 
 namespace stopline::app {
@@ -88,8 +88,7 @@ void ValuePopup::addButtons(const QString& expression, const Moment& moment) {
     };
     m_tree->setSelectionMode(QAbstractItemView::NoSelection); // the buttons take the whole expression
     const QString value = m_tree->topLevelItem(0)->data(0, kExactValueRole).toString();
-    static const QRegularExpression kSubscripts(uR"((\((?:[^()]|(?1))*\)|\[(?:[^\[\]]|(?1))*\])+$)"_s);
-    const QString array = QString(expression).remove(kSubscripts);
+    const QString array = wholeArrayOf(expression);
     const auto copy = [value] { QApplication::clipboard()->setText(value); };
     if (moment.visit) {
         add(tr("Go there"), moment.visit);

@@ -4,14 +4,21 @@
 #include "app/script/text.h"
 #include "app/widgets/search_control.h"
 
+#include <QRegularExpression>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+QString wholeArrayOf(const QString& element) {
+    static const QRegularExpression kSubscripts(uR"((\((?:[^()]|(?1))*\)|\[(?:[^\[\]]|(?1))*\])+$)"_s);
+    return QString(element).remove(kSubscripts);
+}
+
 void addValueActions(QMenu& menu,
                      replay::Uses<replay::RankApi, replay::BreakpointApi, replay::InspectorApi> session,
-                     Look& look, const QString& expression) {
+                     Look& look, const QString& expression, const QString& array) {
     if (expression.isEmpty()) {
         return;
     }
@@ -19,7 +26,7 @@ void addValueActions(QMenu& menu,
     menu.addAction(QMenu::tr("Compare across ranks"), &look,
                    [&look, expression] { emit look.viewWanted(u"across"_s, expression); });
     menu.addAction(QMenu::tr("View as array"), &look,
-                   [&look, expression] { emit look.viewWanted(u"array"_s, expression); });
+                   [&look, array] { emit look.viewWanted(u"array"_s, array); });
     enableSearchControl(
         menu.addAction(QMenu::tr("Where did this value come from?"), &look,
                        [&look, expression] { emit look.viewWanted(u"origin"_s, expression); }));

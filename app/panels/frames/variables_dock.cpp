@@ -102,7 +102,8 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     connect(m_view, &QWidget::customContextMenuRequested, this, [this, remove](const QPoint& point) {
         auto* menu = new QMenu(this);
         menu->setAttribute(Qt::WA_DeleteOnClose);
-        addValueActions(*menu, m_session, *m_look, m_model->expression(m_view->indexAt(point)));
+        const QString expression = m_model->expression(m_view->indexAt(point));
+        addValueActions(*menu, m_session, *m_look, expression, expression);
         if (!menu->isEmpty()) {
             const QString value = m_view->indexAt(point).siblingAtColumn(VariablesModel::Value).data(Qt::EditRole).toString();
             menu->addAction(tr("Copy value"), this, [value] { QGuiApplication::clipboard()->setText(value); });

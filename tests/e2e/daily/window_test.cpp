@@ -187,6 +187,15 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(entry->text(), u"break weigh"_s);
     }
 
+    void findsTypeBoundProcedures() {
+        prepare(u"bound.f90"_s, u"mpif90"_s);
+        SOON(editor() != nullptr);
+        const int line = 21;
+        editor()->setCursorPosition(line - 1, int(editor()->text(line - 1).indexOf(u"advance")) + 1);
+        press(Qt::Key_F12);
+        SOON(currentLine().contains(u"subroutine heat_step("));
+    }
+
     void anUnchangedRunIsTheSame() {
         run(u"springs.cpp"_s, u"mpicxx"_s);
         click(u"Keep as the good run"_s);

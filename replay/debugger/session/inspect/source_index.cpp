@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/function_list.h"
+#include "replay/debugger/session/inspect/fortran_bindings.h"
 #include "replay/model/timeline/background.h"
 
 #include <QDir>
@@ -106,8 +107,9 @@ void SourceIndex::read(const QStringList& files) {
     }
     QMetaObject::invokeMethod(
         this,
-        [this, entries, problem] {
+        [this, entries, bindings = fortranBindingsIn(entries, m_cancelled), problem] {
             m_entries += entries;
+            m_bindings = bindings;
             m_problem = problem;
             m_done = true;
             emit finished();

@@ -18,6 +18,8 @@ class SourceIndex : public QObject {
     [[nodiscard]] bool done() const { return m_done; }
     /// The entry of a file has no function, and has line 0.
     [[nodiscard]] const QVector<SourceLocation>& entries() const { return m_entries; }
+    /// See fortranBindingsIn(). No breakpoint can have these names.
+    [[nodiscard]] const QVector<SourceLocation>& bindings() const { return m_bindings; }
     /// Why one of the files cannot be read completely; empty if the entries are complete.
     [[nodiscard]] const QString& problem() const { return m_problem; }
 
@@ -29,6 +31,7 @@ class SourceIndex : public QObject {
     void read(const QStringList& files);
 
     QVector<SourceLocation> m_entries;
+    QVector<SourceLocation> m_bindings;
     QString m_problem;
     bool m_done = false;
     std::atomic<bool> m_cancelled = false;
