@@ -26,6 +26,7 @@ namespace {
 // How long a launcher that was told to end may take before it is killed. Open MPI takes two seconds of its own,
 // more on a busy machine, and one that is killed leaves its session directory behind.
 constexpr int kTerminateMs = 10000;
+constexpr int kTraceSilenceMs = 30000; ///< A kill waits this long for the next rank's earlier events.
 constexpr int kOverLookMs = 250; ///< between two looks for agents that have outlived their launcher
 constexpr int kOverLooks = 12;   ///< so many, and they are told to end
 constexpr qsizetype kKeptErrors = 16 * 1024;
@@ -287,10 +288,16 @@ void Job::onAgent(agent::AgentLink* link) {
 }
 
 void Job::rankEnded(RankId rank) {
-    if (m_killed) {
+    const auto ended = [](const RankProcess* one) { return one->ended(); };
+    if (m_tracesDue.isActive()) {
+        m_tracesDue.start();
+        if (!all(ended)) {
+            return;
+        }
+        endAgentsAndLauncher();
+    } else if (m_killed) {
         m_ranks[std::size_t(rank.value())]->link()->finish();
     }
-    const auto ended = [](const RankProcess* one) { return one->ended(); };
     if (all(ended)) {
         if (m_killed || !m_retires || !m_retires()) {
             finishAgents();
@@ -358,13 +365,26 @@ void Job::kill(LastSteps last) {
             rank->kill(last);
         }
     }
+    // A rank counts as ended when its last pull is answered.
+    const auto sendsAll = [](const RankProcess* rank) { return rank->link()->keepsFullTrace(); };
+    if (last == LastSteps::Read && !m_endedByItself && all(sendsAll)) {
+        m_tracesDue.setSingleShot(true);
+        m_tracesDue.callOnTimeout(this, &Job::endAgentsAndLauncher);
+        m_tracesDue.start(kTraceSilenceMs);
+        return;
+    }
+    endAgentsAndLauncher();
+}
+
+void Job::endAgentsAndLauncher() {
+    m_tracesDue.stop();
     // Agents whose ranks are dead end when told to, which is when the last steps have been read (see rankEnded()).
     for (RankProcess* rank : m_ranks) {
-        if (rank != nullptr && (last == LastSteps::Leave || rank->link()->status().pid <= 0 || (rank->ended() && !rank->settling()))) {
+        if (rank != nullptr && (m_lastSteps == LastSteps::Leave || rank->link()->status().pid <= 0 || (rank->ended() && !rank->settling()))) {
             rank->link()->finish();
         }
     }
-    if (again) {
+    if (std::exchange(m_endsLauncher, true)) {
         return;
     }
     m_launcher.stopListening(); // an agent that has not connected yet finds nobody to talk to

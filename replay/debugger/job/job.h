@@ -8,6 +8,7 @@
 #include "replay/debugger/job/rank_process.h"
 
 #include <QObject>
+#include <QTimer>
 #include <QStringList>
 
 #include <functional>
@@ -82,6 +83,8 @@ class Job : public QObject {
     /// Whether `holds` of all ranks of a job that has come.
     [[nodiscard]] bool all(const JobRanks& job, bool (*holds)(const RankProcess*)) const;
     [[nodiscard]] bool all(bool (*holds)(const RankProcess*)) const;
+    /// The second half of kill(). The launcher takes all agents with it.
+    void endAgentsAndLauncher();
     void finishAgents();
     void checkRetired();
     void checkOver();
@@ -101,6 +104,9 @@ class Job : public QObject {
     QByteArray m_errors; ///< last of the launcher's stderr, for messages
     bool m_killed = false;
     LastSteps m_lastSteps = LastSteps::Read; ///< once it is killed
+    /// It runs while a kill waits for the earlier events of a partial load. Each rank that is done restarts it.
+    QTimer m_tracesDue;
+    bool m_endsLauncher = false;
     bool m_endedByItself = false; ///< when it was killed, all ranks had ended already
     std::function<bool()> m_retires;
     bool m_retired = false;

@@ -241,6 +241,10 @@ void AgentLink::keepFullTrace(std::uint64_t most) {
     }
 }
 
+bool AgentLink::keepsFullTrace() const {
+    return m_impl->full != nullptr;
+}
+
 const trace::RankImage& AgentLink::fullTrace() const {
     const std::uint64_t events = m_impl->full != nullptr ? m_impl->full->events() : 0;
     return events != 0 && events >= trace::eventCountOf(m_impl->image) ? m_impl->full->image() : m_impl->image;

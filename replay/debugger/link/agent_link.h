@@ -137,6 +137,7 @@ class AgentLink : public QObject {
     void keepFullTrace(std::uint64_t most);
     /// Returns that copy, or image() if that has later events.
     [[nodiscard]] const trace::RankImage& fullTrace() const;
+    [[nodiscard]] bool keepsFullTrace() const;
     [[nodiscard]] const trace::RankImage& image() const;
     /// Of image(): what is before this byte of all blocks has been read or written and is not needed again.
     void releaseBlocks(std::uint64_t upTo);

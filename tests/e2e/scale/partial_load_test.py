@@ -109,6 +109,13 @@ class Tests(Case):
         self.assertIn("[127] after 90002 MPI_Allreduce", output)
         self.assertEqual(starts, [104_379, 57_505])
 
+    def test_kill_waits_for_long_traces(self) -> None:
+        """The launcher ends at once when it is told to, and its agents with it."""
+        self.environment["STOPLINE_GDB_RANKS"] = "0"
+        output, _ = self.logged("run; wait events 1023 120003; kill; point 1000 108003 before; stopline past",
+                                *simulated(1024, "long-halo", 10_000))
+        self.assertIn("[1023] after 108002 MPI_Allreduce", output)
+
     def test_quit_by_signal(self) -> None:
         self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
         (self.folder / "script").write_text((TO_THE_END + "shell touch stopped; sleep 100\n").replace("; ", "\n"))
