@@ -286,7 +286,7 @@ std::string RankReader::Impl::readBlock(std::span<const std::byte> bytes, std::u
     if (header.firstEvent + header.eventCount - 1 <= last()) {
         return {};
     }
-    std::vector<std::byte> buffer(kMaxPackedBytes);
+    std::vector<std::byte> buffer(raw);
     if (std::string error = unpackBlock(header, bytes.subspan(sizeof header), buffer); !error.empty()) {
         return error;
     }

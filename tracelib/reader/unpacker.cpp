@@ -46,7 +46,6 @@ std::uint32_t StagedEvents::nextId() {
 PackedEvents::PackedEvents(std::span<const std::byte> tokens, std::span<const std::byte> ids,
                            std::span<const std::byte> times)
     : m_tokens(tokens), m_ids(ids), m_times(times), m_predictor(std::make_unique<Predictor>()) {
-    m_predictor->reset();
     nextToken();
 }
 

@@ -23,7 +23,7 @@ struct StreamEvent {
 /// A time code with what belongs to it.
 void readCode(ByteReader& in, StreamEvent& event);
 
-/// The streams of a block, one behind the other, from its stored bytes into `raw`, which has kMaxPackedBytes. Empty, or
+/// The streams of a block, one behind the other, from its stored bytes into `raw`, which has room for them. Empty, or
 /// what is wrong with them.
 [[nodiscard]] std::string unpackBlock(const BlockHeader& header, std::span<const std::byte> stored, std::span<std::byte> raw);
 

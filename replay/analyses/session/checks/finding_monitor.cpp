@@ -87,7 +87,7 @@ bool FindingMonitor::searchDeadlock() {
     }
     const Evidence evidence = m_evidence.collect();
     if (!decidesDeadlock(evidence)) {
-        m_loader.loadEarlier([](bool /*isLoaded*/) {});
+        loadForDeadlock();
         return false;
     }
     FindingList list;
@@ -113,6 +113,21 @@ bool FindingMonitor::searchDeadlock() {
         publish();
     }
     return true;
+}
+
+/// A timeline is also undecided while it lacks the last events of some ranks. Earlier ones would not help.
+void FindingMonitor::loadForDeadlock() {
+    if (std::exchange(m_refreshesForDeadlock, true)) {
+        return;
+    }
+    m_follower.refresh([this] {
+        m_refreshesForDeadlock = false;
+        if (decidesDeadlock(m_evidence.collect())) {
+            m_rest.start();
+        } else {
+            m_loader.loadEarlier([](bool /*isLoaded*/) {});
+        }
+    });
 }
 
 void FindingMonitor::onRest() {

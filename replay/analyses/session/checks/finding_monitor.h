@@ -59,6 +59,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     void onTick();
     /// Returns false if that needs earlier events. It then loads them, which leads to another search.
     bool searchDeadlock();
+    void loadForDeadlock();
     void onRest();
     void request();
     void start();
@@ -82,6 +83,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     std::uint64_t m_analysed = 0;
     bool m_wanted = false;
     bool m_reading = false;
+    bool m_refreshesForDeadlock = false;
     bool m_shown = false;
     bool m_inDeadlock = false;
     bool m_certain = false;

@@ -4,6 +4,8 @@
 #include "replay/model/describe/argument_words.h"
 #include "replay/model/describe/words.h"
 
+#include <set>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -38,9 +40,10 @@ class UnmatchedSearch {
             }
         }
         addWildcards(wildcards);
+        const std::set<CallRef> posted(m_receives.begin(), m_receives.end());
         for (const RankId rank : hung) {
             const MaybeCall call = evidence.lastCall(rank);
-            if (call && !evidence.finished(*call) && std::ranges::count(m_receives, *call) == 0 &&
+            if (call && !evidence.finished(*call) && !posted.contains(*call) &&
                 m_timeline.messagesOf(*call).empty()) {
                 m_receives.push_back(*call); // it may be a probe
             }
