@@ -114,7 +114,7 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
             const quint64 now = job.progress();
-            if (job.mayHideProgress() || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
+            if (job.mayHideProgress() || (!end.hung && job.hasLeftMpi()) || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
                 still.restart();
             } else if (still.observe(now) > std::chrono::seconds(line.hangSeconds)) {
                 job.setEndedBy(QStringLiteral("killed by stopline after %1 s without a new call").arg(line.hangSeconds));

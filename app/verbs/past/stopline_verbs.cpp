@@ -48,6 +48,12 @@ Task<> pointVerb(Context& c) {
     co_await loadEventsUntil(
         c, [&] { return !ok || c.session.recording().timeline().firstEvent(rank).value() <= number; });
     const Timeline& timeline = c.session.recording().timeline();
+    if (byCall && rank.value() < timeline.rankCount() && timeline.firstEvent(rank).value() > 1) {
+        co_return failure(
+            u"the events of rank %1 before %2 were dropped, so its calls cannot be counted; name an event"_s
+                .arg(rankText(rank))
+                .arg(timeline.firstEvent(rank).value()));
+    }
     std::optional<CallRef> call;
     if (ok && rank.value() < timeline.rankCount()) {
         const CallRef nth{rank, CallIndex{std::uint32_t(std::min<quint64>(number, UINT32_MAX))}};

@@ -158,12 +158,12 @@ class LaptopWindow : public QObject {
         SOON(hovered() != nullptr &&
              (hovered()->text(0) + u" = "_s + hovered()->text(1) + u'<').startsWith(start));
     }
-    void addWatchByMenu(const QPoint& point) {
+    void chooseInMenu(const QPoint& point, const QString& text) {
         QTimer user;
-        user.callOnTimeout([&user] {
+        user.callOnTimeout([&user, &text] {
             if (auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget())) {
                 const QList<QAction*> items = menu->actions();
-                const auto item = std::ranges::find(items, u"Add watch"_s, &QAction::text);
+                const auto item = std::ranges::find(items, text, &QAction::text);
                 QVERIFY(item != items.end());
                 QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(*item).center());
                 user.stop();

@@ -143,11 +143,14 @@ class DailyWindowTest : public LaptopWindow {
         SOON(api().ranks().allStopped() && idle() && editor() != nullptr && currentLine().contains(u"abort"));
         expectHover(pointOf(kLine, u"t(i"_s), u"s%t(i, order(1)) = 6<"_s);
         expectHover(pointOf(kLine, u"tally"_s), u"tally = "_s);
-        addWatchByMenu(pointOf(kLine, u"t(i"_s));
-        addWatchByMenu(pointOf(kLine, u"tally"_s));
+        chooseInMenu(pointOf(kLine, u"t(i"_s), u"Add watch"_s);
+        chooseInMenu(pointOf(kLine, u"tally"_s), u"Add watch"_s);
         QCOMPARE(m_window->findChild<VariablesDock*>()->model()->watches().join(u';'),
                  u"s%t(i, order(1));tally"_s);
         expectHover(pointOf(kLine, u"calls"_s), u"calls = 0<"_s);
+        chooseInMenu(pointOf(kLine, u"t(i"_s), u"View as array"_s);
+        QVERIFY(std::ranges::any_of(named(u"array"_s)->findChildren<QLineEdit*>(),
+                                    [](const QLineEdit* one) { return one->text() == u"s%t"; }));
     }
 
     void theHoverOpens() {

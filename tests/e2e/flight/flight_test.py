@@ -235,6 +235,12 @@ class Tests(Case):
                 self.assertNotIn("has begun or ended", errors)
                 self.assertEqual((recorder.returncode, output.count("\n"), output[-9:]), (0, 1601, "finished\n"))
 
+    def test_slow_end_is_no_hang(self) -> None:
+        subprocess.run([f"mpicc.{MPI}", SOURCES / "steady.c", "-o", self.folder / "steady"], check=True, timeout=120)
+        for options in (("--last", "5s"), ("--until-fail", 1)):
+            output = self.stopline("record", *options, "--hang", 2, *job("./steady", 0, 5))
+            self.assertEqual(output.count("written\n"), 2, output)
+
     def test_slow_start_is_no_hang(self) -> None:
         output = self.record("--hang", 4, *job("sh", "-c", f"sleep 6; exec {LATE} 5 well", ranks=3), code=0)
         self.assertEqual(output.count(" total "), 3)

@@ -91,7 +91,7 @@ class ReverseWindowTest : public QObject {
         auto* operands = m_window->findChild<QTreeWidget*>(u"originOperands"_s);
         QMenu menu;
         m_window->look()->showRank(RankId(0));
-        addValueActions(menu, m_window->session(), *m_window->look(), u"u[1]"_s);
+        addValueActions(menu, m_window->session(), *m_window->look(), u"u[1]"_s, u"u"_s);
         askOrigin(menu);
         SOON(standsAt(kCopyLine) && operands->topLevelItemCount() == 2);
         QCOMPARE(operands->topLevelItem(0)->text(0), u"v[1]"_s);
@@ -105,7 +105,7 @@ class ReverseWindowTest : public QObject {
 
     void menuShowsTheBlockOfAPointer() {
         QMenu menu;
-        addValueActions(menu, m_window->session(), *m_window->look(), u"&u[1]"_s);
+        addValueActions(menu, m_window->session(), *m_window->look(), u"&u[1]"_s, u"u"_s);
         const QList<QAction*> actions = menu.actions();
         (*std::ranges::find(actions, u"Show its block and allocation"_s, &QAction::text))->trigger();
         auto* dialog = m_window->findChild<QDialog*>(u"block"_s);

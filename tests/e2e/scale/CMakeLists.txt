@@ -7,7 +7,9 @@ stopline_mpi_program(${folder}/new_tags COMPILER ${STOPLINE_MPICC} SOURCES progr
 stopline_mpi_program(${folder}/idle COMPILER ${STOPLINE_MPICC} SOURCES programs/idle.c)
 stopline_mpi_program(${folder}/sleepy_ring COMPILER ${STOPLINE_MPICC} SOURCES programs/sleepy_ring.c)
 stopline_mpi_program(${folder}/relay_steps COMPILER ${STOPLINE_MPICC} SOURCES programs/relay_steps.c)
-add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/crowd ${folder}/crowd_optimised ${folder}/crowd_fortran
+stopline_mpi_program(${folder}/handled_signal COMPILER ${STOPLINE_MPICC} SOURCES programs/handled_signal.c)
+add_custom_target(stopline_scale_programs ALL DEPENDS ${folder}/handled_signal
+    ${folder}/crowd ${folder}/crowd_optimised ${folder}/crowd_fortran
     ${folder}/probing ${folder}/new_tags ${folder}/idle ${folder}/sleepy_ring ${folder}/relay_steps)
 stopline_python_tests(on_demand TIMEOUT 300)
 

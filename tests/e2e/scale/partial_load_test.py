@@ -116,6 +116,17 @@ class Tests(Case):
                                 *simulated(1024, "long-halo", 10_000))
         self.assertIn("[1023] after 108002 MPI_Allreduce", output)
 
+    def test_dropped_calls_are_not_counted(self) -> None:
+        output, _ = self.logged("run; wait exited; refresh; point 1 call 10 before", "--history-events", 2000, "-n", 2,
+                                PROGRAMS / "probing", 10_000, code=1)
+        self.assertRegex(output, r"the events of rank 1 before \d+ were dropped, so its calls cannot be counted")
+
+    def test_continue_after_a_signal(self) -> None:
+        """The signal pauses the other ranks, and the script goes on before they have stopped."""
+        output, _ = self.logged("run; wait stopped 2; continue; wait exited within 60", "-n", 4,
+                                PROGRAMS / "handled_signal")
+        self.assertIn("the launcher exited with code 0", output)
+
     def test_quit_by_signal(self) -> None:
         self.environment["STOPLINE_RECENT_EVENTS"] = str(RECENT_EVENTS)
         (self.folder / "script").write_text((TO_THE_END + "shell touch stopped; sleep 100\n").replace("; ", "\n"))

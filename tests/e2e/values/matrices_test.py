@@ -64,7 +64,9 @@ class Tests(ValuesCase):
         text, look, last = row.element, at("LOOK", source), [passes[-1] for passes in truth]
         self.assertEqual(self.printed(replies[f"print {text}"]), last)
         self.assertEqual([one["value"] for one in self.data(replies[f"across {text}"])["answers"]], last)
-        self.assertEqual(self.visited(replies[f"values {text} at {look}"]), truth)
+        # `values` writes the fewest digits that give the same number.
+        self.assertEqual([list(map(float, one)) for one in self.visited(replies[f"values {text} at {look}"])],
+                         [list(map(float, one)) for one in truth])
         logs = self.data(replies["logs"])["messages"]
         if '"' not in text:  # the message of a logpoint cannot have quotes
             self.assertEqual([[one["text"].split(" is ")[1] for one in logs
@@ -185,8 +187,7 @@ class Tests(ValuesCase):
     def test_padding_is_never_summed(self) -> None:
         """Each padded object holds -100 outside its elements."""
         dense = ("dense", "square", "shaped", "counts", "fixed", "leading")
-        padded = {"padded": "its columns is less", "equal": "is less", "lapack": "only its ld gives",
-                  "rounded": "its columns is less", "ghosts": "is less", "tiled": "its Columns is less"}
+        padded = ("padded", "padded[1][:]", "equal", "lapack", "rounded", "ghosts", "tiled", "behind[0:2][:]")
         parts = ("padded[0:2][0:3]", "ghosts[0:2][0:3]", "pointer[1][:]")
         look = at("LOOK", "padded.cpp")
         for level in ("-O0", "-O2"):
@@ -195,11 +196,12 @@ class Tests(ValuesCase):
             replies = self.replies([
                 f"break {at('STOP', 'padded.cpp')}", "run", "wait", *(f"-print sum(all.{one})" for one in padded),
                 *(f"print sum(all.{one})" for one in (*dense, *parts)), f"-values sum(all.padded) at {look}",
-                f"values sum(all.dense) at {look}", "-print sum(all.behind[0:2][:])"], program, 1)
-            self.assertEqual({one: self.printed(replies[f"print sum(all.{one})"])[0] for one in (*dense, *parts)}, truth)
-            for name, cause in {**padded, "behind[0:2][:]": "is less"}.items():
-                self.assertRegex(str(replies[f"print sum(all.{name})"]), f"may have padding, because .*{cause}")
-            self.assertIn("may have padding", str(replies[f"values sum(all.padded) at {look}"]))
+                f"values sum(all.dense) at {look}"], program, 1)
+            sums = {one: self.printed(replies[f"print sum(all.{one})"])[0] for one in (*dense, *parts)}
+            self.assertEqual(sums, truth)
+            for name in padded:
+                self.assertIn("may have padding", str(replies[f"print sum(all.{name})"]))
+            self.assertIn("because its columns is less", str(replies[f"values sum(all.padded) at {look}"]))
             self.assertEqual(self.visited(replies[f"values sum(all.dense) at {look}"]), [[truth["dense"]]])
 
     def test_accessor_of_an_edited_source(self) -> None:

@@ -54,7 +54,7 @@ class Tests(ValuesCase):
         inside, outside = list(truth)[:-3], list(truth)[-3:]
         replies = self.replies([
             f"break {look} if plain(1)%id == 10", f"break {end}", "run", "wait", *(f"print {one}" for one in inside),
-            "array gaps%id", f"values shifted(1)%id at {look}", "set var gaps(2)%id = 99", "continue", "wait",
+            "array gaps%id", "set var gaps(2)%id = 99", "continue", "wait", f"values shifted(1)%id at {look}",
             *(f"print {one}" for one in outside[:2]), "print cells%id", "-print cells(1.5)"], program, 1)
         self.assertEqual({one: re.sub("[(),]", "", self.printed(replies[f"print {one}"])[0]) for one in inside},
                          {one: truth[one] for one in inside})

@@ -77,6 +77,8 @@ class RecordingJob : public QObject {
     /// progress() may stand still in a healthy job, because of an outage, an unrecorded rank, or a launcher that
     /// waits for its nodes. Call it regularly.
     [[nodiscard]] bool mayHideProgress();
+    /// No rank has failed, and all have finished with MPI. The job can go on for any time without a call.
+    [[nodiscard]] bool hasLeftMpi() const;
     /// A rank has an MPI whose calls cannot be recorded.
     [[nodiscard]] bool hasUnknownMpi() const { return m_unknownMpi; }
     /// How the rank ended that is most likely the cause of a job that ended badly; empty when every rank ended well.

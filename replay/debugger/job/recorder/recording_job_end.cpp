@@ -57,6 +57,16 @@ bool RecordingJob::mayHideProgress() {
     return awaitsRanks || m_outages.mayStallJob() || (m_flight && m_flight->history() && m_flight->history()->pausesJob()) || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
 }
 
+bool RecordingJob::hasLeftMpi() const {
+    return m_firstFailed < 0 && std::ranges::all_of(m_ranks, [](const auto& rank) {
+               if (rank == nullptr || rank->link.isNull()) {
+                   return rank != nullptr;
+               }
+               const agent::RankStatus& status = rank->link->status();
+               return status.state >= trace::RankState::Finalized && !status.insideCall;
+           });
+}
+
 QString RecordingJob::failure() const {
     return m_firstFailed < 0 ? QString() : QStringLiteral("rank %1 %2").arg(rankText(RankId{m_firstFailed}), m_firstFailure);
 }

@@ -11,6 +11,7 @@
 #include "replay/debugger/session/api/session_events.h"
 #include "replay/debugger/session/control/history_past.h"
 #include "replay/debugger/session/control/past_runner.h"
+#include "replay/debugger/session/control/pending_pauses.h"
 #include "replay/debugger/session/control/rewind_operation.h"
 #include "replay/debugger/session/control/verb_rules.h"
 #include "replay/debugger/session/core/core.h"
@@ -158,7 +159,7 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
     m_starter.onResume();
     // Until its ranks have been let go they look as if they had come to their next stop already.
     auto under = m_tracker.suspend();
-    m_targets.refresh([this, verb, resume = std::move(resume), prepare, under, repeat] {
+    const auto resumeAll = [this, verb, resume = std::move(resume), prepare, under, repeat] {
         if (!m_rules.whyNot(verb).isEmpty()) {
             *under = false;
             return; // the job has ended meanwhile
@@ -203,7 +204,8 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
             });
         }
         all();
-    });
+    };
+    afterPendingPauses(m_focus.processes(), this, [this, resumeAll] { m_targets.refresh(resumeAll); });
 }
 
 void RunControl::resumeInTurns(const std::vector<RankProcess*>& ranks, Verb verb,

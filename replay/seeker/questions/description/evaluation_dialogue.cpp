@@ -169,7 +169,8 @@ struct SuppliedExpression {
         results = {matrix->first.storage.address};
         for (const expression::Dimension& one : matrix->dimensions) {
             results.insert(results.end(), {one.lower, one.upper.orElse(Term::word(0)), one.stride,
-                                           one.upper.apply("==", one.upper).orElse(Term::word(0))});
+                                           one.upper.apply("==", one.upper).orElse(Term::word(0)),
+                                           one.isUnpadded.orElse(Term::word(0))});
         }
     }
 };

@@ -1,4 +1,5 @@
-/* usage: steady LINES. Prints so many lines in each of its later steps, and calls MPI ten times a second. */
+/* usage: steady LINES [SECONDS]. Prints so many lines in each of its later steps, and calls MPI ten times a second.
+ * It then works for SECONDS after MPI_Finalize. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,5 +16,9 @@ int main(int argc, char** argv) {
         MPI_Barrier(MPI_COMM_WORLD);
     }
     puts("finished");
-    return MPI_Finalize();
+    MPI_Finalize();
+    if (argc > 2) {
+        sleep((unsigned)atoi(argv[2]));
+        puts("written");
+    }
 }

@@ -9,9 +9,9 @@ struct Cell {
     int id, owner;
 };
 
-[[gnu::noinline]] void show(const Cell& cell, const double* field, const int* counts) {
+[[gnu::noinline]] void show(const Cell& cell, const Cell& local, const double* field, const int* counts) {
     MPI_Barrier(MPI_COMM_WORLD);
-    std::printf("%g %g %d\n", cell.mass, *field, *counts);
+    std::printf("%g %g %g %d\n", cell.mass, local.mass, *field, *counts);
 }
 
 int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape): the objects are small
@@ -23,6 +23,10 @@ int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape): the obje
     field[0] = 1;
     auto counts = std::make_unique<int[]>(4);
     counts[1] = 5;
-    show(*cell, field.get(), counts.get());
+    MPI_Barrier(MPI_COMM_WORLD);
+    Cell local = {};
+    local.mass = 2.5;
+    local.id = 8;
+    show(*cell, local, field.get(), counts.get());
     MPI_Finalize();
 }

@@ -209,9 +209,10 @@ def _shape_in(reply: Reply, text: str) -> Optional[Shape]:
     address, *bounds = reply["numbers"]
     if address >= _UNMAPPED:
         raise ValueError("The value is not in memory. If it was optimised out, compile with -O0.")
-    dimensions = [Dimension(lower, upper if is_known else None, stride)
-                  for lower, upper, stride, is_known in zip(*[iter(bounds)] * 4)]
-    return Shape(text, address, type_of(reply), dimensions)
+    rows = list(zip(*[iter(bounds)] * 5))
+    dimensions = [Dimension(lower, upper if is_known else None, stride) for lower, upper, stride, is_known, _ in rows]
+    padded = frozenset(number for number, (*_, is_unpadded) in enumerate(rows) if not is_unpadded)
+    return Shape(text, address, type_of(reply), dimensions, padded)
 
 
 def _forget(_event: Any) -> None:

@@ -4,7 +4,7 @@ import itertools
 import math
 import operator
 import struct
-from typing import Any, List, NamedTuple, Optional, Set, Tuple
+from typing import Any, FrozenSet, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
@@ -46,6 +46,7 @@ class Shape(NamedTuple):
     address: int  # of the first element
     kind: Any  # of the elements
     dimensions: List[Dimension]
+    padded: FrozenSet[int] = frozenset()  # the dimensions whose bounds may include more than the elements
 
     def element(self, subscripts: List[int]) -> Any:
         if len(subscripts) != len(self.dimensions):

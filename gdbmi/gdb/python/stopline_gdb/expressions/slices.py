@@ -32,6 +32,7 @@ class Axis(NamedTuple):
     stride: int  # bytes
     fixed: bool  # a single index, not a range
     width: int = 0  # the length of the rows, if they only give flat storage a shape
+    may_be_padded: bool = False  # it ends at a bound that may include more than the elements
 
 
 # The address of each separately allocated block, the axes in source order, and the element type.

@@ -129,6 +129,8 @@ def _matrix_slice(matrix: shapes.Shape, subscripts: List[str]) -> Shape:
     except UnknownLength as error:
         ranges = "".join(f"[{lower}:n]" if upper is None else "[:]" for lower, upper, _ in matrix.dimensions)
         raise UnknownLength(f"The length is unknown. Give a range, as in a{ranges}.") from error
+    for number in matrix.padded:
+        axes[number] = axes[number]._replace(may_be_padded=split(given[number], ":")[1:2] == [""])
     address = matrix.address + sum((axis.first - one.lower) * one.stride for axis, one in zip(axes, matrix.dimensions))
     if len(subscripts) > rank and not all(axis.fixed for axis in axes):
         raise ValueError(f"The matrix has {rank} dimensions.")

@@ -25,6 +25,9 @@ def _add_array(operands: Operands, text: str) -> str:
     if "complex" in array["type"]:
         raise ValueError("Complex numbers cannot be reduced.")
     axes = [axis for axis in array["axes"] if not axis["fixed"]]  # the fastest comes first
+    if any(axis["may_be_padded"] for axis in axes):
+        raise ValueError("The object may have padding, because its members suggest smaller bounds than its accessor "
+                         "covers. Give its bounds, as in a[0:n][0:m].")
     is_empty = any(axis["length"] == 0 for axis in axes)
     span = 0 if is_empty else sum((axis["length"] - 1) * axis["stride"] for axis in axes) + array["size"]
     operands.check_room(span * len(array["blocks"]))
