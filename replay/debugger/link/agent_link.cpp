@@ -214,6 +214,10 @@ void AgentLink::pull(std::function<void(bool)> handler) {
     }
 }
 
+bool AgentLink::isPulling() const {
+    return !m_impl->pulls.empty();
+}
+
 void AgentLink::pullWithStaging(std::function<void(bool)> handler) {
     ++m_impl->pullsWithStaging;
     pull([this, handler = std::move(handler)](bool ok) {

@@ -125,6 +125,7 @@ class AgentLink : public QObject {
     /// Brings image() up to date, then calls back; false when the connection ended first. May be called while another
     /// pull is under way (answered in order).
     void pull(std::function<void(bool)> handler);
+    [[nodiscard]] bool isPulling() const;
     /// Works as pull() does, and brings the rank's own staging area even if the trace is limited.
     void pullWithStaging(std::function<void(bool)> handler);
     /// The next pull replaces the blocks of image() by the last `next` events. A later one does so with the last `later`

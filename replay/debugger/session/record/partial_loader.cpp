@@ -41,11 +41,7 @@ PartialLoader::PartialLoader(Core& core, CurrentRecording& recording, StoplineSe
     : m_events(core.events), m_notices(core.notices), m_ranks(core.ranks), m_pasts(core.pasts),
       m_recording(recording), m_selection(selection) {
     m_quiet.setSingleShot(true);
-    connect(&m_quiet, &QTimer::timeout, this, [this] {
-        m_range = 0;
-        m_wantsAll = false;
-        start({});
-    });
+    connect(&m_quiet, &QTimer::timeout, this, &PartialLoader::onQuiet);
     connect(&core.job, &JobScope::renewed, this, &PartialLoader::abandon);
     connect(&core.job, &JobScope::begun, this, &PartialLoader::beginJob);
     connect(&m_events, &SessionEvents::timelineReplaced, this, [this] {
@@ -256,6 +252,18 @@ void PartialLoader::reloadSoon() {
     if (!m_quiet.isActive() || !m_latestLoad.hasExpired()) {
         m_quiet.start(quietMs);
     }
+}
+
+/// An excerpt that comes after the load has begun would cause another one.
+void PartialLoader::onQuiet() {
+    const auto isPulling = [](const RankProcess* rank) { return rank->link()->isPulling(); };
+    if (!m_latestLoad.hasExpired() && std::ranges::any_of(m_ranks.liveProcesses(), isPulling)) {
+        m_quiet.start();
+        return;
+    }
+    m_range = 0;
+    m_wantsAll = false;
+    start({});
 }
 
 void PartialLoader::loadEarlier(Done done) {

@@ -86,6 +86,7 @@ class PartialLoader final : public QObject, public PartialLoadApi {
     void onProgress(const agent::RankStatus& before, const agent::RankStatus& now);
     void onAgentGone(const RankProcess& rank);
     void reloadSoon();
+    void onQuiet();
     [[nodiscard]] std::uint64_t recentEvents() const;
     /// Returns how many events of each rank a load of all events reads, or 0 if that has no limit.
     [[nodiscard]] std::uint64_t eventsOfFullLoad() const;

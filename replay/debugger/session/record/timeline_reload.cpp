@@ -99,8 +99,13 @@ void TimelineReload::work() {
             m_unread.push_back(std::move(unread));
         }
     }
-    if (m_recording->startDue()) {
-        (void)m_recording->startAnew();
+    // The check visits every rank, so a large job gets it less often.
+    constexpr int kRanksPerSkippedTurn = 512;
+    if (--m_turnsToCheck <= 0 || m_unread.empty()) {
+        m_turnsToCheck = m_recording->timeline().rankCount() / kRanksPerSkippedTurn;
+        if (m_recording->startDue()) {
+            (void)m_recording->startAnew();
+        }
     }
     if (m_unread.empty()) {
         std::exchange(m_done, nullptr)();

@@ -63,6 +63,7 @@ class TimelineReload : public QObject {
     std::function<std::vector<KeptRange>()> m_kept;
     std::function<void()> m_done;
     QTimer m_turn;
+    int m_turnsToCheck = 0; ///< After so many turns, the limits of the history are checked again.
     std::jthread m_cutter; ///< Until it has finished, only it uses `m_unread` and `m_error`.
 };
 
