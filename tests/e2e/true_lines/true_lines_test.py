@@ -84,7 +84,8 @@ class Tests(TrustCase):
         self.build("new_object.cpp", "-O2")
         exact = {"local.mass": "local.mass =", "local.heat": "Cell local", "local.owner": "Cell local"}
         # The debug information does not have these pointers yet, so both statements remain candidates.
-        likely = {"cell.heat": "<Cell>()", "cell.id": "cell->id =", "field[1]": "<double[]>", "counts[1]": "counts[1] ="}
+        likely = {"cell.heat": "<Cell>()", "cell.id": "cell->id =", "field[1]": "<double[]>",
+                  "counts[1]": "counts[1] ="}
         got = self.ask(f"break {self.at('printf')}; run; wait; " + "; ".join(f"writes {one}" for one in exact | likely))
         for (name, text), reply in zip((exact | likely).items(), got["writes"], strict=True):
             first = reply["data"]["writes"][0]["rows"][-1]["location"]["line"]

@@ -64,7 +64,7 @@ class TimelineReload : public QObject {
     std::function<void()> m_done;
     QTimer m_turn;
     int m_turnsToCheck = 0; ///< After so many turns, the limits of the history are checked again.
-    std::jthread m_cutter; ///< Until it has finished, only it uses `m_unread` and `m_error`.
+    std::jthread m_cutter;  ///< Until it has finished, only it uses `m_unread` and `m_error`.
 };
 
 } // namespace stopline::replay
