@@ -112,9 +112,9 @@ class Tests(Case):
     def test_kill_waits_for_long_traces(self) -> None:
         """The launcher ends at once when it is told to, and its agents with it."""
         self.environment["STOPLINE_GDB_RANKS"] = "0"
-        output, _ = self.logged("run; wait events 1023 120003; kill; point 1000 108003 before; stopline past",
+        output, _ = self.logged("run; wait events 1023 120003; kill; point 1000 114003 before; stopline past",
                                 *simulated(1024, "long-halo", 10_000))
-        self.assertIn("[1023] after 108002 MPI_Allreduce", output)
+        self.assertIn("[1023] after 114002 MPI_Allreduce", output)
 
     def test_dropped_calls_are_not_counted(self) -> None:
         output, _ = self.logged("run; wait exited; refresh; point 1 call 10 before", "--history-events", 2000, "-n", 2,
