@@ -46,7 +46,7 @@ class StoplineCall(gdb.Command):  # type: ignore
         module, function = name.split(".")
         try:
             if module not in ("takeover", "patches", "copies", "scalars") and not module.startswith("python"):
-                _stopline_module("expressions.evaluation").load_unwinders()
+                _stopline_module("frames.unwinders").load_unwinders()
             helper = getattr(_stopline_module(_CALLED[module]), function)
             factor = _READING.get((module, function), _READING.get(module))
             with _stopline_module("machine.deadline").limited(factor) if factor else contextlib.ExitStack():
@@ -102,7 +102,7 @@ class StoplineIndexed(gdb.Command):  # type: ignore
 
 
 class StoplineProgram(gdb.Command):  # type: ignore
-    """stopline-program PID: reads a large program with the index cache, before gdb attaches to its process."""
+    """stopline-program PID: prepares the attach to a process. A large program is read with the index cache."""
 
     def __init__(self) -> None:
         super().__init__("stopline-program", gdb.COMMAND_NONE)
@@ -110,6 +110,19 @@ class StoplineProgram(gdb.Command):  # type: ignore
     def invoke(self, text: str, _from_tty: bool) -> None:
         if _is_large(f"/proc/{text}/exe"):
             _stopline_module("frames.index_cache").read_program(int(text))
+        if len(gdb.objfiles()) > 1:
+            _stopline_module("frames.kept_libraries").hold()
+
+
+class StoplineAttached(gdb.Command):  # type: ignore
+    """stopline-attached: must follow the attach."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-attached", gdb.COMMAND_NONE)
+
+    def invoke(self, _text: str, _from_tty: bool) -> None:
+        if "stopline_gdb.frames.kept_libraries" in sys.modules:
+            _stopline_module("frames.kept_libraries").release()
 
 
 class StoplineHit(gdb.Function):  # type: ignore
@@ -159,6 +172,7 @@ StoplineLimit()
 StoplineQualified()
 StoplineIndexed()
 StoplineProgram()
+StoplineAttached()
 StoplineHit()
 StoplineFunction("_stopline_named", "expressions.scopes", "named")
 StoplineFunction("_stopline_pointer", "expressions.pointers", "pointer")

@@ -506,6 +506,7 @@ void RankProcess::endDeferral() {
 void RankProcess::onAttached() {
     m_attached = true;
     qCDebug(logRank) << "rank" << m_rank.value() << "is joined";
+    m_gdb->console(QStringLiteral("stopline-attached"), {}); // see kept_libraries.py
     m_gdb->watchExec([](Status) {});
     // gdb finds a Fortran main program only after reading its file, and caches the failure. Stacks would end at different
     // depths in different gdbs, and going back compares depths.

@@ -5,9 +5,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions import fortran_handles, mpi_names
 from stopline_gdb.frames import dwarf
-from stopline_gdb.frames.activations import Activation
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, is_optimised
 
 # Strings and dotted operators, or a name that is neither a component nor qualified.
@@ -37,7 +35,7 @@ class Meaning(NamedTuple):
 _meanings: Dict[Tuple[Viewpoint, str], Meaning] = {}
 
 
-def _is_plain_local(view: Viewpoint, name: str) -> bool:
+def is_plain_local(view: Viewpoint, name: str) -> bool:
     """Nothing can hide it, so most expressions of C and C++ need no further process."""
     if view.fortran or view.may_be_optimised or not view.function_line or "::" in name:
         return False
@@ -96,8 +94,12 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
     if meaning.kind == "ambiguous":
         raise ValueError(f"{name} is ambiguous. Write {' or '.join(meaning.spellings)}.")
     if meaning.kind == "unknown" and name.startswith("MPI_"):
+        from stopline_gdb.expressions import mpi_names
+
         return mpi_names.spelling(name)
     if meaning.kind == "unknown" and view.fortran and name.startswith("mpi_"):
+        from stopline_gdb.expressions import fortran_handles
+
         return fortran_handles.spelling(name)
     if meaning.kind in ("unknown", "other"):
         return None
@@ -136,7 +138,7 @@ def names_in(view: Viewpoint, text: str) -> Iterator[Tuple[str, Any]]:
 def resolve_together(view: Optional[Viewpoint], text: str) -> None:
     """Saves a process for each name."""
     if view is not None:
-        meanings(view, [name for name, _ in names_in(view, text) if not _is_plain_local(view, name)])
+        meanings(view, [name for name, _ in names_in(view, text) if not is_plain_local(view, name)])
 
 
 def has_default_real(view: Viewpoint, text: str) -> bool:
@@ -152,7 +154,7 @@ def respelled(view: Optional[Viewpoint], text: str) -> str:
     """gdb's language must be that of the viewpoint."""
     if view is None:
         return text
-    found = [(name, match) for name, match in names_in(view, text) if not _is_plain_local(view, name)]
+    found = [(name, match) for name, match in names_in(view, text) if not is_plain_local(view, name)]
     meanings(view, [name for name, _ in found])
     for name, match in reversed(found):
         before, after = text[:match.start()], text[match.end():]
@@ -175,6 +177,8 @@ def named(name: Any, _frame: Any) -> Any:
         return gdb.Value(meaning.address).cast(symbol.type.pointer()).dereference()
     if meaning.kind == "global" or not symbol.needs_frame:
         return symbol.value(frame)
+    from stopline_gdb.frames.activations import Activation
+
     # Only by a name and a block does gdb find the frame of a host. But it can merge blocks that repeat the name.
     block = _in_function(view, text, meaning)[1]
     if meaning.displaced or _is_same(function_block(block).function, view.function) or (

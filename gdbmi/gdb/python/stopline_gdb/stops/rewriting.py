@@ -7,16 +7,17 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.accessors import may_expand
 from stopline_gdb.expressions.effects import checked_at
-from stopline_gdb.expressions.evaluation import evaluate, load_unwinders
+from stopline_gdb.expressions.evaluation import evaluate
 from stopline_gdb.expressions.fortran_handles import names_handle
 from stopline_gdb.expressions.literals import compared_literals
 from stopline_gdb.expressions.locals import may_be_misread, may_recover
 from stopline_gdb.expressions.optionals import asks_presence
 from stopline_gdb.expressions.reductions import with_reductions
 from stopline_gdb.expressions.remainders import with_safe_remainders
-from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
-                                             with_fetched_pieces)
+from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, is_plain_local, meanings, names_in,
+                                             respelled, with_fetched_pieces)
 from stopline_gdb.expressions.string_operations import names_string
+from stopline_gdb.frames.unwinders import load_unwinders
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, in_shown_frame
 
 _conditions: List[str] = []
@@ -28,7 +29,7 @@ def _check_names(view: Viewpoint, condition: str) -> None:
     for name, match in names_in(view, condition):
         after = condition[match.end():].lstrip()
         is_number = not after.startswith("(") if view.fortran else re.match(r"(?:[<>]=?|[=!]=|[%*/])\s*[-.\d]", after)
-        if is_number and meanings(view, [name])[0].kind in ("unknown", "other"):
+        if is_number and not is_plain_local(view, name) and meanings(view, [name])[0].kind in ("unknown", "other"):
             symbol, is_member = gdb.lookup_symbol(name, view.block)
             with contextlib.suppress(gdb.error):
                 if not is_member and (symbol or gdb.parse_and_eval(name)).type.code == gdb.TYPE_CODE_FUNC:
