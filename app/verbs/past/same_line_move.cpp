@@ -3,6 +3,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/step_waits.h"
 #include "app/verbs/questions/question.h"
+#include "app/verbs/state/rank_answers.h"
 #include "app/verbs/state/rank_report.h"
 
 #include <algorithm>
@@ -112,8 +113,10 @@ Task<bool> moveToSameLines(Context& c, std::int64_t step, std::vector<std::optio
 
 Task<> selectFunction(Context& c, QString function) {
     const QVector<RankId> ranks = ranksNearShown(c.session);
+    RankAnswers stacks = askForStacks(c, ranks);
     for (const RankId rank : ranks) {
-        const auto frames = co_await c.ask(c.session.inspector().stack(rank));
+        const Result<QVector<mi::Frame>> answer = co_await stacks.next();
+        const QVector<mi::Frame> frames = co_await answer;
         const auto frame = std::find_if(frames.rbegin(), frames.rend(),
                                         [&](const mi::Frame& one) { return one.function == function; });
         if (frame != frames.rend()) {

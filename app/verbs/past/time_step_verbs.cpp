@@ -10,6 +10,7 @@
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/past/step_cut.h"
 #include "app/verbs/past/step_waits.h"
+#include "app/verbs/state/rank_answers.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "replay/debugger/session/steps/time_steps.h"
 #include "replay/model/describe/words.h"
@@ -45,9 +46,12 @@ QVector<mi::Frame>::const_reverse_iterator frameOfLoop(const QVector<mi::Frame>&
 }
 
 Task<> selectFramesOfLoop(Context& c, StepLoop loop) {
-    const QVector<RankId> ranks = allRanks(c.session);
-    for (const RankId rank : ranks) {
-        const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
+    QVector<RankId> ranks = allRanks(c.session);
+    ranks.removeIf([&c](RankId rank) { return c.session.ranks().rank(rank).phase != RankPhase::Stopped; });
+    RankAnswers stacks = askForStacks(c, ranks);
+    for (const RankId rank : std::as_const(ranks)) {
+        const Result<QVector<mi::Frame>> answer = co_await stacks.next();
+        const QVector<mi::Frame> frames = co_await answer;
         if (const auto frame = frameOfLoop(frames, loop); frame != frames.rend()) {
             c.session.inspector().selectFrame(rank, *frame);
         }

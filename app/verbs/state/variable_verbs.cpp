@@ -8,6 +8,7 @@
 #include "app/verbs/state/last_value_report.h"
 #include "app/verbs/state/lost_operands.h"
 #include "app/verbs/state/race_check.h"
+#include "app/verbs/state/rank_answers.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
@@ -32,11 +33,6 @@ namespace {
 
 FrameId frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
     return currentFrame(session.inspector(), session.ranks().rank(rank));
-}
-
-template <typename T>
-Task<Result<T>> answerOfRank(Context& c, RankId rank, Task<T> request) {
-    return c.resultOf(std::move(request), timeout(u"no answer from the gdb of rank "_s + rankText(rank)));
 }
 
 /// Lists a rank that could not answer, and returns the command's error.
@@ -217,8 +213,8 @@ Task<> printVerb(Context& c) {
 Task<> printPartsOf(Context& c, RankId rank, QString expression, bool showsValues) {
     constexpr int kMost = 200;
     QJsonArray& list = c.reply.list(u"ranks");
-    const Result<mi::ValueTree> opened = co_await answerOfRank(
-        c, rank, c.session.inspector().openValue(rank, frameOf(c.session, rank), expression));
+    const Result<mi::ValueTree> opened = co_await c.resultOf(
+        c.session.inspector().openValue(rank, frameOf(c.session, rank), expression), noAnswerFrom(rank));
     if (!opened) {
         co_return rankFailure(list, rank, opened.error());
     }
@@ -265,9 +261,11 @@ Task<> localsVerb(Context& c) {
     }
     QJsonArray& list = c.reply.list(u"ranks");
     Status status = Unit{};
+    RankAnswers<QVector<mi::Variable>> answers(c, ranks, [&c](RankId rank) {
+        return c.session.inspector().variables(rank, frameOf(c.session, rank));
+    });
     for (const RankId rank : ranks) {
-        const Result<QVector<mi::Variable>> answer =
-            co_await answerOfRank(c, rank, c.session.inspector().variables(rank, frameOf(c.session, rank)));
+        const Result<QVector<mi::Variable>> answer = co_await answers.next();
         if (!answer) {
             status = rankFailure(list, rank, answer.error());
             continue;
@@ -306,9 +304,9 @@ Task<> stackVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     QJsonArray& list = c.reply.list(u"ranks");
     Status status = Unit{};
+    RankAnswers stacks = askForStacks(c, ranks);
     for (const RankId rank : ranks) {
-        const Result<QVector<mi::Frame>> answer =
-            co_await answerOfRank(c, rank, c.session.inspector().stack(rank));
+        const Result<QVector<mi::Frame>> answer = co_await stacks.next();
         if (!answer) {
             status = rankFailure(list, rank, answer.error());
             continue;

@@ -24,6 +24,11 @@ Gap gapOfHead(const StepPass& pass) {
     return pass.head.gap;
 }
 
+/// Two marks of one stop of gdb have lists of their own, but the seeker gets the same from both.
+bool isSameEnd(const std::optional<seek::Mark>& one, const std::optional<seek::Mark>& other) {
+    return one == other || (one && other && wire::encode(*one) == wire::encode(*other));
+}
+
 seek::Spot spotOfVisit(const seek::Visit& visit, int line) {
     return {.moment = visit.moment, .event = visit.event, .pc = visit.pc, .line = line};
 }
@@ -85,7 +90,7 @@ Task<> LoopScanner::measure(PastReach reach, QString counter, bool isPatient) {
             --reach.lastGap;
         }
     }
-    if (m_isCurrent && reach == m_reach && present == m_present) {
+    if (m_isCurrent && reach == m_reach && isSameEnd(present, m_present)) {
         co_return Unit{};
     }
     m_isCurrent = false;
@@ -117,7 +122,10 @@ Task<> LoopScanner::measure(PastReach reach, QString counter, bool isPatient) {
         const bool isComplete = std::exchange(m_isCurrent, false);
         const bool missesPasses = co_await headsMissPasses(m_past, m_reach, m_sampled, m_loop);
         if (!missesPasses) {
-            m_isCurrent = isComplete;
+            // hasLeftAfterLastTest() has used the shown line, which in the past is not that of this stop.
+            const bool isProvisional =
+                present && present->stops.size() > 0 && m_past.session().ranks().rank(m_loop.rank).past;
+            m_isCurrent = isComplete && !isProvisional;
             co_return found;
         }
         m_badLines.insert(m_rule.value().line);

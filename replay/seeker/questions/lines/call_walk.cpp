@@ -5,6 +5,7 @@
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
 #include "replay/seeker/questions/lines/call_reader.h"
+#include "replay/seeker/questions/lines/entry_finder.h"
 #include "replay/seeker/questions/lines/line_questions.h"
 #include "replay/seeker/questions/lines/open_call_reader.h"
 #include "replay/seeker/questions/lines/source_index.h"
@@ -135,9 +136,13 @@ class CallWalk {
         for (; earlier >= callsIn((*interval)->code); ++interval) {
             earlier -= callsIn((*interval)->code);
         }
+        Window rest{(*interval)->window.from, counts.intervals.back()->window.to};
+        if (const auto entry = laterStart(**interval, entries, earlier)) {
+            rest.from = Position::on({entry->segment});
+            earlier = entry->earlier;
+        }
         m_reader.skipEntries(earlier);
-        WalkedCall call =
-            replay({(*interval)->window.from, counts.intervals.back()->window.to}, request.function);
+        WalkedCall call = replay(rest, request.function);
         call.number = number;
         call.calls = calls;
         return call;
@@ -156,6 +161,28 @@ class CallWalk {
     }
 
   private:
+    /// The taps also run in the calls that are skipped. If those are long, a further replay to find the
+    /// segment of the wanted call saves time.
+    [[nodiscard]] std::optional<EntryFinder::Entry> laterStart(const IntervalCounts& interval,
+                                                               const std::set<Address>& entries,
+                                                               std::uint64_t earlier) const {
+        constexpr std::uint64_t kMostCheapPasses = 1'000'000;
+        std::uint64_t passes = 0;
+        for (const Address entry : entries) {
+            for (const Row& row : m_image.functionAt(entry)->rows) {
+                passes += interval.code.at(row.address);
+            }
+        }
+        if (earlier == 0 || passes <= kMostCheapPasses) {
+            return std::nullopt;
+        }
+        EntryFinder finder(entries, earlier);
+        scan::TranslatedReplay(m_asked.inquiry, m_asked.search.replays(), interval.window, finder)
+            .runTo(interval.window.to);
+        const std::optional<EntryFinder::Entry> entry = finder.result();
+        return entry && entry->segment > interval.window.from.at.calls ? entry : std::nullopt;
+    }
+
     std::set<Address> findEntries(const WalkRequest& request) {
         const std::vector<SourceIndex::Definition> definitions = m_index.functionsNamed(request.function);
         if (definitions.empty()) {
