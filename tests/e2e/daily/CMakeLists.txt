@@ -14,7 +14,7 @@ add_test(NAME e2e.daily.source COMMAND daily_source_test showsTheCall:c outlines
 add_test(NAME e2e.daily.source_in_full COMMAND daily_source_test)
 add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
 add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMouseNamesElementsAndCallsNothing coloursFreeFormByItsText
-    theHoverOpens textsKeepTheirContent findsFunctionsByName)
+    theHoverOpens textsKeepTheirContent findsFunctionsByName findsTypeBoundProcedures)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
     anUnchangedRunIsTheSame arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass panelsFollowAMove
     printedOutputIsNotDimmed anInterruptedSearchShowsNoOtherSteps aLongRunHasItsOwnNumbers survivesRandomKeys)

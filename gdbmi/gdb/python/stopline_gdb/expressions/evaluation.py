@@ -12,8 +12,8 @@ from stopline_gdb.expressions import last_operands
 from stopline_gdb.expressions.effects import checked, checked_change
 from stopline_gdb.expressions.logical_operands import with_hidden_operands
 from stopline_gdb.expressions.pointers import with_plain_pointers
+from stopline_gdb.expressions.reader import Reader
 from stopline_gdb.expressions.scopes import meanings, respelled, with_fetched_pieces
-from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import tokens

@@ -10,10 +10,10 @@ from stopline_gdb.expressions.fortran_handles import with_handle_numbers
 from stopline_gdb.expressions.literals import with_default_reals
 from stopline_gdb.expressions.logical_operands import with_hidden_operands
 from stopline_gdb.expressions.optionals import with_presence
+from stopline_gdb.expressions.reader import Reader
 from stopline_gdb.expressions.reductions import with_reductions
 from stopline_gdb.expressions.remainders import with_safe_remainders
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, respelled
-from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.expressions.string_operations import with_string_operations
 from stopline_gdb.frames.lost_records import is_lost, is_readable
 from stopline_gdb.frames.viewpoint import Viewpoint

@@ -7,8 +7,6 @@ from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
-from stopline_gdb.source.assignments import is_assigned_once
-from stopline_gdb.source.files import source_file
 from stopline_gdb.source.statements import tokens
 
 _MARKED = re.compile(r"\$_stopline_last\((.*)\)", re.DOTALL)
@@ -38,6 +36,9 @@ def steady_among(text: str, symbols: List[Any]) -> List[Any]:
 
 
 def _is_steady(symbol: Any) -> bool:
+    from stopline_gdb.source.assignments import is_assigned_once
+    from stopline_gdb.source.files import source_file
+
     kind = symbol.type.strip_typedefs().code
     source = source_file(symbol.symtab.fullname(), False)
     return kind in _REFERENCES or (

@@ -8,8 +8,8 @@ from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.reader import Reader
 from stopline_gdb.expressions.shapes import REFERENCES, ArrayVariable, element_type, value_at
-from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.activations import Activation, depends_on_entry, load
 from stopline_gdb.frames.dwarf import Description, frame_at
 from stopline_gdb.frames.language import in_fortran

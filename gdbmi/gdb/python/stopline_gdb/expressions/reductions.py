@@ -6,8 +6,9 @@ from typing import Any, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.reader import Reader
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, meanings
-from stopline_gdb.expressions.slices import NoArray, Reader, fortran_slice, member_of, split
+from stopline_gdb.expressions.slices import NoArray, fortran_slice, member_of, split
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.seeker import run_seeker
 from stopline_gdb.source.statements import closing, masked

@@ -8,7 +8,8 @@ from typing import Any, FrozenSet, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.slices import Reader, fortran_slice
+from stopline_gdb.expressions.reader import Reader
+from stopline_gdb.expressions.slices import fortran_slice
 from stopline_gdb.frames.activations import Activation, Storage, load
 from stopline_gdb.frames.dwarf import Description
 from stopline_gdb.frames.procedures import argument_in_caller, may_see_caller, procedure_of

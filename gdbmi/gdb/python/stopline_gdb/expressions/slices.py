@@ -1,20 +1,14 @@
 """The addresses and strides that subscripts and ranges select."""
 import re
-from typing import Any, Callable, List, NamedTuple, Optional, Tuple
+from typing import Any, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.extension import holds_array, is_container, parents_with
+from stopline_gdb.expressions.reader import Reader
 from stopline_gdb.expressions.scopes import respelled
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import masked
-
-
-class Reader(NamedTuple):
-    """Reads the selected frame. Bounds and subscripts are expressions, so the evaluation passes itself to its parts."""
-    evaluate: Callable[[str], Any]
-    frame_locals: Callable[[], Any]
-    polymorphic_shape: Callable[[Any], Any]
 
 
 class NoArray(ValueError):

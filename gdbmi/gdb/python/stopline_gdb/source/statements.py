@@ -2,16 +2,17 @@
 import re
 from typing import Iterator, List, NamedTuple
 
-_C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
-_FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
+# The first `print` would wait for each compiled pattern, so these stay text until they are used.
+_C_NOISE = r'(?m)"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*'
+_FORTRAN_NOISE = r"""'[^'\n]*'|"[^"\n]*"|!.*"""
 # As in replay/debugger/session/language. Only the group is an assignment; the other alternatives skip tokens.
-_C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
-                        r"(\+\+|--|<<=|>>=|=)")
-_FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|\b(?i:real|integer|logical|complex|character)\s*\(\s*(?i:kind)\s*=|(=)")
-_NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
-_C_TOKEN = re.compile(r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\.?\d(?:[eEpP][-+]|[\w.])*|"""
-                      r"(?:::\s*)?[A-Za-z_$][\w$]*(?:\s*::\s*\w+)*|"
-                      r"->\*?|\+\+|--|&&|\|\||<<=?|>>=?|[-+*/%&|^<>=!]=|::|\S")
+_C_ASSIGNS = (r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
+              r"(\+\+|--|<<=|>>=|=)")
+_FORTRAN_ASSIGNS = r"[=/<>]=|=>|\b(?i:real|integer|logical|complex|character)\s*\(\s*(?i:kind)\s*=|(=)"
+_NAME = r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*"
+_C_TOKEN = (r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\.?\d(?:[eEpP][-+]|[\w.])*|"""
+            r"(?:::\s*)?[A-Za-z_$][\w$]*(?:\s*::\s*\w+)*|"
+            r"->\*?|\+\+|--|&&|\|\||<<=?|>>=?|[-+*/%&|^<>=!]=|::|\S")
 
 
 class Reference(NamedTuple):
@@ -39,7 +40,7 @@ def without_literals(text: str, fortran: bool) -> str:
 
 def tokens(text: str) -> List[str]:
     """Of C or C++. A name includes its scopes."""
-    return [token if token[0] in "'\"" else "".join(token.split()) for token in _C_TOKEN.findall(text)]
+    return [token if token[0] in "'\"" else "".join(token.split()) for token in re.findall(_C_TOKEN, text)]
 
 
 def closing_token(words: List[str], opening: int) -> int:
@@ -60,7 +61,8 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
     """The outermost references, from left to right."""
     text = re.sub(r"\.[A-Za-z]+\.", "+", expression) if fortran else expression
     suffix = re.compile(r"\s*(?:(\()|%\s*\w+)" if fortran else r"\s*(?:([(\[])|(?:\.|->)\s*\w+)")
-    name = _NAME.search(text)
+    names = re.compile(_NAME)
+    name = names.search(text)
     while name:
         end, prefixes, inner = name.end(), [], []
         more = suffix.match(text, end)
@@ -76,9 +78,9 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
             prefixes.append(whole)
             whole = "*" + whole + (text[end:end + 2] if text[end:end + 2] in ("++", "--") else "")
         yield Reference(whole, prefixes, inner)
-        name = _NAME.search(text, end)
+        name = names.search(text, end)
 
 
 def assigns(expression: str, fortran: bool) -> bool:
     noise, tokens = (_FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
-    return any(tokens.findall(noise.sub(" ", expression)))
+    return any(re.findall(tokens, re.sub(noise, " ", expression)))

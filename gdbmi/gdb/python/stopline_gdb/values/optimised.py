@@ -8,8 +8,6 @@ import gdb  # type: ignore
 from stopline_gdb.expressions import last_operands
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.lost_records import is_readable
-from stopline_gdb.source.assignments import may_assign
-from stopline_gdb.source.files import source_file
 
 _MOST_ELEMENTS = 8
 _MOST_PARTS = 24
@@ -178,6 +176,9 @@ def _formatted(value: Any) -> str:
 def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -> List[Dict[str, Any]]:
     """For each part of variables() that the seeker has found: its bytes, whether they were in memory, and the lines
     and columns of the statements since then. The result has its text, and the last line that can have changed it."""
+    from stopline_gdb.source.assignments import may_assign
+    from stopline_gdb.source.files import source_file
+
     parts = _parts(expression, follows)
     if len(parts) != len(found):
         raise ValueError("The rank has moved during the search.")
