@@ -25,16 +25,20 @@ const char* pathToRead(const char* path, LoadedPath& loaded) {
     // The loader's name of a library is often a symbolic link.
     const int savedErrno = errno;
     std::array<char, PATH_MAX> resolved{};
-    const char* const real = ::realpath(path, resolved.data()) != nullptr ? resolved.data() : path;
+    const bool exists = ::realpath(path, resolved.data()) != nullptr;
+    const char* const real = exists ? resolved.data() : path;
     errno = savedErrno;
+    // The link to a deleted library cannot be followed, but its target only adds to the version.
+    const bool mayBeLink = !exists && std::strstr(path, ".so") != nullptr;
+    const std::size_t length = std::strlen(real);
     for (const char* name = list; *name != '\0';) {
         const char* const nameEnd = std::strchr(name, '\n');
         const char* const end = nameEnd != nullptr ? std::strchr(nameEnd + 1, '\n') : nullptr;
         if (end == nullptr) {
             break;
         }
-        const auto length = std::size_t(nameEnd - name);
-        if (std::strncmp(name, real, length) == 0 && real[length] == '\0') {
+        if (std::strncmp(name, real, length) == 0 &&
+            (name + length == nameEnd || (mayBeLink && name[length] == '.'))) {
             std::snprintf(loaded.data(), loaded.size(), "%.*s", int(end - nameEnd - 1), nameEnd + 1);
             return loaded.data();
         }

@@ -227,7 +227,11 @@ void RankStepper::stopAtBreakpoints(const mi::StopEvent& event) {
         }
         m_afterCall.reset();
         m_driver.useThread(stop.threadId);
-        finishStepOf(*this, m_statements.step() ? Verb::StepOver : Verb::StepOut);
+        if (m_statements.step() == mi::Resume::Step) {
+            finishStepOf(*this, Verb::StepInto);
+        } else {
+            finishStepOf(*this, m_statements.step() ? Verb::StepOver : Verb::StepOut);
+        }
     });
 }
 

@@ -1,5 +1,6 @@
 """Moves that keep the symbols of libraries, walks that skip long calls, and verbs that ask all ranks at once."""
 import json
+import re
 import subprocess
 import sys
 import unittest
@@ -41,6 +42,17 @@ class Tests(ClaimsCase):
         files = " ".join(next(reply["text"] for reply in replies if reply["verb"] == "gdb")).split()
         self.assertEqual([files.count(name) for name in ("libmodel.so.1", "libstopline-mpi-openmpi.so")], [1, 1])
 
+    def test_step_into_a_call_after_a_loop(self):
+        for source, compiler, options in (("total.f90", "mpif90", ()), ("total.f90", "mpif90", ("-O2", "-fno-inline")),
+                                          ("total.c", "mpicc", ())):
+            self.source = PROGRAMS / source
+            subprocess.run([compiler, "-g", *options, self.source, "-o", "app"], cwd=self.folder, check=True,
+                           timeout=120)
+            replies = self.all_replies(f"tbreak {self.at('LOOPS')}; run; wait; step into; wait; ranks", 5_000_000, 1)
+            place = self.data_of("ranks", replies)[0]["ranks"][0]["location"]
+            self.assertIn("twice", place["function"], (source, options))
+            self.assertEqual(place["line"], self.line("CALLED"), (source, options))
+
     def test_walk_after_long_calls(self):
         cells, numbers = 100_000, (1, 2, 13, 14, 20)
         verbs = "; ".join(f"walk sweep {number} rank 1" for number in numbers)
@@ -49,6 +61,23 @@ class Tests(ClaimsCase):
         self.assertEqual([(text[0], text[-1].strip()) for text in walks],
                          [(f"[1] sweep(cells = {cells}, number = {number}), call {number} of 20",
                            f"returned {cells * number}") for number in numbers])
+
+    def test_deleted_library(self):
+        (self.folder / "remove").write_text("rm -r 'own libraries'\n")
+        replies = self.all_replies("break model.c:11 if number == 7; run; wait; shell sh remove; walk sweep 3 rank 0; "
+                                   "reverse-next; ranks", 5)
+        self.assertEqual(next(reply["text"][-1].strip() for reply in replies if reply["verb"] == "walk"), "returned 15")
+        places = [rank["location"] for rank in self.data_of("ranks", replies)[0]["ranks"]]
+        self.assertEqual([(place["function"], place["line"]) for place in places], [("sweep", 8)] * 2)
+
+    def test_walk_numbers_each_call_of_threads_once(self):
+        self.source = PROGRAMS / "team.c"
+        subprocess.run(["mpicc", "-g", "-fopenmp", self.source, "-o", "app"], cwd=self.folder, check=True, timeout=120)
+        verbs = "; ".join(f"walk leaf {number}" for number in range(1, 13))
+        replies = self.all_replies(f"{self.to_last()}; {verbs}", 0, ranks=1)
+        shown = [int(re.search(r"id = (\d+)", reply["text"][0])[1]) for reply in replies if reply["verb"] == "walk"]
+        self.assertEqual([sorted(shown[first:first + 3]) for first in range(0, 12, 3)],
+                         [[10 * step + thread for thread in range(3)] for step in range(4)])
 
     def test_locals_and_stacks_of_ranks_without_gdb(self):
         ranks, cells = 10, 5

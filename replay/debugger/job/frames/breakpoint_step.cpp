@@ -26,6 +26,7 @@ void BreakpointStep::begin(const mi::Frame& frame, Kind kind, const Resume& resu
         });
 }
 
+// Step Into also abandons its breakpoints before a call, which only gdb's own step can enter.
 void BreakpointStep::end(const mi::StopEvent& event, const Ended& then) {
     const int thread = std::exchange(m_thread, 0);
     mi::callHelper(*m_process.gdb(), {}, "steps.end", {}, [=, this](const Result<QJsonValue>& reply) {

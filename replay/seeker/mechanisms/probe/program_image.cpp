@@ -97,12 +97,20 @@ void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
     if (std::filesystem::path(*own.begin()).filename().native().starts_with("python3")) {
         own.clear(); // the interpreter's lines are not the program's
     }
+    std::vector<std::string> deleted;
     for (const std::string& path : libraries) {
         std::error_code ignored;
-        own.insert(std::filesystem::canonical(path, ignored));
+        const std::string real = std::filesystem::weakly_canonical(path, ignored);
+        own.insert(real);
+        if (!real.empty() && !std::filesystem::exists(real, ignored)) {
+            deleted.push_back(real + '.');
+        }
     }
     for (const std::string& path : m_process.files()) {
-        if (own.contains(path) && !m_read.contains(path)) {
+        // The link to a deleted library cannot be followed, but its target only adds to the version.
+        const bool wasLinked =
+            std::ranges::any_of(deleted, [&path](const std::string& name) { return path.starts_with(name); });
+        if ((own.contains(path) || wasLinked) && !m_read.contains(path)) {
             tick();
             if (auto units = m_process.unitTablesOf(path)) {
                 m_lines->add(m_process.functionsOf(path), std::move(units));

@@ -329,7 +329,9 @@ void CallReader::addFunction(const Function& function) {
 bool CallReader::followFrames(const scan::Pass& pass, Role role) {
     const Address sp = pass.value(0).value();
     if (m_frames.empty()) {
-        if (role == Role::Entry && (m_wantedSp == 0 || sp == m_wantedSp) && m_skipped-- == 0) {
+        const bool isCandidate =
+            (m_wantedSp == 0 || sp == m_wantedSp) && pass.thread == m_wantedThread.value_or(pass.thread);
+        if (role == Role::Entry && isCandidate && m_skipped-- == 0) {
             m_frames = {sp};
             m_thread = pass.thread;
         }

@@ -20,8 +20,11 @@ class CallReader : public scan::TapReader {
     /// Call it before addFunction(). These statements are listed even if they are inlined, or have no
     /// instruction.
     void listStatements(std::vector<Spot> starts);
-    /// The call is the one after so many entries.
-    void skipEntries(std::uint64_t count) { m_skipped = count; }
+    /// The call is the one after so many entries of this thread.
+    void skipEntries(Address thread, std::uint64_t count) {
+        m_wantedThread = thread;
+        m_skipped = count;
+    }
     /// Only entries with this stack pointer count.
     void requireFrame(Address sp) { m_wantedSp = sp; }
     /// The main thread has entered that frame before the replay.
@@ -96,6 +99,7 @@ class CallReader : public scan::TapReader {
     std::vector<Point> m_points; ///< by site
     std::vector<Spot> m_listed;
     std::uint64_t m_skipped = 0;
+    std::optional<Address> m_wantedThread;
     Address m_wantedSp = 0;
     Address m_thread = 0;
     std::vector<Address> m_frames; ///< the stack pointers at the entries of the call and of its recursions

@@ -136,13 +136,8 @@ class CallWalk {
         for (; earlier >= callsIn((*interval)->code); ++interval) {
             earlier -= callsIn((*interval)->code);
         }
-        Window rest{(*interval)->window.from, counts.intervals.back()->window.to};
-        if (const auto entry = laterStart(**interval, entries, earlier)) {
-            rest.from = Position::on({entry->segment});
-            earlier = entry->earlier;
-        }
-        m_reader.skipEntries(earlier);
-        WalkedCall call = replay(rest, request.function);
+        const Position start = aimAt(**interval, entries, earlier);
+        WalkedCall call = replay({start, counts.intervals.back()->window.to}, request.function);
         call.number = number;
         call.calls = calls;
         return call;
@@ -161,26 +156,24 @@ class CallWalk {
     }
 
   private:
-    /// The taps also run in the calls that are skipped. If those are long, a further replay to find the
-    /// segment of the wanted call saves time.
-    [[nodiscard]] std::optional<EntryFinder::Entry> laterStart(const IntervalCounts& interval,
-                                                               const std::set<Address>& entries,
-                                                               std::uint64_t earlier) const {
-        constexpr std::uint64_t kMostCheapPasses = 1'000'000;
-        std::uint64_t passes = 0;
-        for (const Address entry : entries) {
-            for (const Row& row : m_image.functionAt(entry)->rows) {
-                passes += interval.code.at(row.address);
-            }
+    /// Lets the reader take the call after `earlier` ones of the interval, and returns the start of its
+    /// replay.
+    Position aimAt(const IntervalCounts& interval, const std::set<Address>& entries, std::uint64_t earlier) {
+        const Window& window = interval.window;
+        EntryFinder finder(entries);
+        scan::TranslatedReplay(m_asked.inquiry, m_asked.search.replays(), window, finder).runTo(window.to);
+        const std::optional<EntryFinder::Entry> entry = finder.find(earlier);
+        if (!entry) {
+            throw SearchError("makes fewer calls of this function in some replays; look for a data race");
         }
-        if (earlier == 0 || passes <= kMostCheapPasses) {
-            return std::nullopt;
+        // The taps also run in the calls that are skipped, so a later start saves time. A worker can still be
+        // in an earlier segment's call there.
+        if (entry->thread == 0 && entry->segment > window.from.at.calls) {
+            m_reader.skipEntries(entry->thread, entry->earlierInSegment);
+            return Position::on({entry->segment});
         }
-        EntryFinder finder(entries, earlier);
-        scan::TranslatedReplay(m_asked.inquiry, m_asked.search.replays(), interval.window, finder)
-            .runTo(interval.window.to);
-        const std::optional<EntryFinder::Entry> entry = finder.result();
-        return entry && entry->segment > interval.window.from.at.calls ? entry : std::nullopt;
+        m_reader.skipEntries(entry->thread, entry->earlierInReplay);
+        return window.from;
     }
 
     std::set<Address> findEntries(const WalkRequest& request) {

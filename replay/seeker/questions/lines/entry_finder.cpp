@@ -1,27 +1,35 @@
 #include "replay/seeker/questions/lines/entry_finder.h"
 
+#include <algorithm>
+#include <ranges>
+
 namespace stopline::seek {
 
-EntryFinder::EntryFinder(const std::set<Address>& entries, std::uint64_t earlier) : m_left(earlier) {
+EntryFinder::EntryFinder(const std::set<Address>& entries) {
     for (const Address entry : entries) {
         addTap(entry);
     }
 }
 
-void EntryFinder::onPass(const scan::Pass& pass) {
-    m_sawWorker = m_sawWorker || pass.thread != 0;
-    if (hasEnough()) {
-        return;
+std::optional<EntryFinder::Entry> EntryFinder::find(std::uint64_t earlier) const {
+    CallsByThread before;
+    for (const auto& [segment, ofThreads] : m_calls) {
+        const std::uint64_t rounds = std::ranges::max(std::views::values(ofThreads));
+        for (std::uint64_t round = 0; round < rounds; ++round) {
+            for (const auto& [thread, calls] : ofThreads) {
+                if (round < calls && earlier-- == 0) {
+                    return Entry{.thread = thread,
+                                 .segment = segment,
+                                 .earlierInSegment = round,
+                                 .earlierInReplay = before[thread] + round};
+                }
+            }
+        }
+        for (const auto& [thread, calls] : ofThreads) {
+            before[thread] += calls;
+        }
     }
-    if (pass.segment != m_next.segment) {
-        m_next = {.segment = pass.segment};
-    }
-    if (m_left == 0) {
-        m_found = m_next;
-        return;
-    }
-    --m_left;
-    ++m_next.earlier;
+    return std::nullopt;
 }
 
 } // namespace stopline::seek

@@ -27,7 +27,9 @@ def text_address(library: Optional[str]) -> Optional[int]:
 def _loaded_build(path: str) -> str:
     """See gdbmi/gdb/environment/replaced_libraries.h."""
     lines = os.environ.get("STOPLINE_REPLACED_LIBRARIES", "").split("\n")
-    return dict(zip(lines[::2], lines[1::2])).get(os.path.realpath(path), path)
+    real = os.path.realpath(path)
+    return next((build for name, build in zip(lines[::2], lines[1::2])
+                 if name == real or (name.startswith(f"{real}.") and not os.path.exists(real))), path)
 
 
 def describing_words(address: int) -> List[List[str]]:

@@ -3,7 +3,7 @@
 See resources/docs/internals/languages.md.
 """
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
@@ -14,6 +14,7 @@ from stopline_gdb.stops import line_exits
 
 _MOST_TARGETS = 600
 _MOST_FOREIGN_HITS = 100  # by other threads and recursive calls
+_BEFORE_CALL = 0  # It stands for the line of a target from which gdb's own step goes on.
 
 _asked: Dict[Tuple[int, ...], int] = {}  # one address for each call, so that the seeker's answer is reused
 
@@ -84,9 +85,18 @@ def _is_closed(way: line_exits.Way) -> bool:
     return way.is_known and (not way.calls or in_fortran())
 
 
-def _is_slow(way: line_exits.Way, enters: bool) -> bool:
-    """gdb would pass a loop by single instructions. Only its own step can enter a function."""
-    return way.loops and not (enters and (not way.is_known or any(map(line_exits.may_enter_source, way.calls))))
+def _slow_way(frame: Any, is_exit: Callable[[int], bool], enters: bool) -> Optional[line_exits.Way]:
+    """The way, if gdb would pass a loop on it by single instructions.
+
+    Only gdb's own step can enter a function. So the way of Step Into also ends before each call that it may enter.
+    """
+    way = line_exits.way_from(frame.pc(), is_exit)
+    entered = set(filter(line_exits.may_enter_source, way.calls)) if enters and way.loops else set()
+    if frame.pc() in entered:
+        return None
+    if entered:
+        way = line_exits.way_from(frame.pc(), lambda address: address in entered or is_exit(address))
+    return way if way.loops and (way.is_known or not enters) else None
 
 
 def _ends_in_plain_code(frame: Any, line: int, enters: bool) -> Optional[Dict[int, int]]:
@@ -97,13 +107,15 @@ def _ends_in_plain_code(frame: Any, line: int, enters: bool) -> Optional[Dict[in
         row = gdb.find_pc_line(address)
         return bool(row.line != line or row.symtab is None or row.symtab.filename != file)
 
-    way = line_exits.way_from(frame.pc(), is_exit)
-    if not _is_slow(way, enters):
+    way = _slow_way(frame, is_exit, enters)
+    if way is None:
         return None
-    rows = {address: gdb.find_pc_line(address) for address in way.exits}
+    rows = {address: gdb.find_pc_line(address) for address in way.exits if is_exit(address)}
+    calls = dict.fromkeys(way.exits - set(rows), _BEFORE_CALL)
     if _is_closed(way) and all(row.line and row.pc == address for address, row in rows.items()):
-        return {address: row.line for address, row in rows.items()}
-    return _other_statements(_statements(frame, line), line, False) or None
+        return {**calls, **{address: row.line for address, row in rows.items()}}
+    others = _other_statements(_statements(frame, line), line, False)
+    return {**calls, **others} if others else None
 
 
 def _has_inlined_code(frame: Any, way: line_exits.Way) -> bool:
@@ -124,10 +136,11 @@ def _ends_of_step(frame: Any, line: int, leaves: bool, enters: bool) -> Optional
         return ends if found["inlines"] and (ends or _real_frame(frame) != frame) else None
     if found["inlines"] and len(ends) <= _MOST_TARGETS and not enters:
         return ends
-    way = line_exits.way_from(frame.pc(), ends.__contains__)
-    if not _is_slow(way, enters) or (enters and found["inlines"] and _has_inlined_code(frame, way)):
+    way = _slow_way(frame, ends.__contains__, enters)
+    if way is None or (enters and found["inlines"] and _has_inlined_code(frame, way)):
         return None
-    return {address: ends[address] for address in way.exits} if _is_closed(way) else ends
+    exits = {address: ends.get(address, _BEFORE_CALL) for address in way.exits}
+    return exits if _is_closed(way) else {**exits, **ends}
 
 
 def begin(line: int, leaves: bool, enters: bool) -> Optional[int]:
