@@ -164,7 +164,7 @@ class Tests(LedgerCase):
         queue.write_text(f"#!/bin/sh\ntouch {self.gates}/queued\nexec sleep 600\n")
         queue.chmod(0o700)
         self.serve("--launcher", queue, "run.stopline")
-        self.stopline("do", f"point 0 {event_of(20)} before")
+        self.stopline("do", f"point 0 {event_of(55)} before")
         self.assertIn("you can work on meanwhile", self.stopline("do", "--yes", "go nearest", code=1))
         self.assertIn("sleep", self.processes().values())
         self.assertIn("MPI_Sendrecv", self.stopline("do", "events 0"))
