@@ -21,6 +21,8 @@ endif()
 stopline_program_targets(flight_budgets_programs "^mpich/" ${built})
 # The advice follows from the rate of the log, so the test's runs need the same speed.
 set_tests_properties(e2e.flight_budgets.openmpi.advice_works PROPERTIES RUN_SERIAL ON)
+# Checkpoints come by the clock, and each lets the log fill again. A slowed job would therefore log more.
+set_tests_properties(e2e.flight_budgets.openmpi.full_log_forces_no_checkpoints PROPERTIES RUN_SERIAL ON)
 # These jobs rewrite 100 GB before they grow, which takes too long beside another test.
 set_tests_properties(e2e.flight_budgets.openmpi.growing_job_has_no_oom_kill
     e2e.flight_budgets.openmpi.growing_job_has_no_oom_kill_while_its_agents_stall PROPERTIES RUN_SERIAL ON)
