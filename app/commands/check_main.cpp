@@ -2,6 +2,7 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/deep_check.h"
+#include "app/commands/job_output.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
 #include "replay/analyses/checks/findings/evidence/unchecked.h"
@@ -92,6 +93,7 @@ bool hasFailed(const CheckReport& report) {
 /// `remarks` go before the totals, and `advice` after them.
 int presentReport(const CommandLine& line, const CheckReport& report, bool interrupted,
                   const QStringList& remarks, const QString& advice) {
+    beginOwnLine(stderr);
     for (const QString& text : findingLines(report.findings, true)) {
         std::fprintf(stderr, "%s\n", text.toUtf8().constData());
     }

@@ -1,5 +1,6 @@
 #include "app/commands/check_run.h"
 
+#include "app/commands/job_output.h"
 #include "app/commands/plain_ranks.h"
 #include "app/commands/working_threads.h"
 #include "gdbmi/debuginfo/process_image.h"

@@ -3,6 +3,7 @@
 #include "app/batch/exit_codes.h"
 #include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
+#include "app/commands/job_output.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
@@ -29,6 +30,7 @@ Result<explain::Explanation> explainJob(replay::Explainer& explainer, MemoryChec
     run.awaitSearch([&] {
         if (const QStringList facts = text != nullptr ? text->facts(explainer.facts()) : QStringList();
             !facts.isEmpty()) {
+            beginOwnLine(stdout);
             std::fputs(::isatty(STDERR_FILENO) != 0 ? "\r\033[K" : "", stderr); // the line of progress
             std::puts(facts.join(u'\n').toUtf8().constData());
             std::fflush(stdout);
@@ -100,6 +102,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
         return kScriptWrong;
     }
     const explain::Explanation& result = found.value();
+    beginOwnLine(stdout);
     std::puts((line.json ? QJsonDocument(toJson(result)).toJson(QJsonDocument::Compact)
                          : text.rest(result).join(u'\n').toUtf8())
                   .constData());

@@ -1,5 +1,6 @@
 #include "app/commands/memory_check_run.h"
 
+#include "app/commands/job_output.h"
 #include "app/commands/record_main.h"
 #include "replay/analyses/session/api/finding_api.h"
 #include "replay/analyses/session/api/memory_api.h"
@@ -229,6 +230,7 @@ void MemoryCheckRun::awaitSearch(const std::function<bool()>& isOver, QDeadlineT
     const auto show = [](const QString& text) {
         if (::isatty(STDERR_FILENO) != 0) {
             constexpr qsizetype kWidth = 79;
+            beginOwnLine(stderr);
             std::fprintf(stderr, "\r\033[K%s", text.left(kWidth).toUtf8().constData());
         }
     };

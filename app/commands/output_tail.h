@@ -4,16 +4,8 @@
 #include <QString>
 
 #include <chrono>
-#include <cstdio>
 
 namespace stopline::app {
-
-/// Writes a job's output to the same stream of ours.
-inline void passOutput(int stream, const QByteArray& bytes) {
-    std::FILE* to = stream == 1 ? stdout : stderr;
-    std::fwrite(bytes.constData(), 1, std::size_t(bytes.size()), to);
-    std::fflush(to);
-}
 
 /// Keeps the last 256 KiB of a job's output for a report. CheckRun and MemoryCheckRun each own one.
 class OutputTail {

@@ -1,5 +1,6 @@
 #include "app/commands/record_main.h"
 
+#include "app/commands/job_output.h"
 #include "app/commands/plain_ranks.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/debugger/files/journal_archive.h"
@@ -43,6 +44,7 @@ void say(const QString& text) {
         messageTaker()(text);
         return;
     }
+    beginOwnLine(stderr);
     std::fprintf(stderr, "stopline: %s\n", toNative(text).c_str());
 }
 

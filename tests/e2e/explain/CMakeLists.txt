@@ -29,7 +29,7 @@ endif()
 
 # The default tests have each symptom once, and the correct program.
 stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} .
-    "correct_program|stale_ghost|overwritten_pointer|too_few_messages|nan_from_quotient|wrong_type|loop_without_calls|number_without_defect")
+    "correct_program|unfinished_line|stale_ghost|overwritten_pointer|too_few_messages|nan_from_quotient|wrong_type|loop_without_calls|number_without_defect")
 stopline_case_tests(explain chains openmpi ${MPIRUN_OPENMPI} . "running_maximum|lines_of_files|good_run_optimised")
 stopline_case_tests(explain growth openmpi ${MPIRUN_OPENMPI} . "late_growth|fill_value_behind_a_tail_call")
 stopline_case_tests(explain answers openmpi ${MPIRUN_OPENMPI} . "stop_text_without_checkpoints|python_loop|caught_exception")

@@ -16,6 +16,13 @@ class Tests(ExplainCase):
     def test_correct_program(self):
         self.expect_no_symptom(*job(self.build("symptoms.c")))
 
+    def test_unfinished_line(self):
+        """The job and Stopline write to one pipe."""
+        command = job(self.build("unfinished_line.c"), ranks=1)
+        self.assertRegex(self.stopline("explain", "--json", *command), r'all done\n{"')
+        self.assertRegex(self.stopline("explain", *command), r"all done\n\w")
+        self.assertRegex(self.stopline("check", "--memory", *command), r"all done\nstopline: ")
+
     def test_too_few_messages(self):
         self.explain(*job(self.build(DEMOS / "rows.c"), ranks=3))
         verdict = self.expect_either("i < middle", "middle = rows / 2")
