@@ -142,15 +142,19 @@ Task<> printVerb(Context& c) {
         requests.push_back(withCalls(c.session.origin(), rank, evaluated, std::move(plain)));
     }
     const std::vector<Result<EvaluatedValue>> answers = co_await c.ask(allOf(requests));
-    QVector<RankId> answered;
+    QVector<RankId> maybeOptimised;
     QVector<RankAnswer> printed;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
-        if (answers[std::size_t(i)]) {
-            answered << ranks[i];
-            printed.append({ranks[i], answers[std::size_t(i)].value().text});
+        const Result<EvaluatedValue>& answer = answers[std::size_t(i)];
+        if (!answer) {
+            continue;
+        }
+        printed.append({ranks[i], answer.value().text});
+        if (answer.value().mayBeOptimised || answer.value().text.contains(u"<optimized out>")) {
+            maybeOptimised << ranks[i];
         }
     }
-    const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
+    const OptimisedByRank optimised = co_await askAboutPrinted(c, maybeOptimised, expression);
     c.reply.set(u"expression", expression);
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};

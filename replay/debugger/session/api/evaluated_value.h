@@ -11,6 +11,8 @@ struct EvaluatedValue {
     QString text;
     /// The reason why the value may be wrong, as a clause. It is usually empty.
     QString doubt = {};
+    /// False if the frame is known to be unoptimised, so that no variable shares its place with another.
+    bool mayBeOptimised = true;
 };
 
 /// Returns `doubt` if it applies to this value. A value that is optimised out has no doubt.

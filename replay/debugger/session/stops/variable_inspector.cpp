@@ -98,14 +98,15 @@ ResultHandler<QString> takingText(const ResultHandler<EvaluatedValue>& handler,
 
 void lookAtValue(const Language& language, FrameContext in, const QString& expression,
                  const ResultHandler<EvaluatedValue>& handler) {
-    const auto doubts = askAbout(language, in, "statement_order.doubts", {expression});
+    const auto facts = askAbout(language, in, "statement_order.about_value", {expression});
     const auto marked = [=](const Result<QString>& value) {
         if (!value) {
             handler(value.error());
             return;
         }
-        const QString doubt = applicableDoubt(value.value(), doubts->value(expression).toString());
-        handler(EvaluatedValue{.text = value.value(), .doubt = doubt});
+        handler(EvaluatedValue{.text = value.value(),
+                               .doubt = applicableDoubt(value.value(), facts->value(u"doubt").toString()),
+                               .mayBeOptimised = facts->value(u"optimised").toBool(true)});
     };
     language.qualify(in, expression, [=, &language](const Result<QString>& text) {
         if (text) {

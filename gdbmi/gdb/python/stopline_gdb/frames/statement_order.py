@@ -56,4 +56,12 @@ def doubts(*expressions: str) -> Dict[str, str]:
     return {text: known[text] for text in asked if known.get(text)}
 
 
+def about_value(expression: str) -> Dict[str, Any]:
+    """The doubt about one expression, and whether the selected frame may be optimised."""
+    view = Viewpoint.of_frame()
+    if view is not None and not view.may_be_optimised:
+        return {"optimised": False}
+    return {"optimised": True, "doubt": doubts(expression).get(expression, "")}
+
+
 gdb.events.clear_objfiles.connect(lambda _event: _doubts_at.cache_clear())
