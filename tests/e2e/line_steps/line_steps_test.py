@@ -58,6 +58,24 @@ class Tests(ClaimsCase):
         lines = self.lines_after(["step into"] * 3, 5_000_000)
         self.assertEqual(lines, [self.line("FIRST") + 1, self.line("CALLS"), self.line("if (value == limit)")])
 
+    def test_long_lines(self):
+        self.build("long_lines.c")
+        self.assertEqual(len(self.expect_stops_of_gdb(3)), 9)
+        output = self.script(f"tbreak {self.at('FIRST')}; run; wait; next; wait; expect print v[1] = 8; undo; "
+                             "expect print v[1] = 0; next; wait; next; wait; ranks", *job("./app", 0, ranks=1))
+        self.assertRegex(output, rf"SIGSEGV.*long_lines\.c:{self.line('FIRST') + 1}")
+
+    def test_step_at_a_crash(self):
+        """The rank neither enters MPI's handler of the signal, nor loses its place in a recording."""
+        crashed = "expect state 0 stopped by signal; stack"
+        verbs = f"next; wait; {crashed}; undo; {crashed}; redo; {crashed}"
+        for level in ("-O0", "-O2"):
+            self.build("long_lines.c", level)
+            self.assertNotRegex(self.script(f"run; wait; {verbs}", *job("./app", 0, ranks=1)), "handler|warning")
+        self.stopline("record", "--last", "60s", *job("./app", 0, ranks=1), code=139)
+        output = self.script(f"-next; {crashed}; -continue; {crashed}", "open", "run.stopline")
+        self.assertEqual(output.count("warning: The run of rank 0 has ended with this signal"), 2, output)
+
     def test_array_statement_counts_once(self):
         self.build("array.f90")
         output = self.script(f"break {self.at('LAST')}; run; wait; counts array.f90", *job("./app", 30, ranks=1))

@@ -23,6 +23,7 @@
 #include "replay/debugger/session/stops/run_to_line.h"
 #include "replay/debugger/session/stops/stop_handler.h"
 #include "replay/debugger/session/stops/stop_system.h"
+#include "replay/model/describe/signals.h"
 
 #include <QPointer>
 #include <QVector>
@@ -32,6 +33,14 @@
 #include <vector>
 
 namespace stopline::replay {
+
+namespace {
+
+bool hasCrashed(const RankView& view) {
+    return view.why == StopWhy::Signal && isOwnFault(signalOfName(view.signalName));
+}
+
+} // namespace
 
 RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, RewindOperation& operation,
                        PastRunner& past)
@@ -186,6 +195,12 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
         });
         for (RankProcess* rank : m_focus.processes()) {
             if (!rank->stopped()) {
+                continue;
+            }
+            if (m_ranks.restored() && hasCrashed(rank->view())) {
+                const Refusal why{tr("The run of %1 has ended with this signal, so it cannot go on."),
+                                  tr("The runs of %1 have ended with their signals, so they cannot go on.")};
+                (*refused)[why].push_back(rank->rank());
                 continue;
             }
             if (!prepare) {

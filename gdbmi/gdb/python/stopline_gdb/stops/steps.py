@@ -1,8 +1,9 @@
-"""Ends a line step by breakpoints where calls are inlined, or where a line loops.
+"""Ends a line step by breakpoints where calls are inlined, or where a line loops or is long.
 
 See resources/docs/internals/languages.md.
 """
 import re
+import signal
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
@@ -14,6 +15,9 @@ from stopline_gdb.stops import line_exits
 
 _MOST_TARGETS = 600
 _MOST_FOREIGN_HITS = 100  # by other threads and recursive calls
+_MOST_SINGLE_STEPS = 16  # Breakpoints at the exits cost about as much.
+_MOST_THREADS = 8  # Each of them may hit those breakpoints first.
+_FAULTS = (signal.SIGSEGV, signal.SIGBUS, signal.SIGFPE, signal.SIGILL)
 _BEFORE_CALL = 0  # It stands for the line of a target from which gdb's own step goes on.
 
 _asked: Dict[Tuple[int, ...], int] = {}  # one address for each call, so that the seeker's answer is reused
@@ -85,8 +89,16 @@ def _is_closed(way: line_exits.Way) -> bool:
     return way.is_known and (not way.calls or in_fortran())
 
 
+def _has_faulted() -> bool:
+    """From there, gdb's own step would enter the signal's handler, which is usually that of MPI."""
+    try:
+        return int(gdb.parse_and_eval("$_siginfo")["si_signo"]) in _FAULTS
+    except gdb.error:  # The thread has had no signal.
+        return False
+
+
 def _slow_way(frame: Any, is_exit: Callable[[int], bool], enters: bool) -> Optional[line_exits.Way]:
-    """The way, if gdb would pass a loop on it by single instructions.
+    """The way, if gdb would pass a loop or many instructions on it by single steps, or if the thread has faulted.
 
     Only gdb's own step can enter a function. So the way of Step Into also ends before each call that it may enter.
     """
@@ -96,11 +108,14 @@ def _slow_way(frame: Any, is_exit: Callable[[int], bool], enters: bool) -> Optio
         return None
     if entered:
         way = line_exits.way_from(frame.pc(), lambda address: address in entered or is_exit(address))
-    return way if way.loops and (way.is_known or not enters) else None
+    if way.loops or _has_faulted():
+        return way if way.is_known or not enters else None
+    is_long = way.is_known and not way.calls and len(way.code) > _MOST_SINGLE_STEPS
+    return way if is_long and len(gdb.selected_inferior().threads()) <= _MOST_THREADS else None
 
 
 def _ends_in_plain_code(frame: Any, line: int, enters: bool) -> Optional[Dict[int, int]]:
-    """Each row of the line table begins a statement, so a line that does not loop needs no further question."""
+    """Each row of the line table begins a statement, so a short line needs no further question."""
     file = frame.find_sal().symtab.filename
 
     def is_exit(address: int) -> bool:
