@@ -33,6 +33,22 @@ QString phaseName(RankPhase phase) {
     return {};
 }
 
+QString verdictState(const Verdict& verdict) {
+    switch (verdict.state) {
+    case Verdict::State::Exact:
+        return u"exact"_s;
+    case Verdict::State::Verified:
+        return u"verified"_s;
+    case Verdict::State::Impossible:
+        return u"not verified"_s;
+    case Verdict::State::Differs:
+        return u"differs"_s;
+    case Verdict::State::Pending:
+        break;
+    }
+    return u"not yet verified"_s;
+}
+
 } // namespace
 
 QString whyName(StopWhy why) {
@@ -192,7 +208,7 @@ QJsonObject toJson(const verify::Verdict& verdict) {
         }
         variables << entry;
     }
-    return {{u"state"_s, verdictWord(verdict)},
+    return {{u"state"_s, verdictState(verdict)},
             {u"text"_s, verdictText(verdict)},
             {u"comparedBytes"_s, qint64(verdict.comparedBytes)},
             {u"variables"_s, variables}};

@@ -253,7 +253,7 @@ class Tour:
             output = self.run(stage, self.stopline, "replay", recording, *end, "--save", "all", "-o", part)
             stage.require(self.job.files() == before, "it has changed files")
             stage.marks += re.findall(r"The replay may differ .*", output)
-            stage.require(stage.marks or "The replay is exact" in output, "there is no verdict")
+            stage.require(stage.marks or "The replay agrees" in output, "there is no verdict")
         if not stage.failures:
             self.restore("open-part", part)
 

@@ -84,17 +84,15 @@ bool mayDiffer(const RankView& view) {
 QString verdictWord(const Verdict& verdict) {
     switch (verdict.state) {
     case Verdict::State::Exact:
-        return u"exact"_s;
     case Verdict::State::Verified:
         return u"verified"_s;
-    case Verdict::State::Impossible:
-        return u"not verified"_s;
     case Verdict::State::Differs:
-        return u"differs"_s;
+        return u"different"_s;
+    case Verdict::State::Impossible:
     case Verdict::State::Pending:
         break;
     }
-    return u"not yet verified"_s;
+    return u"unchecked"_s;
 }
 
 QString verdictText(const Verdict& verdict, const QString& when) {
@@ -103,13 +101,13 @@ QString verdictText(const Verdict& verdict, const QString& when) {
     const QString reason = QString::fromStdString(verdict.reason);
     switch (verdict.state) {
     case Verdict::State::Exact:
-        return QObject::tr("is exact: it is a copy of the live rank");
+        return QObject::tr("is verified: it is a copy of the live rank");
     case Verdict::State::Verified:
         return QObject::tr("is verified %1").arg(interval);
     case Verdict::State::Impossible:
-        return QObject::tr("cannot be verified %1: it %2").arg(interval, reason);
+        return QObject::tr("is unchecked, and cannot be verified %1: it %2").arg(interval, reason);
     case Verdict::State::Pending:
-        return QObject::tr("is not yet verified");
+        return QObject::tr("is unchecked so far");
     case Verdict::State::Differs:
         break;
     }

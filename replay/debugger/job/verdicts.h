@@ -16,7 +16,7 @@ using verify::Verdict;
 /// The rank has shown a sign of a difference on its way, or its interval is known to differ.
 [[nodiscard]] bool mayDiffer(const RankView& view);
 
-/// "verified", "not yet verified", "not verified", "differs" or "exact".
+/// The state of trust: "verified", "unchecked" or "different".
 [[nodiscard]] QString verdictWord(const Verdict& verdict);
 /// Completes "rank N ...": "differs from the live run between events 2 and 40: total, grid->u[17]". `when`
 /// replaces the events.

@@ -95,7 +95,7 @@ class Tests(ClusterCase):
             replay = ("replay", "run.stopline", "--at", third, "--last", "200ms", "--save", "all", "-o", "part")
             stopline(*replay)
             stopline(*replay, "--launcher", "srun", "--launcher-args", "--mpi=pmix -N 3 -n 3")
-        self.assertEqual(len(re.findall(r"(?s)from set 2,.*?The replay is exact", self.log())), 2, self.log())
+        self.assertEqual(len(re.findall(r"(?s)from set 2,.*?The replay agrees", self.log())), 2, self.log())
         self.expect_no_process()
 
     def test_self_test(self):

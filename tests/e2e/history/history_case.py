@@ -16,7 +16,7 @@ SOURCES = Path(__file__).resolve().parent / "programs"
 STEPS = BUILD / "tests/e2e/history" / MPI / "steps"
 TRAFFIC = BUILD / "tests/e2e/history" / MPI / "traffic"
 OFTEN = ("--checkpoint-interval", "300ms")
-EXACT = r"The replay is exact in all calls, and in the (\d+) messages that have hashes\."
+EXACT = r"The replay agrees with the job in all calls, and in the (\d+) messages that have hashes\."
 OPEN = ("open", "part.stopline")
 
 

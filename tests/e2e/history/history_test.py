@@ -121,7 +121,7 @@ class Tests(HistoryCase):
 
     def test_wrong_reduction_is_a_divergence(self):
         self.record(*job(STEPS, "steps=50", "noise=2"))
-        verdict = rf"The replay has diverged from the job: rank \d has other data in a reduction .*\({line('REDUCE')}"
+        verdict = rf"The replay differs from the job: rank \d has other data in a reduction .*\({line('REDUCE')}"
         self.assertRegex(self.extract("--save", "1", code=1), verdict)
         self.assertRegex(self.script("where", *OPEN), verdict)
 

@@ -111,7 +111,8 @@ class Tests(Case):
         session = ("run; wait events 0 4; sleep 1; pause; verify all 0", *NEVER, *job(PROGRAMS / "counting"))
         self.environment["STOPLINE_CONDITIONS"] = "gdb"  # as for an instruction at which no stub fits
         output = self.script(*session, code=1)
-        self.assertIn("[0] cannot be verified after event 2: it stands in a loop with too many iterations", output)
+        self.assertIn("[0] is unchecked, and cannot be verified after event 2: "
+                      "it stands in a loop with too many iterations", output)
 
     def test_pause_in_an_endless_openmp_barrier(self) -> None:
         """No event tells when the main thread has gone to sleep."""
@@ -323,7 +324,8 @@ class Tests(Case):
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
 
     def test_further_replays_with_many_blocks(self) -> None:
-        self.assertIn("[0] cannot be verified at MPI_Finalize: it has too many heap blocks for all to have hashes\n",
+        self.assertIn("[0] is unchecked, and cannot be verified at MPI_Finalize: "
+                      "it has too many heap blocks for all to have hashes\n",
                       self.verify_recording(PROGRAMS / "further_replays", "many", "unset", code=1))
         self.assertIn("[0] differs from the live run at MPI_Finalize: total\n",
                       self.verify_recording(PROGRAMS / "further_replays", "many", "random", code=1))
@@ -341,14 +343,15 @@ class Tests(Case):
 
     def test_recording_whose_log_ends_early(self) -> None:
         self.stopline("record", "--data=all", "-o", "run.stopline", *job(BUILD / "tests/programs/reexec", "before"))
-        self.assertIn("[0] cannot be verified at MPI_Finalize: it runs more than one program that is linked to MPI",
+        self.assertIn("[0] is unchecked, and cannot be verified at MPI_Finalize: "
+                      "it runs more than one program that is linked to MPI",
                       self.stopline("verify", "run.stopline", code=1))
 
     def test_recording_without_hashes(self) -> None:
         self.stopline("record", "-o", "plain.stopline", *job(CHANCE, "nowhere"))
         self.assertIn("has no data log of rank 0", self.stopline("verify", "plain.stopline", code=1))
         old = SOURCES.parents[2] / "recordings/format1-data2/reader.stopline"
-        self.assertIn("[0] cannot be verified at MPI_Finalize: it has no stored hashes",
+        self.assertIn("[0] is unchecked, and cannot be verified at MPI_Finalize: it has no stored hashes",
                       self.stopline("verify", "--yes", old, code=1))
 
 

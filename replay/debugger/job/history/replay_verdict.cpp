@@ -57,7 +57,7 @@ ReplayVerdict ReplayVerdict::of(std::span<const ReplayResult> results, const Rec
     if (!breaks.isEmpty()) {
         return {.kind = Kind::Diverged,
                 .text =
-                    u"The replay has diverged from the job: %1."_s.arg(breaks.first()) +
+                    u"The replay differs from the job: %1."_s.arg(breaks.first()) +
                     (doubts.isEmpty() ? QString() : u" The first differences were these: %1."_s.arg(doubts))};
     }
     if (!doubts.isEmpty()) {
@@ -71,8 +71,8 @@ ReplayVerdict ReplayVerdict::of(std::span<const ReplayResult> results, const Rec
         compared += result.comparedMessages;
     }
     return {.kind = Kind::Exact,
-            .text = u"The replay is exact in all calls, and in the %1 messages that have hashes."_s.arg(
-                compared)};
+            .text = u"The replay agrees with the job in all calls, and in the %1 messages that have hashes. "
+                    u"Its variables are unchecked."_s.arg(compared)};
 }
 
 } // namespace stopline::replay
