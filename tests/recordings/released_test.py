@@ -1,11 +1,20 @@
 """Checks that a recording of an earlier release opens whole. usage: released_test.py STOPLINE SAMPLE"""
+import os
 import re
+import shutil
 import struct
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 stopline, sample = sys.argv[1:]
+
+# A history opens only with the key that has signed it.
+if (settings := Path(sample).with_name("settings")).exists():
+    home = tempfile.TemporaryDirectory()
+    shutil.copytree(settings, home.name, dirs_exist_ok=True)
+    os.environ["XDG_CONFIG_HOME"] = home.name
 
 
 def run(*arguments, script=""):
@@ -46,10 +55,10 @@ for line in SIZES.sub("", released).splitlines():
 rows = [row.split() for row in SIZES.search(printed)[0].splitlines()]
 assert {row[0]: int(row[1]) for row in rows} == stored_trace_bytes(), printed
 
-ranks = re.findall(r"^  (\d+) +(\d+) events", released, re.MULTILINE)
+ranks = re.findall(r"^  (\d+) +(\d+) events(?:.*history starts at event (\d+))?", released, re.MULTILINE)
 assert ranks
-for rank, count in ranks:
+for rank, count, dropped in ranks:
     events = run("--batch", "-", "open", sample, script=f"events {rank} 1 {count}\n")
     lines = [line for line in events.splitlines() if "MPI_" in line]
-    assert len(lines) == int(count), f"rank {rank} should have {count} events:\n{events}"
+    assert len(lines) == int(count) - int(dropped or 0), f"rank {rank} should have {count} events:\n{events}"
     assert re.search(r"\.(c|f90|py):\d+", lines[0]), f"no source line: {lines[0]}"

@@ -134,7 +134,11 @@ Task<> eventsVerb(Context& c) {
     c.reply.set(u"rank", toJson(rank));
     QJsonArray& list = c.reply.list(u"events");
     const CommunicatorLog& log = c.session.recording().communicators(rank);
-    for (quint64 number = from; number <= to; ++number) {
+    const quint64 firstKept = std::min<quint64>(timeline.firstEvent(rank).value(), to + 1);
+    if (from < firstKept) {
+        c.print(rank, u"events %1 to %2 are not available"_s.arg(from).arg(firstKept - 1));
+    }
+    for (quint64 number = std::max(from, firstKept); number <= to; ++number) {
         const EventIndex event{number};
         const auto call = timeline.callAt(rank, event);
         c.print(rank, call ? eventText(c, *call, event, names) : QString::number(number));

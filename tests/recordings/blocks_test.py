@@ -1,0 +1,34 @@
+"""Compares the tags in the compressed blocks of the samples with those of their programs. usage: STOPLINE"""
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+STOPLINE = sys.argv[1]
+SAMPLES = Path(__file__).resolve().parent / "format1-blocks1"
+
+
+def printed(sample, verbs):
+    return subprocess.run([STOPLINE, "--batch", "-", "open", SAMPLES / sample], input=verbs, text=True, check=True,
+                          stdout=subprocess.PIPE, timeout=100).stdout
+
+
+def sent_tags(output):
+    return [int(tag) for tag in re.findall(r"begin MPI_Send\w* to \d tag (\d+)", output)]
+
+
+class Tests(unittest.TestCase):
+    def test_blocks_with_bookmarks(self):
+        self.assertTrue(sent_tags(printed("blocks.stopline", "events 1\n")) == [one % 7 for one in range(100_000)])
+
+    def test_blocks_after_dropped_ones(self):
+        first = int(re.search(r"history starts at event (\d+): older", (SAMPLES / "dropped.info").read_text())[1])
+        output = printed("dropped.stopline", "events 0\n")
+        self.assertEqual(output.splitlines()[1], f"[0] events 1 to {first - 1} are not available")
+        rounds = range((first - 3) // 2, 200_000)
+        self.assertTrue(sent_tags(output) == [one * one % 1_000_003 % 200 for one in rounds])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
