@@ -114,7 +114,7 @@ class Rows:
     def with_history(self, *command: object) -> Run:
         """It takes its sets as often as by default."""
         result = run(self.stopline, "record", "--history", "1T", "-o", "history.stopline", *command)
-        result.find(r"reaches from [\d.]+s to [\d.]+s.*extracts")
+        result.find(r"reaches from [\d.]+s to [\d.hms]+,.*extracts")
         shutil.rmtree("history.stopline.history")
         return result
 
