@@ -1,4 +1,4 @@
-"""Ends a line step by breakpoints where calls are inlined, or where a line loops or is long.
+"""Ends a line step by breakpoints where calls are inlined, or where a line loops.
 
 See resources/docs/internals/languages.md.
 """
@@ -15,8 +15,6 @@ from stopline_gdb.stops import line_exits
 
 _MOST_TARGETS = 600
 _MOST_FOREIGN_HITS = 100  # by other threads and recursive calls
-_MOST_SINGLE_STEPS = 16  # Breakpoints at the exits cost about as much.
-_MOST_THREADS = 8  # Each of them may hit those breakpoints first.
 _FAULTS = (signal.SIGSEGV, signal.SIGBUS, signal.SIGFPE, signal.SIGILL)
 _BEFORE_CALL = 0  # It stands for the line of a target from which gdb's own step goes on.
 
@@ -98,7 +96,7 @@ def _has_faulted() -> bool:
 
 
 def _slow_way(frame: Any, is_exit: Callable[[int], bool], enters: bool) -> Optional[line_exits.Way]:
-    """The way, if gdb would pass a loop or many instructions on it by single steps, or if the thread has faulted.
+    """The way, if gdb would pass a loop on it by single instructions, or if the thread has faulted.
 
     Only gdb's own step can enter a function. So the way of Step Into also ends before each call that it may enter.
     """
@@ -108,14 +106,11 @@ def _slow_way(frame: Any, is_exit: Callable[[int], bool], enters: bool) -> Optio
         return None
     if entered:
         way = line_exits.way_from(frame.pc(), lambda address: address in entered or is_exit(address))
-    if way.loops or _has_faulted():
-        return way if way.is_known or not enters else None
-    is_long = way.is_known and not way.calls and len(way.code) > _MOST_SINGLE_STEPS
-    return way if is_long and len(gdb.selected_inferior().threads()) <= _MOST_THREADS else None
+    return way if (way.loops or _has_faulted()) and (way.is_known or not enters) else None
 
 
 def _ends_in_plain_code(frame: Any, line: int, enters: bool) -> Optional[Dict[int, int]]:
-    """Each row of the line table begins a statement, so a short line needs no further question."""
+    """Each row of the line table begins a statement, so a line that does not loop needs no further question."""
     file = frame.find_sal().symtab.filename
 
     def is_exit(address: int) -> bool:
