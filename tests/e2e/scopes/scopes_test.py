@@ -113,7 +113,7 @@ class Tests(Case):
         self.assertIn(f"can miss stops: {doubt}", output)
 
     def test_pending_allocation(self):
-        self.build("mpif90", "-O2 allocated.f90")
+        self.build("mpif90", "-O2 -fno-inline allocated.f90")
         doubt = "the assignment at line 12 may still be pending"
         self.check("break @FRESH; break @SETTLED; run; wait",
                    f"expect print heap contains {doubt}; expect print ubound(heap, 1) contains {doubt}",
