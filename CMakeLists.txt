@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(Stopline VERSION 0.7.0 LANGUAGES C CXX)
+project(Stopline VERSION 0.8.0 LANGUAGES C CXX)
 
 set(STOPLINE_PROCESSOR ${CMAKE_SYSTEM_PROCESSOR})
 if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/gdbmi/base/processor/${STOPLINE_PROCESSOR})

@@ -1,7 +1,7 @@
 # For rattler-build. conda-forge has no QScintilla for Qt 6, so build.sh builds it and links it statically.
 package:
   name: stopline
-  version: 0.7.0
+  version: 0.8.0
 
 source:
   path: ../../..
