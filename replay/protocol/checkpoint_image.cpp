@@ -98,13 +98,19 @@ std::uint64_t CheckpointImage::dataBytes() const {
     return bytes;
 }
 
-/// The frozen reader of versions 1 to 5. Each version has appended fields, which are zero in the earlier
+/// The frozen reader of versions 1 to 6. Each version has appended fields, which are zero in the earlier
 /// ones.
 static std::optional<CheckpointImage> readReleasedImage(std::string_view bytes, std::uint64_t version) {
     const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 3U : 0U);
     const std::string absent = std::string(laterFields * sizeof version, '\0') +
-                               (version < 5 ? positional::encode(FinalState()) : "");
-    return positional::decode<CheckpointImage>(std::string(bytes) + absent);
+                               (version < 5 ? positional::encode(FinalState()) : "") +
+                               (version < 6 ? positional::encode(std::string()) : "");
+    std::optional<CheckpointImage> image = positional::decode<CheckpointImage>(std::string(bytes) + absent);
+    // A part of a history stores the description of a set again, with all of today's fields.
+    if (image && image->hasImageSum()) {
+        image->version = kImageVersion;
+    }
+    return image;
 }
 
 std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& problem) {

@@ -18,8 +18,8 @@
 namespace stopline::agent {
 
 /// Version 2 has added `protocol` and `carried`, version 3 the checkpoint of a crash, version 4 `rings` and
-/// the signature, and version 5 the final state, which has replaced that checkpoint.
-inline constexpr std::uint64_t kImageVersion = 5;
+/// the signature, version 5 the final state, which has replaced that checkpoint, and version 6 `pointerKeys`.
+inline constexpr std::uint64_t kImageVersion = 6;
 /// What a restored library and this release's tools expect of each other. Raise it with each addition, and
 /// use an addition only with an image that has it. resources/docs/internals/images.md has the rules.
 inline constexpr std::uint64_t kLibraryProtocol = 1;
@@ -166,6 +166,7 @@ struct CheckpointImage {
     std::string keyName;          ///< the recording's user can derive the image's secret key from it
     std::string signature;        ///< the ImageSum of the data with that key
     FinalState finalState;
+    std::string pointerKeys; ///< see processor::hasPointerKeys()
 
     [[nodiscard]] bool hasImageSum() const { return version >= 4; }
     [[nodiscard]] std::uint64_t dataBytes() const;
@@ -181,7 +182,7 @@ struct CheckpointImage {
                         logEnd.calls, logEnd.bytes[0], logEnd.bytes[1], lastEvent, instructions, registers,
                         controlBytes, entry.entry, entry.stack, entry.threadPointer, entry.control,
                         entry.programBreak, header, process, files, regions, runs, digest, protocol, carried,
-                        rings, keyName, signature, finalState);
+                        rings, keyName, signature, finalState, pointerKeys);
     }
 };
 

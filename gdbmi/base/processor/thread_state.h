@@ -23,6 +23,15 @@ struct VectorRegisters {
 /// If the registers come from another processor, it writes only those that both have in the same place.
 [[nodiscard]] bool writeVectorRegisters(int thread, const VectorRegisters& registers);
 
+/// This processor lets programs sign their return addresses. A fork or a thread inherits the keys, but exec
+/// draws new ones, with which no saved frame could return.
+[[nodiscard]] bool hasPointerKeys();
+// The caller traces the thread, and has stopped it.
+/// Empty if the processor has no keys, or the kernel does not show them.
+[[nodiscard]] std::string readPointerKeys(int thread);
+/// With empty keys, the thread neither signs nor checks addresses, as on a processor without keys.
+[[nodiscard]] bool writePointerKeys(int thread, const std::string& keys);
+
 /// Returns fewer bytes where the memory ends.
 using ReadMemory = std::function<std::string(Word address, std::size_t bytes)>;
 /// Replaces the registers of a thread in a signal handler by those that the signal has interrupted. Returns

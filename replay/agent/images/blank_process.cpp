@@ -67,6 +67,9 @@ void requireForImage(process::RequestResult result) {
 BlankProcess::BlankProcess(const CheckpointImage& image, const std::string& program) {
     try {
         execute(image.process, program);
+        if (!processor::writePointerKeys(m_pid, image.pointerKeys)) {
+            throw ImageError::ofSystem("its keys for pointer authentication cannot be set");
+        }
         clearMemory(image);
     } catch (const ImageError&) {
         end();

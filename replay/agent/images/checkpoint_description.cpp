@@ -1,12 +1,24 @@
 #include "replay/agent/images/checkpoint_description.h"
 
 #include "gdbmi/base/process/process_end.h"
+#include "gdbmi/base/process/stopped_process.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/agent/images/image_error.h"
 #include "replay/agent/images/process_description.h"
 #include "replay/protocol/host/agent_hold.h"
 
 namespace stopline::agent {
+
+namespace {
+
+/// Only a tracer can read them. The copy sleeps, so the stop does not touch the rank.
+std::string pointerKeysOfCopy(pid_t copy) {
+    std::vector<pid_t> late;
+    const process::StoppedProcess stopped(copy, late);
+    return processor::readPointerKeys(copy);
+}
+
+} // namespace
 
 CheckpointImage describeCheckpoint(const ReplayProcess& process, const trace::CheckpointInfo& checkpoint) {
     constexpr std::int64_t kPatienceNs = 30'000'000'000;
@@ -21,6 +33,9 @@ CheckpointImage describeCheckpoint(const ReplayProcess& process, const trace::Ch
     image.checkpoint = checkpoint;
     image.process = describeProcess(process.pid());
     image.entry = process.replay().image.entry;
+    if (processor::hasPointerKeys()) {
+        image.pointerKeys = pointerKeysOfCopy(process.pid());
+    }
     return image;
 }
 

@@ -292,6 +292,7 @@ std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveReque
             .kind = trace::CheckpointKind::AtStop, .event = m_lastEvent, .position = m_logEnd};
         image.logEnd = m_logEnd;
         image.process = describeLiveProcess(source.process);
+        image.pointerKeys = processor::readPointerKeys(source.process);
         image.entry = {.entry = m_control.end.entry,
                        .control = m_control.end.control,
                        .programBreak = image.process.heapBegin}; // until the heap is found

@@ -3,6 +3,7 @@
 #include "gdbmi/base/processor/restoration.h"
 
 #include "gdbmi/base/processor/aarch64/layout.h"
+#include "gdbmi/base/processor/thread_state.h"
 
 #include <algorithm>
 #include <span>
@@ -38,6 +39,19 @@ std::string nameOfPages() {
     return "pages of " + std::to_string(machine::pageBytes() >> 10) + " KiB";
 }
 
+/// The same keys give other signatures with another cipher. The kernel emulates these instructions.
+std::string nameOfPointerCipher() {
+    constexpr Word kQarma5 = 0xf << 4;  // in ID_AA64ISAR1_EL1
+    constexpr Word kQarma3 = 0xf << 12; // in ID_AA64ISAR2_EL1
+    Word first = 0;
+    Word second = 0;
+    asm("mrs %0, s3_0_c0_c6_1; mrs %1, s3_0_c0_c6_2" : "=r"(first), "=r"(second));
+    if ((first & kQarma5) != 0) {
+        return "QARMA5";
+    }
+    return (second & kQarma3) != 0 ? "QARMA3" : "its maker's cipher";
+}
+
 std::string bytesOf(Instruction one) {
     return {reinterpret_cast<const char*>(&one), sizeof one};
 }
@@ -53,6 +67,9 @@ Features features() {
     Features found{{machine::kProcessorName, nameOfPages()}, {}};
     addCapabilities(kCapabilities, ::getauxval(AT_HWCAP), found.instructions);
     addCapabilities(kMoreCapabilities, ::getauxval(AT_HWCAP2), found.instructions);
+    if (hasPointerKeys()) {
+        found.instructions.push_back("pointer authentication with " + nameOfPointerCipher());
+    }
     if (const int length = ::prctl(PR_SVE_GET_VL); length >= 0) {
         found.registers.push_back("SVE of " + std::to_string((length & PR_SVE_VL_LEN_MASK) * 8) + " bits");
     }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <csignal>
 #include <elf.h>
+#include <sys/auxv.h>
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 #include <sys/user.h>
@@ -19,6 +20,12 @@ namespace {
 
 constexpr std::size_t kNeonBytes = sizeof(user_fpsimd_struct);
 constexpr std::size_t kMostSveBytes = 16 << 10;
+
+// The headers of glibc 2.28 lack these.
+constexpr Word kHasAddressKeys = Word{1} << 30; ///< HWCAP_PACA
+constexpr long kAddressKeys = 0x407;            ///< NT_ARM_PACA_KEYS
+constexpr long kEnabledKeys = 0x40a;            ///< NT_ARM_PAC_ENABLED_KEYS
+constexpr std::size_t kAddressKeysBytes = 64;
 
 /// The kernel's user_sve_header, whose header conflicts with libc's.
 struct SveHeader {
@@ -109,6 +116,26 @@ bool writeVectorRegisters(int thread, const VectorRegisters& registers) {
         return writeRegisterSet(thread, NT_ARM_SVE, bytes.substr(kNeonBytes));
     }
     return writeRegisterSet(thread, NT_PRFPREG, bytes.substr(0, kNeonBytes));
+}
+
+bool hasPointerKeys() {
+    return (::getauxval(AT_HWCAP) & kHasAddressKeys) != 0;
+}
+
+std::string readPointerKeys(int thread) {
+    return readRegisterSet(thread, kAddressKeys, kAddressKeysBytes);
+}
+
+bool writePointerKeys(int thread, const std::string& keys) {
+    if (!hasPointerKeys()) {
+        return true;
+    }
+    if (!keys.empty()) {
+        return writeRegisterSet(thread, kAddressKeys, keys);
+    }
+    // Linux before 5.13 cannot turn the keys off. A program without branch protection still runs there.
+    writeRegisterSet(thread, kEnabledKeys, bytesOfObject(Word{0}));
+    return true;
 }
 
 bool returnToSignalContext(const ReadMemory& read, Word context, Registers& registers,

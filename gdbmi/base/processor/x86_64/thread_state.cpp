@@ -107,6 +107,18 @@ bool returnToSignalContext(const ReadMemory& read, Word context, Registers& regi
     return true;
 }
 
+bool hasPointerKeys() {
+    return false;
+}
+
+std::string readPointerKeys(int) {
+    return {};
+}
+
+bool writePointerKeys(int, const std::string&) {
+    return true;
+}
+
 bool repeatStoppedSystemCall(Registers& registers) {
     constexpr long kRepeatUnlessHandled = 514; // the kernel's ERESTARTNOHAND
     if (registers.systemCall() < 0 || long(registers.words[RAX]) != -EINTR) {

@@ -98,6 +98,18 @@ TEST(CheckpointImage, AStoredOneOfVersion5IsRead) {
               std::tuple(0U, 22U, SIGSEGV, 0U));
     EXPECT_FALSE(image.finalState.threads.front().belongsToMpi);
     EXPECT_TRUE(image.finalState.threads.back().belongsToMpi);
+    EXPECT_TRUE(decodeImage(positional::encode(image), problem)) << problem;
+}
+
+/// The final state of tests/e2e/arm/programs/crash.c, on an Arm processor with pointer authentication.
+TEST(CheckpointImage, AStoredOneOfVersion6IsRead) {
+    std::ifstream file(FUZZ_SEEDS "/image/version6", std::ios::binary);
+    std::string problem;
+    const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
+                                      .value_or(CheckpointImage());
+    ASSERT_EQ(problem, "");
+    EXPECT_EQ(std::tuple(image.instructions.front(), image.finalState.signal, image.pointerKeys.size()),
+              std::tuple("AArch64", SIGSEGV, 64U));
 }
 
 TEST(CheckpointImage, ContradictionsInAFinalStateAreDamage) {
@@ -150,14 +162,14 @@ TEST(CheckpointImage, ContradictionsAreDamage) {
 
 TEST(CheckpointImage, AnotherVersionIsNamed) {
     EXPECT_EQ(problemOfImage([](auto& image) { image.version = 7; }),
-              "has version 7, and this Stopline reads versions 1 to 5");
+              "has version 7, and this Stopline reads versions 1 to 6");
 }
 
 TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {
     CheckpointImage image = smallImage();
     image.version = 1;
     std::string bytes = positional::encode(image);
-    bytes.resize(bytes.size() - 40 - positional::encode(FinalState()).size());
+    bytes.resize(bytes.size() - 48 - positional::encode(FinalState()).size());
     std::string problem;
     image = decodeImage(bytes, problem).value_or(CheckpointImage());
     EXPECT_EQ(problem, "");
