@@ -10,10 +10,13 @@ set(folder ${CMAKE_CURRENT_BINARY_DIR})
 stopline_mpi_program(${folder}/misuse COMPILER ${STOPLINE_MPICC} SOURCES programs/misuse.c OPTIONS -mbranch-protection=standard)
 stopline_mpi_program(${folder}/misuse_f COMPILER ${STOPLINE_MPIFORT} SOURCES programs/misuse.f90)
 stopline_mpi_program(${folder}/crash COMPILER ${STOPLINE_MPICC} SOURCES programs/crash.c OPTIONS -pthread)
+stopline_mpi_program(${folder}/signed_frames COMPILER ${STOPLINE_MPICC} SOURCES programs/signed_frames.c
+    OPTIONS -mbranch-protection=standard)
 stopline_mpi_program(${folder}/tickets COMPILER ${STOPLINE_MPICXX} SOURCES programs/tickets.cpp OPTIONS -fopenmp)
 stopline_mpi_program(${folder}/tickets_locked COMPILER ${STOPLINE_MPICXX} SOURCES programs/tickets.cpp OPTIONS -fopenmp -DLOCKED)
 add_custom_target(arm_programs ALL
-    DEPENDS ${folder}/misuse ${folder}/misuse_f ${folder}/crash ${folder}/tickets ${folder}/tickets_locked)
+    DEPENDS ${folder}/misuse ${folder}/misuse_f ${folder}/crash ${folder}/signed_frames ${folder}/tickets
+        ${folder}/tickets_locked)
 
 file(STRINGS core_test.py names REGEX "^    def test_")
 list(TRANSFORM names REPLACE "^    def test_([a-z0-9_]+).*" "\\1")

@@ -8,7 +8,8 @@ import tempfile
 from pathlib import Path
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stopline" / "arm64"
-SOURCES = [f"deb http://deb.debian.org/debian {suite} main" for suite in ("bookworm", "bookworm-backports")]
+MIRROR = "http://deb.debian.org/debian"
+SOURCES = [f"deb {MIRROR} {suite} main" for suite in ("bookworm", "bookworm-backports")]
 KERNELS = {4: "linux-image-arm64", 16: "linux-image-arm64-16k"}  # by the KiB of a page
 PACKAGES = ("busybox-static", "dash", "bash", "coreutils", "base-files", "libc-bin", "gdb", "openmpi-bin",
             "libopenmpi-dev", "qt6-base-dev", "qt6-qpa-plugins", "libqscintilla2-qt6-dev", "qt6-svg-dev", "zlib1g-dev",

@@ -18,6 +18,8 @@ ROWS = ("-n", 2, BUILD / "demo/rows", 8, 8)
 SECONDS = 600  # for one verb: emulation is many times slower than a processor
 # Emulation on a busy host can be slow enough for the notice that a rank is late.
 TROUBLE = r"may differ|warning(?!: Rank \d is not there yet)|not traced|not recorded"
+# Verification needs the seeker, so each past with threads gets this warning.
+UNVERIFIED = "warning: The past of rank 0 was recomputed with threads and is not verified"
 NO_SEARCH = "the past cannot be searched on AArch64"
 TO_HANG = "run; wait events 1 11; wait events 0 13; pause; expect messages contains deadlock"
 TO_STOPLINE = ("point 0 7 after; stopline future; go; expect place 0 after 8; expect place 1 before 9; "
@@ -42,7 +44,7 @@ def expect_misuse(case, printed):
     case.assertIn("2 errors, 1 warning", printed)
 
 
-class Tests(unittest.TestCase):
+class ArmCase(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         # The guest's pictures and recordings go to its host.
@@ -59,6 +61,23 @@ class Tests(unittest.TestCase):
         (self.folder / "script").write_text(verbs.replace("; ", "\n") + "\n")
         return self.stopline(front_end, "script", "--wait", SECONDS, *arguments)
 
+    def expect_only_unverified(self, printed):
+        self.assertIn(UNVERIFIED, printed)
+        self.assertNotRegex(printed.replace(UNVERIFIED, ""), TROUBLE)
+
+    def expect_returns(self, *options):
+        """The final state and a checkpoint of signed_frames.c return through their saved frames."""
+        returned = line("signed_frames.c", "/* RETURNED")
+        recording = self.results / "signed.stopline"
+        before = "replay; wait" if options else "wait"
+        printed = self.script(f"{before}; set var released = 1; break {returned}; continue; wait; "
+                              f"expect where 0 {returned}", "open", recording, *options)
+        self.assertNotIn("SIG", printed)
+        printed = self.script(f"{before}; rollback; rollback; expect print steps = 2", "open", recording, *options)
+        self.assertNotRegex(printed, TROUBLE)
+
+
+class Tests(ArmCase):
     def test_demo_in_the_window(self):
         """The four basic uses, from checkpoints."""
         printed = self.script(f"{TO_HANG}; {TO_STOPLINE}; axis logical; screenshot stopline; {ONE_BACK}; {UNDO}; "
@@ -104,14 +123,20 @@ class Tests(unittest.TestCase):
                               "threads; rollback; rollback; expect print field[99999] = 3; expect print own = 42",
                               "open", recording)
         self.assertIn("idle", printed)
-        self.assertNotRegex(printed, TROUBLE)
+        self.expect_only_unverified(printed)
+
+    def test_signed_frames(self):
+        printed = self.stopline("record", "--last", "600s", "--hang", 20, "-o", self.results / "signed.stopline",
+                                "-n", 1, PROGRAMS / "signed_frames", code=1)
+        self.assertIn("Saved rank 0", printed)
+        self.expect_returns()
 
     def test_threads(self):
         """The order of locks is logged, and that of atomic instructions is not."""
         place = line("tickets.cpp", "// PRINT")
         verbs = f"break {place}; run; wait; rollback; rollback; expect print tickets = 6; ranks"
         printed = self.script(verbs, "--rewind", "checkpoint", "-n", 1, PROGRAMS / "tickets_locked")
-        self.assertNotRegex(printed, TROUBLE)
+        self.expect_only_unverified(printed)
         printed = self.script(verbs, "--rewind", "checkpoint", "-n", 1, PROGRAMS / "tickets")
         self.assertRegex(printed, "may differ.*atomic operations, whose order the data log lacks")
 

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import arm_packages
+import cross_compiler
 from arm_packages import output
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -12,7 +13,7 @@ BUILD = ROOT / "build/arm64"
 
 
 def mpi_wrapper(name, compiler, flags, libraries):
-    """Open MPI's own wrappers are Arm programs."""
+    """Open MPI's own wrappers are Arm programs. These use Debian 12's compilers, as a user's programs would."""
     root = arm_packages.root()
     folder = root / "usr/lib/aarch64-linux-gnu"
     search = ":".join(map(str, (folder, root / "lib/aarch64-linux-gnu")))
@@ -28,10 +29,10 @@ def mpi_wrapper(name, compiler, flags, libraries):
 def configure():
     root = arm_packages.root()
     libraries = root / "usr/lib/aarch64-linux-gnu"
-    host_libraries = Path("/usr/lib") / output("gcc", "-dumpmachine").strip()
+    host_libraries = Path("/usr/lib") / output("gcc", "-print-multiarch").strip()
     settings = {
         "CMAKE_SYSTEM_NAME": "Linux", "CMAKE_SYSTEM_PROCESSOR": "aarch64", "CMAKE_SYSROOT": root,
-        "CMAKE_C_COMPILER": "aarch64-linux-gnu-gcc", "CMAKE_CXX_COMPILER": "aarch64-linux-gnu-g++",
+        "CMAKE_C_COMPILER": cross_compiler.command("gcc"), "CMAKE_CXX_COMPILER": cross_compiler.command("g++"),
         "CMAKE_CROSSCOMPILING_EMULATOR": f"qemu-aarch64;-L;{root}", "CMAKE_FIND_ROOT_PATH_MODE_PROGRAM": "NEVER",
         "CMAKE_FIND_ROOT_PATH_MODE_LIBRARY": "ONLY", "CMAKE_FIND_ROOT_PATH_MODE_INCLUDE": "ONLY",
         "QT_HOST_PATH": "/usr", "QT_HOST_PATH_CMAKE_DIR": host_libraries / "cmake",

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import core_test
 import cross_build
+import other_processor_test
 from arm_guest import ArmGuest
 
 SECONDS = 5400
@@ -23,20 +24,22 @@ class Tests(unittest.TestCase):
     def setUpClass(cls):
         cross_build.build()
 
-    def run_in_guest(self, page_kib, processor, tests=()):
-        """Returns the folder with the guest's results."""
+    def run_in_guest(self, page_kib, processor, tests=(), module=core_test, recording=None):
+        """Returns the folder with the guest's results. `recording` is copied into it first."""
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         folder.chmod(0o777)
+        if recording:
+            Path(shutil.copy(recording, folder)).chmod(0o644)
         guest = ArmGuest(folder, cross_build.ROOT, page_kib, processor)
         self.addCleanup(guest.stop)
         guest.await_boot()
         self.assertEqual(guest.run("getconf PAGESIZE; ls /sys/class/net", 60), (0, f"{page_kib << 10}\nlo\n"))
-        command = ["env", "-i", *ENVIRONMENT, f"STOPLINE_TEST_RESULTS={folder}", "python3", "-B", core_test.__file__,
+        command = ["env", "-i", *ENVIRONMENT, f"STOPLINE_TEST_RESULTS={folder}", "python3", "-B", module.__file__,
                    "-v", *(f"Tests.test_{name}" for name in tests)]
         code, printed = guest.run(f"su user -c {shlex.quote(shlex.join(command))} && sync", SECONDS)
         print(printed)
         self.assertEqual(code, 0)
-        if pictures := os.environ.get("STOPLINE_SCREENSHOTS"):
+        if module is core_test and (pictures := os.environ.get("STOPLINE_SCREENSHOTS")):
             shutil.copy(folder / "stopline.png", Path(pictures) / f"arm-{page_kib}k.png")
         return folder
 
@@ -52,11 +55,15 @@ class Tests(unittest.TestCase):
         printed = self.on_host("--batch", "-", "open", folder / "crash.stopline", script="events 0 1 4\nfindings\n")
         self.assertRegex(printed, r"MPI_Barrier.* crash\.c:\d+")
         self.assertIn("it ran on AArch64, and this host is", printed)
+        self.run_in_guest(4, "max,pauth-impdef=on,sve=off,sme=off", ("saved_without_keys",), other_processor_test,
+                          folder / "signed.stopline")
 
     def test_pages_of_16_kib(self):
         """This processor also has SVE and pointer authentication."""
-        self.run_in_guest(16, "max,pauth-impdef=on,sve256=on",
-                          ("demo_in_the_window", "fortran", "check", "final_state"))
+        folder = self.run_in_guest(16, "max,pauth-impdef=on,sve256=on",
+                                   ("demo_in_the_window", "fortran", "check", "final_state", "signed_frames"))
+        self.run_in_guest(16, "max,sve256=on", ("saved_with_another_cipher",), other_processor_test,
+                          folder / "signed.stopline")
 
 
 if __name__ == "__main__":
