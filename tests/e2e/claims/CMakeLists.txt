@@ -2,7 +2,7 @@
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
 stopline_case_tests(claims claims openmpi ${MPIRUN_OPENMPI} .
-    "code_before_init|opened_run|re_execution|forgotten_wait|early_window_read|other_iteration|verbs_of_places")
+    "code_before_init|opened_run|re_execution|forgotten_wait|early_window_read|other_iteration|verbs_of_places|late_pause_is_no_deadlock")
 stopline_case_tests(claims leads openmpi ${MPIRUN_OPENMPI} . "")
 stopline_case_tests(claims removed_data openmpi ${MPIRUN_OPENMPI} . "")
 stopline_case_tests(claims no_seeker openmpi ${MPIRUN_OPENMPI} . "session")

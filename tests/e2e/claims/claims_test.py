@@ -1,10 +1,11 @@
 """Negative answers, watchers that are full or out of time, re-executions, and comparisons."""
 import re
 import struct
+import subprocess
 import unittest
 import zlib
 
-from claims_case import SOURCES, ClaimsCase, error, job, text, visits
+from claims_case import BUILD, SOURCES, ClaimsCase, error, job, text, visits
 
 
 def with_version(recording, version):
@@ -41,6 +42,20 @@ class Tests(ClaimsCase):
         for verb in "counts", "walk", "values":
             self.assertIn(gap, text(got[verb]))
         self.assertIn(gap, error(got["first-nan"]))
+
+    def test_late_pause_is_no_deadlock(self):
+        """The ranks pause inside their sends, while each gdb is frozen and cannot report that."""
+        self.build("slow_send_library.c", "-shared", "-fPIC")
+        library = (self.folder / "app").rename(self.folder / "slow.so")
+        self.build("slow_sends.c", "-Wl,--no-as-needed", library)
+        freeze = "shell (sleep 1 && kill -STOP $PPID && sleep 3 && kill -CONT $PPID) >/dev/null 2>&1 &"
+        verbs = [f"break {self.at('START')}", "run", "wait", "delete all", f"gdb 0 {freeze}", f"gdb 1 {freeze}",
+                 "continue", "wait events 0 82", "pause", "wait", "findings"]
+        printed = subprocess.run([BUILD / "bin/stopline", "--cli", *map(str, job("./app"))], input="\n".join(verbs),
+                                 cwd=self.folder, env=self.environment, text=True, stdout=subprocess.PIPE,
+                                 stderr=subprocess.STDOUT, timeout=120).stdout
+        self.assertIn("[potential-deadlock]", printed)
+        self.assertNotIn("Deadlock", printed)
 
     def test_verbs_of_places(self):
         self.build("many_faults.c", "-fopenmp")

@@ -33,6 +33,14 @@ agent::RankStatus latestStatus(const RankProcess& process) {
     return status;
 }
 
+/// A rank counts as running until gdb has reported its pause, and again before gdb has resumed it.
+bool mayBeHeld(const RankProcess* rank) {
+    const bool gdbHolds =
+        !rank->tracedByAgent() && rank->gdb() != nullptr && rank->gdb()->state() == mi::GdbState::Stopped;
+    return rank->stopped() || rank->link()->status().inHold ||
+           (rank->view().phase == RankPhase::Running && (rank->pausing() || gdbHolds));
+}
+
 CallStack stackFromGdb(const QVector<mi::Frame>& frames) {
     CallStack stack;
     for (const mi::Frame& frame : frames) {
@@ -55,8 +63,7 @@ ExecutionEvidence::ExecutionEvidence(Core& core, RecordSystem& record)
 bool ExecutionEvidence::observe() {
     const std::vector<RankProcess*> live = m_ranks.liveProcesses();
     // A stopped rank makes no progress for its peers, so how long they wait says nothing.
-    const bool anyHeld = std::ranges::any_of(
-        live, [](const RankProcess* rank) { return rank->stopped() || rank->link()->status().inHold; });
+    const bool anyHeld = std::ranges::any_of(live, mayBeHeld);
     int failed = 0;
     bool polls = false;
     for (const RankProcess* rank : live) {
