@@ -1,7 +1,9 @@
 """Compares the tags in the compressed blocks of the samples with those of their programs. usage: STOPLINE"""
+import os
 import re
 import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -28,6 +30,16 @@ class Tests(unittest.TestCase):
         self.assertEqual(output.splitlines()[1], f"[0] events 1 to {first - 1} are not available")
         rounds = range((first - 3) // 2, 200_000)
         self.assertTrue(sent_tags(output) == [one * one % 1_000_003 % 200 for one in rounds])
+
+    def test_excerpt_is_loaded_first(self):
+        sample = SAMPLES.with_name("format1-excerpts1") / "relay.stopline"
+        with tempfile.NamedTemporaryFile("r") as log:
+            output = subprocess.run([STOPLINE, "--batch", "-", "open", sample, "--debug-log", log.name], text=True,
+                                    input="events 0\n", env=dict(os.environ, STOPLINE_RECENT_EVENTS="100"),
+                                    check=True, stdout=subprocess.PIPE, timeout=100).stdout
+            starts = re.findall(r"load: rank 0 starts at event (\d+)", Path(log.name).read_text())
+        self.assertEqual((starts[0], starts[-1]), ("99907", "1"))
+        self.assertTrue(sent_tags(output) == [one % 7 for one in range(50_000)] + [9])
 
 
 if __name__ == "__main__":
