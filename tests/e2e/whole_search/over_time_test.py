@@ -52,7 +52,9 @@ class Tests(ClaimsCase):
         return values, when
 
     def expect_live_search(self, array, cell):
-        values, when = self.expect_search(array, cell, *self.command(), before=self.to_last() + "; ")
+        # Each further checkpoint would add a step to the values.
+        values, when = self.expect_search(array, cell, "--checkpoint-interval", "1h", *self.command(),
+                                          before=self.to_last() + "; ")
         self.assertEqual(by_step(values), {step: "64.75" if step > 23 else "64.25" for step in range(1, 42, 2)})
         self.assertEqual(when["data"]["notes"], ["searched the borders of time steps 1–23"])
 

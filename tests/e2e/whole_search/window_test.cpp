@@ -54,6 +54,9 @@ class OverTimeWindowTest : public QObject {
         QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_folder.path());
         m_session = std::make_unique<Session>();
         m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()));
+        RewindSettings rewind;
+        rewind.interval = std::chrono::hours(1); // Each further checkpoint would add a step to the plot.
+        m_session->api().job.setRewindSettings(rewind);
         LaunchSpec launch;
         launch.program = QStringLiteral(SHIFT_PROGRAM);
         launch.ranks = 2;
