@@ -74,7 +74,7 @@ class ArmCase(unittest.TestCase):
                               f"expect where 0 {returned}", "open", recording, *options)
         self.assertNotIn("SIG", printed)
         printed = self.script(f"{before}; rollback; rollback; expect print steps = 2", "open", recording, *options)
-        self.assertNotRegex(printed, TROUBLE)
+        self.assertNotRegex(printed[printed.index("> wait"):], TROUBLE)  # A foreign recording first needs consent.
 
 
 class Tests(ArmCase):
