@@ -357,7 +357,7 @@ class Tests(HistoryCase):
         record, opening = re.findall(r"```sh\n(stopline record --history.*?)\n```", guide, re.S)[0].splitlines()
         self.stopline(*record.split()[1:-4], *job(BUILD / "demo/seasons", ranks=3), code=None)
         shown = guide.split("continues the chain:")[1].split("```")[1]
-        output = self.script("; ".join(re.findall(r"^> (.*)", shown, re.M)), *opening.split()[1:])
+        output = self.script("; ".join(re.findall(r"^> (.*)", shown, re.M)), *opening.split()[2:])
         self.assertIn(shown.splitlines()[-1], output)
 
     def test_options(self):
