@@ -320,11 +320,13 @@ class Tests(Case):
         change_descriptions(self.folder / "run.stopline", lambda text: text.replace(b"x86-64", b"x86-99", 1))
         output = self.script(f"replay; wait; expect where 1 {line('CRASH')}; expect print turn rank 1 = 5; "
                              f"expect where 0 {line('MEET')}; threads 1; focus 1; continue; wait; "
-                             f"expect where 1 {line('CRASH')}; gdb 1 set scheduler-locking on; "
+                             f"expect where 1 {line('CRASH')}; focus 0; continue; wait; "
+                             f"expect where 0 {line('MEET')}; gdb 1 set scheduler-locking on; "
                              f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN, "--yes")
         self.assertRegex(output, r"\$\d+ = -1\n")
         self.assertIn("Ranks 0,1 show only the final state, because this processor lacks x86-99", output)
-        self.assertIn("Rank 1 cannot run on from its final state, because this processor lacks x86-99", output)
+        self.assertIn("The run of rank 1 has ended with this signal, so it cannot go on.", output)
+        self.assertIn("Rank 0 cannot run on from its final state, because this processor lacks x86-99", output)
         self.assertEqual(output.count(line("WORKER")), 2)
         self.assertTrue(self.gate.exists())
 
