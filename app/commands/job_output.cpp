@@ -1,6 +1,7 @@
 #include "app/commands/job_output.h"
 
-#include <sys/stat.h>
+#include "gdbmi/base/process/descriptors.h"
+
 #include <unistd.h>
 
 #include <atomic>
@@ -9,15 +10,8 @@ namespace stopline::app {
 
 namespace {
 
-bool outputStreamsShareFile() {
-    struct stat output {};
-    struct stat errors {};
-    return ::fstat(STDOUT_FILENO, &output) == 0 && ::fstat(STDERR_FILENO, &errors) == 0 &&
-           output.st_dev == errors.st_dev && output.st_ino == errors.st_ino;
-}
-
 std::atomic<bool>& hasUnfinishedLine(const std::FILE* stream) {
-    static const bool isShared = outputStreamsShareFile();
+    static const bool isShared = process::ownOutputsShareFile();
     static std::atomic<bool> inOutput = false;
     static std::atomic<bool> inErrors = false;
     return stream == stdout || isShared ? inOutput : inErrors;

@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sstream>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -63,6 +64,13 @@ std::string heldFileOf(pid_t pid, const std::string& path) {
         }
     }
     return linkTarget(programLink(pid)) == deleted ? programLink(pid) : std::string();
+}
+
+bool ownOutputsShareFile() {
+    struct stat output {};
+    struct stat errors {};
+    return ::fstat(STDOUT_FILENO, &output) == 0 && ::fstat(STDERR_FILENO, &errors) == 0 &&
+           output.st_dev == errors.st_dev && output.st_ino == errors.st_ino;
 }
 
 void closeDescriptorsFrom(int first) {

@@ -33,6 +33,9 @@ struct DescriptorState {
 /// Otherwise it is empty.
 [[nodiscard]] std::string heldFileOf(pid_t pid, const std::string& path);
 
+/// Returns true if the standard output and the standard error of this process lead to one file.
+[[nodiscard]] bool ownOutputsShareFile();
+
 /// Closes this descriptor and all higher ones. It is async-signal-safe.
 void closeDescriptorsFrom(int first);
 

@@ -1,5 +1,6 @@
 #include "replay/debugger/job/recorder/output_relay.h"
 
+#include "gdbmi/base/process/descriptors.h"
 #include "tracelib/files/room_request.h"
 
 #include <poll.h>
@@ -9,13 +10,6 @@
 namespace stopline::replay {
 
 namespace {
-
-bool outputsShareFile() {
-    struct stat out {};
-    struct stat errors {};
-    return ::fstat(STDOUT_FILENO, &out) == 0 && ::fstat(STDERR_FILENO, &errors) == 0 &&
-           out.st_dev == errors.st_dev && out.st_ino == errors.st_ino;
-}
 
 /// Returns an errno, or 0. The bytes that were not written stay in `bytes`.
 int writeWhole(int descriptor, QByteArrayView& bytes) {
@@ -35,8 +29,8 @@ int writeWhole(int descriptor, QByteArrayView& bytes) {
 
 OutputRelay::OutputRelay(QProcess& launcher, const QString& pattern) : m_pattern(pattern) {
     // Two pipes would not keep the order of the streams.
-    launcher.setProcessChannelMode(outputsShareFile() ? QProcess::MergedChannels
-                                                      : QProcess::SeparateChannels);
+    launcher.setProcessChannelMode(process::ownOutputsShareFile() ? QProcess::MergedChannels
+                                                                  : QProcess::SeparateChannels);
     connect(&launcher, &QProcess::readyReadStandardOutput, this,
             [this, &launcher] { pass(launcher, QProcess::StandardOutput); });
     connect(&launcher, &QProcess::readyReadStandardError, this,
