@@ -8,6 +8,7 @@
 #include "replay/debugger/job/own_breakpoints.h"
 #include "replay/debugger/job/rank_pause.h"
 #include "replay/debugger/job/rank_stepper.h"
+#include "replay/debugger/job/wrapper_exit.h"
 
 #include <memory>
 #include <utility>
@@ -57,6 +58,7 @@ void RankProcess::resume(mi::Resume how, int frame) {
             resume(m_lastResume, m_lastFrame);
         } else {
             m_stepper->dropPlan();
+            m_wrapperExit->cancel();
             setPhase(RankPhase::Stopped, StopWhy::Paused); // what gdb has said is of this command, not of where it stands
             emit fault(QStringLiteral("Rank %1 could not be resumed: %2").arg(rankText(m_rank)).arg(status.error().text), {});
             emit stoppedNow();

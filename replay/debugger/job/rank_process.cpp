@@ -20,6 +20,7 @@
 #include "replay/debugger/job/own_breakpoints.h"
 #include "replay/debugger/job/rank_pause.h"
 #include "replay/debugger/job/rank_stepper.h"
+#include "replay/debugger/job/wrapper_exit.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -89,6 +90,10 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
                                                                          .stopAgain = [this] { stopHere(m_lastStop); },
                                                                          .handleStop = std::bind_front(&RankProcess::onStopped, this),
                                                                          .useThread = [this](int thread) { m_thread = thread; }});
+    m_wrapperExit = std::make_unique<WrapperExit>(
+        *this, WrapperExit::Driver{.finishFrame = std::bind_front(&RankProcess::resume, this, mi::Resume::Finish),
+                                   .pauseAgain = [this] { stopByAgent(); },
+                                   .stay = [this] { afterStop(); }});
     m_breakpoints = std::make_unique<OwnBreakpoints>(*this);
     link->setParent(this);
     qCDebug(logRank) << "rank" << rank.value() << "connected";

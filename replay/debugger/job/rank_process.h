@@ -33,6 +33,7 @@ class RankStepper;
 class RankTable;
 class SeekClient;
 class StatementFrames;
+class WrapperExit;
 
 using seek::Mark;
 
@@ -257,6 +258,7 @@ class RankProcess : public QObject {
     FinalStop* m_finalStop = nullptr;
     std::unique_ptr<RankPause> m_pause;
     std::unique_ptr<RankStepper> m_stepper;
+    std::unique_ptr<WrapperExit> m_wrapperExit;
     std::unique_ptr<OwnBreakpoints> m_breakpoints;
     std::optional<Takeover> m_takeover;
     int m_gdbLosses = 0; ///< since the rank was last stopped under a working gdb

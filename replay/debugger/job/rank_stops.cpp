@@ -7,6 +7,7 @@
 #include "replay/debugger/job/own_breakpoints.h"
 #include "replay/debugger/job/rank_pause.h"
 #include "replay/debugger/job/rank_stepper.h"
+#include "replay/debugger/job/wrapper_exit.h"
 
 #include <QPointer>
 
@@ -151,6 +152,12 @@ void RankProcess::classify(const mi::StopEvent& event) {
         return;
     }
     m_stepper->dropPlan();
+    if (m_wrapperExit->isUnderWay()) {
+        m_lastStop = m_wrapperExit->end(event);
+    } else if (ourSignal && pausing()) {
+        m_wrapperExit->begin();
+        return;
+    }
     afterStop();
 }
 

@@ -1,6 +1,7 @@
 #include "gdbmi/base/processor/processor.h"
 
 #include "gdbmi/base/processor/aarch64/layout.h"
+#include "gdbmi/base/processor/interrupted_wait.h"
 
 namespace stopline::processor {
 
@@ -9,6 +10,7 @@ const Word kRedZone = 0, kLongestInstruction = sizeof(Instruction), kDebugRegist
 const std::string_view kBreakpoint{"\0\0\x20\xd4", sizeof(Instruction)};
 const char *const kReturnAddress = "(unsigned long)$x30", *const kLink = "$x30",
                   *const kThreadPointer = "(unsigned long)$tpidr";
+const char* const kSignOfWait = "*(unsigned int*)$pc";
 const bool kHasSeeker = false;
 const unsigned kSp = 31, kFramePointer = 29;
 
@@ -44,6 +46,12 @@ Word importSlot(std::string_view code, Word end, const std::function<std::string
     }
     const Word target = end - sizeof call + signExtended(call, 26) * sizeof call;
     return slotOfStub(read(target, 3 * sizeof call), target);
+}
+
+/// The kernel has already moved the pc back to the system call when a tracer sees the signal.
+bool showsInterruptedWait(Word sign) {
+    constexpr Word kSupervisorCall = 0xd4000001;
+    return sign == kSupervisorCall;
 }
 
 } // namespace stopline::processor

@@ -1,5 +1,7 @@
 #include "gdbmi/base/processor/processor.h"
 
+#include "gdbmi/base/processor/interrupted_wait.h"
+
 #include <cstring>
 
 namespace stopline::processor {
@@ -9,6 +11,7 @@ const Word kRedZone = 128, kFrameRecord = 16, kLongestInstruction = 15, kDebugRe
 const std::string_view kBreakpoint = "\xcc";
 const char *const kReturnAddress = "*(unsigned long*)$sp", *const kLink = "0",
                   *const kThreadPointer = "$fs_base";
+const char* const kSignOfWait = "$rax";
 const bool kHasSeeker = true;
 // The order is rax, rdx, rcx, rbx, rsi, rdi, rbp, rsp, r8 to r15, rip, xmm0 to xmm15.
 const unsigned kSp = 7, kFramePointer = 6, kFirstArgument = 5, kResult = 0, kGeneralCount = 16,
@@ -27,6 +30,13 @@ Word relativeTarget(std::string_view code, Word end, std::string_view opcode) {
 }
 
 } // namespace
+
+bool showsInterruptedWait(Word sign) {
+    // These errors range from ERESTARTSYS to ERESTART_RESTARTBLOCK. Only a tracer sees them.
+    constexpr Word kFirstRestart = 512;
+    constexpr Word kLastRestart = 516;
+    return -sign >= kFirstRestart && -sign <= kLastRestart;
+}
 
 bool setsFramePointer(std::string_view code) {
     return code.starts_with("\x55\x48\x89\xe5") || code.starts_with("\xf3\x0f\x1e\xfa\x55\x48\x89\xe5");

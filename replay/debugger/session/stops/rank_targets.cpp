@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/debugger/job/countdown.h"
+#include "replay/debugger/job/frames/own_frames.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/job/rank_view.h"
 #include "replay/debugger/rewind/arrival_check.h"
@@ -10,7 +11,6 @@
 #include "replay/debugger/rewind/frame_values.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/core/core.h"
-#include "tracelib/format/functions.h"
 
 #include <QTimer>
 #include <QVector>
@@ -26,26 +26,6 @@ bool isInParallelRegion(const QVector<mi::Frame>& frames) {
     return std::ranges::any_of(frames, [](const mi::Frame& frame) {
         return frame.function.contains(u"._omp_fn.") || frame.function.contains(u".omp_");
     });
-}
-
-bool isOwnLibraryFrame(const mi::Frame& frame) {
-    return frame.from.section(u'/', -1).startsWith(u"libstopline-");
-}
-
-bool isWrapperWithEvents(const mi::Frame& frame) {
-    const std::string name = frame.function.mid(frame.function.startsWith(u'P') ? 1 : 0).toStdString();
-    for (std::size_t number = 0; number < std::size_t(trace::FunctionId::Count); ++number) {
-        if (trace::functionName(trace::FunctionId(number)) == name) {
-            return isOwnLibraryFrame(frame);
-        }
-    }
-    return false;
-}
-
-/// Between the event of an MPI call and the program, the place differs from run to run. The library's other
-/// wrappers are like any code that the program calls.
-bool isBesideEvent(const QVector<mi::Frame>& frames) {
-    return isOwnLibraryFrame(frames.value(0)) && std::ranges::any_of(frames, isWrapperWithEvents);
 }
 
 } // namespace

@@ -1,0 +1,62 @@
+#include "replay/debugger/job/frames/own_frames.h"
+
+#include "tracelib/format/functions.h"
+
+#include <algorithm>
+#include <span>
+
+namespace stopline::replay {
+
+namespace {
+
+bool isOwnLibraryFrame(const mi::Frame& frame) {
+    return frame.from.section(u'/', -1).startsWith(u"libstopline-");
+}
+
+bool isLibcFrame(const mi::Frame& frame) {
+    const QString file = frame.from.section(u'/', -1);
+    return file.startsWith(u"libc.") || file.startsWith(u"libc-") || file.startsWith(u"libpthread");
+}
+
+/// gdb names no file for the vDSO, nor for a program without debug information.
+bool mayBeVdsoFrame(const mi::Frame& frame) {
+    return frame.from.isEmpty() && frame.line == 0;
+}
+
+bool isWrapperWithEvents(const mi::Frame& frame) {
+    const std::string name = frame.function.mid(frame.function.startsWith(u'P') ? 1 : 0).toStdString();
+    for (std::size_t number = 0; number < std::size_t(trace::FunctionId::Count); ++number) {
+        if (trace::functionName(trace::FunctionId(number)) == name) {
+            return isOwnLibraryFrame(frame);
+        }
+    }
+    return false;
+}
+
+} // namespace
+
+bool isBesideEvent(const QVector<mi::Frame>& frames) {
+    return isOwnLibraryFrame(frames.value(0)) && std::ranges::any_of(frames, isWrapperWithEvents);
+}
+
+bool mayBeInWrapper(const mi::Frame& innermost) {
+    return isOwnLibraryFrame(innermost) || isLibcFrame(innermost) || mayBeVdsoFrame(innermost);
+}
+
+std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames) {
+    const auto belowVdso = std::ranges::find_if_not(frames, mayBeVdsoFrame);
+    std::optional<int> level;
+    for (const mi::Frame& frame : std::span(belowVdso, frames.end())) {
+        if (isWrapperWithEvents(frame)) {
+            return std::nullopt;
+        }
+        if (isOwnLibraryFrame(frame)) {
+            level = frame.level;
+        } else if (!isLibcFrame(frame)) {
+            return level;
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace stopline::replay

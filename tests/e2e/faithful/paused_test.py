@@ -1,0 +1,25 @@
+"""A pause in a wrapper of the preloaded library ends at a place that replays reach."""
+import re
+
+from support import batch, expect, interleaved, job, line_of, main
+
+START = f"tbreak {line_of('in_wrappers.c', 'BEGIN')}; run; wait; continue; sleep 0.3; pause; "
+
+
+def busy(kind):
+    out = interleaved(START + f"print rounds; verify; break {line_of('in_wrappers.c', 'END')}; !touch stop; "
+                      "continue; wait; undo; print rounds", job(1, "in_wrappers", kind))
+    at_pause, after_undo = re.findall(r"rounds = (\d+)$", out, re.MULTILINE)
+    assert at_pause == after_undo
+    expect(out, "rank 0 is verified")
+    assert "Re-executing" not in out and "warning" not in out.lower()
+
+
+def waiting():
+    """The rank stays in its system call, and gdb is not asked to finish the wrapper."""
+    batch(START + "expect print rounds = 0; gdb 0 backtrace 1", ["--debug-log", "log", *job(1, "in_wrappers", "sleep")])
+    with open("log") as log:
+        assert "-exec-finish" not in log.read()
+
+
+main(globals())
