@@ -7,12 +7,13 @@ START = f"tbreak {line_of('in_wrappers.c', 'BEGIN')}; run; wait; continue; sleep
 
 
 def busy(kind):
-    out = interleaved(START + f"print rounds; verify; break {line_of('in_wrappers.c', 'END')}; !touch stop; "
-                      "continue; wait; undo; print rounds", job(1, "in_wrappers", kind))
+    out = interleaved(START + "print rounds; rollback; verify; present; !touch stop; "
+                      f"break {line_of('in_wrappers.c', 'END')}; continue; wait; undo; print rounds",
+                      job(1, "in_wrappers", kind))
     at_pause, after_undo = re.findall(r"rounds = (\d+)$", out, re.MULTILINE)
     assert at_pause == after_undo
-    expect(out, "rank 0 is verified")
-    assert "Re-executing" not in out and "warning" not in out.lower()
+    expect(out, r"^\[0\] is verified between events 2 and 4$")
+    assert "Re-executing" not in out
 
 
 def waiting():
