@@ -1,5 +1,6 @@
 // Pipes, sockets, shared-memory objects, and waiting for descriptors.
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/entry/libc/whole_transfers.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
@@ -18,6 +19,12 @@
 using namespace stopline::preload;
 
 namespace {
+
+ssize_t sendWhole(int fd, size_t size, int flags, Call<size_t> call) {
+    const size_t awaited = (flags & ~(MSG_NOSIGNAL | MSG_MORE)) == 0 ? size : 0;
+    return loggedDescriptors.ask(
+        "send", fd, 0, [&] { return transferThroughStops(fd, StreamDirection::Out, awaited, call); });
+}
 
 int openPair(const char* function, int* ends, Call<> call) {
     InputCall input(function);
@@ -173,18 +180,26 @@ STOPLINE_EXPORT int getpeername(int fd, sockaddr* address, socklen_t* length) no
 
 STOPLINE_EXPORT ssize_t sendto(int fd, const void* buffer, size_t size, int flags, const sockaddr* to,
                                socklen_t length) {
-    return loggedDescriptors.ask("send", fd, 0,
-                                 [&] { return STOPLINE_NEXT(sendto)(fd, buffer, size, flags, to, length); });
+    return sendWhole(fd, size, flags, [&](size_t done) {
+        return STOPLINE_NEXT(sendto)(fd, static_cast<const char*>(buffer) + done, size - done, flags, to,
+                                     length);
+    });
 }
 
 STOPLINE_EXPORT ssize_t send(int fd, const void* buffer, size_t size, int flags) {
-    return loggedDescriptors.ask("send", fd, 0, [&] { return STOPLINE_NEXT(send)(fd, buffer, size, flags); });
+    return sendWhole(fd, size, flags, [&](size_t done) {
+        return STOPLINE_NEXT(send)(fd, static_cast<const char*>(buffer) + done, size - done, flags);
+    });
 }
 
 STOPLINE_EXPORT ssize_t recv(int fd, void* buffer, size_t size, int flags) {
     const LongReceive receive(size, flags);
-    return loggedDescriptors.read(fd, buffer, size, -1,
-                                  [&] { return STOPLINE_NEXT(recv)(fd, buffer, size, flags); });
+    const size_t awaited = (flags & ~MSG_NOSIGNAL) == MSG_WAITALL ? size : 0;
+    return loggedDescriptors.read(fd, buffer, size, -1, [&] {
+        return transferThroughStops(fd, StreamDirection::In, awaited, [&](size_t done) {
+            return STOPLINE_NEXT(recv)(fd, static_cast<char*>(buffer) + done, size - done, flags);
+        });
+    });
 }
 
 STOPLINE_EXPORT ssize_t recvfrom(int fd, void* buffer, size_t size, int flags, sockaddr* from,

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/entry/libc/library_load.h"
 #include "tracelib/preload/entry/libc/memory_hooks.h"
+#include "tracelib/preload/entry/libc/whole_transfers.h"
 #include "tracelib/preload/features/checks/loop_exits.h"
 #include "tracelib/preload/features/files/descriptors.h"
 #include "tracelib/preload/features/files/disk_room.h"
@@ -38,7 +39,11 @@ ssize_t writeData(int fd, off_t offset, std::span<const iovec> data, Call<size_t
     const size_t length = totalLength(data.data(), static_cast<int>(data.size()));
     return loggedDescriptors.write(fd, length, data, [&] {
         beforeWrite(fd, offset);
-        return OwnWrite(fd).done(completed(fd, length, call), length);
+        const auto throughStops = [&](size_t done) {
+            return transferThroughStops(fd, StreamDirection::Out, length - done,
+                                        [&](size_t more) { return call(done + more); });
+        };
+        return OwnWrite(fd).done(completed(fd, length, throughStops), length);
     });
 }
 
