@@ -59,9 +59,21 @@ Task<> continueVerb(Context& c) {
     co_return Unit{};
 }
 
+/// `continue` does not wait, so its ranks may still be about to run.
+bool isResumePending(const Context& c) {
+    return c.tracker().anyResuming() && c.session.control().operation().isEmpty();
+}
+
+QString whyNotPause(const Context& c) {
+    return isResumePending(c) ? QString() : whyNotVerb<Verb::Pause>(c);
+}
+
 Task<> pauseVerb(Context& c) {
+    if (isResumePending(c)) {
+        co_await c.until([&c] { return !isResumePending(c); });
+    }
     c.session.control().pause();
-    return awaitStop(c, focusRanks(c.session), Ending::Allowed);
+    co_return co_await awaitStop(c, focusRanks(c.session), Ending::Allowed);
 }
 
 QString whyNotKill(const Context& c) {
@@ -200,7 +212,7 @@ void addRunVerbs(Registry& registry) {
                   .help = u"stop the focus and wait until it has stopped",
                   .example = u"pause",
                   .waits = true,
-                  .whyNot = whyNotVerb<Verb::Pause>,
+                  .whyNot = whyNotPause,
                   .handler = pauseVerb});
     registry.add({.usage = u"kill",
                   .help = u"end all ranks, or discard the checkpoints of a finished job; waits",

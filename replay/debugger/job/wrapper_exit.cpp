@@ -28,11 +28,13 @@ WrapperExit::WrapperExit(RankProcess& process, Driver driver)
     });
 }
 
-/// A stop in a logged call is named by that call, and a rank without gdb cannot finish a frame.
+/// A stop inside an MPI call or at a hold is named by its event, and a rank without gdb cannot finish a
+/// frame.
 bool WrapperExit::mayBeNeeded() const {
     const agent::RankStatus& status = m_process.link()->status();
-    const bool isInCall = m_process.insideCall() || status.replay.inCall || status.inHold || status.atGate;
-    return !m_process.view().past && !m_process.tracedByAgent() && !m_process.isFinalState() && !isInCall &&
+    const bool isAtEvent =
+        m_process.insideCall() || m_process.view().place.inside || status.inHold || status.atGate;
+    return !m_process.view().past && !m_process.tracedByAgent() && !m_process.isFinalState() && !isAtEvent &&
            status.replay.calls != 0 && mayBeInWrapper(m_process.lastStop().frame);
 }
 

@@ -26,7 +26,7 @@ foreach(program assigned cancel_no_wait fails remainder_truncated restart_file r
         commands fails_late in_wrappers orterun quota raw_random sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
-foreach(program calls_in_condition threads_blame_heap threads_poll threads_share_collective)
+foreach(program blocked_transfer calls_in_condition threads_blame_heap threads_poll threads_share_collective)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c OPTIONS -fopenmp)
 endforeach()
 foreach(program irecv_into_strided_row receive_other_than_probed units)
@@ -61,8 +61,9 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
     condition_call_crashes watch_condition_fails names_of_the_library)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite waiting)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite waiting directly_after_continue transfer:write)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock busy:wall_clock
+    transfer:writev transfer:send transfer:recv transfer_ends:handler transfer_ends:closed transfer_ends:nonblocking)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
     peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)
 

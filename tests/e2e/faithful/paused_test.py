@@ -23,4 +23,22 @@ def waiting():
         assert "-exec-finish" not in log.read()
 
 
+def directly_after_continue():
+    batch(START + "continue; pause; expect state 0 paused; " * 5, job(1, "in_wrappers", "clock"))
+
+
+def paused_transfer(how):
+    return interleaved("run; !while [ ! -e blocked ]\ndo sleep 0.1\ndone; pause; !touch stop; continue; wait exited",
+                       job(1, "blocked_transfer", how))
+
+
+def transfer(how):
+    expect(paused_transfer(how), "transferred all, intact$")
+
+
+def transfer_ends(how):
+    """These end early also without Stopline."""
+    expect(paused_transfer(how), "transferred a part, intact$")
+
+
 main(globals())

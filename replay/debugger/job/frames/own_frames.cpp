@@ -47,10 +47,8 @@ std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames) {
     const auto belowVdso = std::ranges::find_if_not(frames, mayBeVdsoFrame);
     std::optional<int> level;
     for (const mi::Frame& frame : std::span(belowVdso, frames.end())) {
-        if (isWrapperWithEvents(frame)) {
-            return std::nullopt;
-        }
-        if (isOwnLibraryFrame(frame)) {
+        const bool endsOwnHandler = level == frame.level - 1 && frame.function == u"<signal handler called>";
+        if (isOwnLibraryFrame(frame) || endsOwnHandler) {
             level = frame.level;
         } else if (!isLibcFrame(frame)) {
             return level;

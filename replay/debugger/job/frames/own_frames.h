@@ -15,8 +15,8 @@ namespace stopline::replay {
 /// False if a thread with this innermost frame cannot have a levelOfRunningWrapper().
 [[nodiscard]] bool mayBeInWrapper(const mi::Frame& innermost);
 
-/// The level of the outermost wrapper that runs only its own code and that of libc. It has a caller, and is
-/// not the wrapper of an MPI call with events.
+/// The level of the outermost wrapper that runs only its own code and that of libc. It has a caller. A signal
+/// handler of the library counts as a wrapper, together with its signal frame.
 [[nodiscard]] std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames);
 
 } // namespace stopline::replay

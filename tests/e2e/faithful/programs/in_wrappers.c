@@ -17,10 +17,11 @@ static void work(const char *kind, FILE *file) {
         fwrite(block, 1, sizeof block, file);
     } else if (strcmp(kind, "open") == 0) {
         close(open("data", O_WRONLY));
-    } else if (strcmp(kind, "clock") == 0) {
+    } else if (strstr(kind, "clock") != NULL) {
+        const clockid_t which = kind[0] == 'w' ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
         struct timespec now;
         for (int i = 0; i < 1000; ++i) {
-            clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+            clock_gettime(which, &now);
         }
     } else {
         sleep(100);

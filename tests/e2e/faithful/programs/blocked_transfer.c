@@ -1,0 +1,106 @@
+/* One call transfers more than fits into a pipe or a socket. A second thread creates the file "blocked" when
+   the call has begun, and serves the other end once the file "stop" exists. */
+#include <fcntl.h>
+#include <mpi.h>
+#include <omp.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+enum { kBytes = 1 << 21, kFirstPart = 1000 };
+static char sent[kBytes], received[kBytes];
+static int ends[2];
+static const char *how;
+static long done, got;
+static pthread_t first_thread;
+static _Atomic int has_returned;
+
+static int is(const char *name) { return strcmp(how, name) == 0; }
+static void on_signal(int number) { (void)number; }
+
+static long transfer(void) {
+    const struct iovec parts[] = {{sent, kFirstPart}, {sent + kFirstPart, kBytes / 2},
+                                  {sent + kFirstPart + kBytes / 2, kBytes / 2 - kFirstPart}};
+    if (is("writev")) {
+        return writev(ends[1], parts, 3);
+    }
+    if (is("send")) {
+        return send(ends[1], sent, kBytes, 0);
+    }
+    if (is("recv")) {
+        return got = recv(ends[0], received, kBytes, MSG_WAITALL);
+    }
+    return write(ends[1], sent, kBytes);
+}
+
+static void await_transfer(void) {
+    if (is("recv")) {
+        write(ends[1], sent, kFirstPart);
+        for (int unread = 1; unread != 0; usleep(1000)) {
+            ioctl(ends[0], FIONREAD, &unread);
+        }
+    } else {
+        struct pollfd reader = {.fd = ends[0], .events = POLLIN};
+        poll(&reader, 1, -1);
+    }
+}
+
+static void serve(void) {
+    await_transfer();
+    close(creat("blocked", 0600));
+    while (access("stop", F_OK) != 0) {
+        usleep(10000);
+    }
+    if (is("handler")) {
+        pthread_kill(first_thread, SIGUSR1);
+        while (!has_returned) {
+            usleep(10000);
+        }
+    }
+    if (is("recv")) {
+        send(ends[1], sent + kFirstPart, kBytes - kFirstPart, MSG_NOSIGNAL);
+    } else if (is("closed")) {
+        got = read(ends[0], received, kFirstPart);
+        close(ends[0]);
+    } else {
+        for (long more; (more = read(ends[0], received + got, kBytes - got)) > 0;) {
+            got += more;
+        }
+    }
+}
+
+int main(int argc, char **argv) {
+    MPI_Init(&argc, &argv);
+    how = argv[1];
+    for (int i = 0; i < kBytes; ++i) {
+        sent[i] = (char)(i % 251);
+    }
+    if (is("send") || is("recv") || is("closed")) {
+        socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+    } else {
+        pipe(ends);
+    }
+    if (is("nonblocking")) {
+        fcntl(ends[1], F_SETFL, O_NONBLOCK);
+    }
+    first_thread = pthread_self();
+    signal(SIGUSR1, on_signal);
+#pragma omp parallel num_threads(2)
+    if (omp_get_thread_num() == 0) {
+        done = transfer();
+        has_returned = 1;
+        close(ends[is("recv") ? 0 : 1]);
+    } else {
+        serve();
+    }
+    printf("transferred %s, %s\n", done == kBytes ? "all" : "a part",
+           got > 0 && memcmp(sent, received, got) == 0 ? "intact" : "damaged");
+    MPI_Finalize();
+    return 0;
+}
