@@ -4,6 +4,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/debugger/session/api/trust.h"
+#include "replay/protocol/verify_protocol.h"
 
 #include <QScopeGuard>
 #include <QSet>
