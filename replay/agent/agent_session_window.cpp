@@ -93,6 +93,9 @@ void Session::obeyWithoutGdb(std::string_view data) {
     if (command == TracerCommand::Continue) {
         m_hold.resumed(monotonicNs(), {});
         m_tracer.resume();
+    } else if (command == TracerCommand::RunTo) {
+        m_hold.resumed(monotonicNs(), {});
+        m_tracer.runTo(wire::decode<std::uint64_t>(data).value_or(0));
     } else if (command == TracerCommand::Seize && mapped.pid.load() == rankPid()) {
         m_tracer.seize(rankPid(), mapped.stopFunction.load());
     } else {

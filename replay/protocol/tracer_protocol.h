@@ -13,6 +13,7 @@ enum class TracerCommand : std::uint8_t {
     Seize,    ///< the rank waits at its gate; answered by Seized or Released
     Continue, ///< after a report that leaves the rank stopped
     StartGdb, ///< answered by Released
+    RunTo,    ///< Like Continue, but the reported thread pauses at the address in the body.
 };
 
 /// The body of the agent's DataHeader::Kind::Tracer.
@@ -34,8 +35,10 @@ struct TracerReport {
     std::string program = {}; ///< of Exec
     /// The names are the loader's. The list is empty if nothing has changed.
     std::vector<std::string> libraries = {};
+    /// A pause has found the thread at work in libc, the vDSO or the preloaded library.
+    bool mayBeInWrapper = false;
 
-    auto fields() { return std::tie(kind, thread, pc, sp, program, libraries); }
+    auto fields() { return std::tie(kind, thread, pc, sp, program, libraries, mayBeInWrapper); }
 };
 
 } // namespace stopline::agent

@@ -3,9 +3,13 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/process/process_facts.h"
+#include "gdbmi/base/process/process_maps.h"
 #include "gdbmi/base/process/process_memory.h"
+#include "gdbmi/base/process/runtime_files.h"
 #include "gdbmi/base/process/threads.h"
 #include "gdbmi/base/process/traced_thread.h"
+#include "gdbmi/base/processor/interrupted_wait.h"
+#include "gdbmi/base/processor/thread_breakpoint.h"
 #include "replay/agent/images/loader_names.h"
 
 #include <array>
@@ -28,6 +32,17 @@ void toggleMember(std::set<pid_t>& tasks, pid_t task) {
     if (tasks.erase(task) == 0) {
         tasks.insert(task);
     }
+}
+
+/// Only the seeker can tell from the stack whether the thread really is in a wrapper.
+bool mayBeInWrapper(pid_t thread, const processor::Registers& now) {
+    if (!processor::kHasSeeker || processor::showsInterruptedWait(now.inDwarfOrder()[processor::kResult])) {
+        return false;
+    }
+    return std::ranges::any_of(process::mapsOf(thread), [pc = now.pc()](const process::Mapping& one) {
+        return one.begin <= pc && pc < one.end &&
+               (one.path == "[vdso]" || process::isLibcFile(one.path) || process::isPreloadedFile(one.path));
+    });
 }
 
 } // namespace
@@ -67,6 +82,11 @@ bool RankTracer::isBehindBreakpoint(pid_t thread) const {
            process::TracedThread(thread).registers().pc() == m_breakpoint + processor::kTrapDistance;
 }
 
+bool RankTracer::isAtDestination(pid_t thread) const {
+    return m_destination && m_destination->thread == thread &&
+           process::TracedThread(thread).registers().pc() == m_destination->address;
+}
+
 void RankTracer::pause(pid_t thread) {
     if (m_state == State::Running) {
         stopAll(Kind::Paused, thread);
@@ -81,6 +101,19 @@ void RankTracer::resume() {
     for (auto& [id, thread] : m_threads) {
         process::TracedThread(id).resume(process::TracedThread::Until::Signal,
                                          std::exchange(thread, {}).signal);
+    }
+}
+
+void RankTracer::runTo(std::uint64_t address) {
+    if (m_state != State::Stopped) {
+        return;
+    }
+    if (processor::setThreadBreakpoint(m_reported, address)) {
+        m_destination = {.thread = m_reported, .address = address};
+        resume();
+    } else {
+        stopAll(Kind::Paused, m_reported);
+        reportIfStopped();
     }
 }
 
@@ -132,7 +165,8 @@ void RankTracer::onBirth(pid_t task) {
 
 void RankTracer::onStop(pid_t thread, process::WaitStatus stop) {
     const process::TracedThread traced(thread);
-    if (stop.event() == process::WaitStatus::Event::Stop && isBehindBreakpoint(thread)) {
+    if (stop.event() == process::WaitStatus::Event::Stop &&
+        (isBehindBreakpoint(thread) || (isAtDestination(thread) && !stop.isGroupStop()))) {
         traced.resume(); // the interrupt has overtaken the trap, which comes next
         return;
     }
@@ -168,7 +202,7 @@ void RankTracer::onSignal(pid_t thread, int signal) {
         registers.setPc(m_breakpoint);
         process::TracedThread(thread).setRegisters(registers);
         stopAll(Kind::StopFunction, thread);
-    } else if (signal == SIGSTOP) {
+    } else if (signal == SIGSTOP || (signal == SIGTRAP && isAtDestination(thread))) {
         stopAll(Kind::Paused, thread);
     } else {
         m_threads[thread].signal = signal;
@@ -198,6 +232,9 @@ void RankTracer::reportIfStopped() {
         return;
     }
     m_state = State::Stopped;
+    if (const auto destination = std::exchange(m_destination, {})) {
+        std::ignore = processor::setThreadBreakpoint(destination->thread, 0); // the thread may have ended
+    }
     STOPLINE_LOG("has stopped ", m_threads.size(), " threads for reason ", m_reason);
     if (m_reason == Kind::Released) {
         detach();
@@ -217,7 +254,8 @@ void RankTracer::reportIfStopped() {
     }
     const processor::Registers now = process::TracedThread(m_reported).registers();
     m_report({m_reason, int(std::ranges::find(order, m_reported) - order.begin()) + 1, now.pc(), now.sp(),
-              m_reason == Kind::Exec ? process::programOf(m_process) : "", changedLibraries(m_reported)});
+              m_reason == Kind::Exec ? process::programOf(m_process) : "", changedLibraries(m_reported),
+              m_reason == Kind::Paused && mayBeInWrapper(m_reported, now)});
 }
 
 void RankTracer::detach() {

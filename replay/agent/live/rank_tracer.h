@@ -24,6 +24,8 @@ class RankTracer {
     /// Does nothing if the rank is stopped. The report names `thread`, or else the main thread.
     void pause(pid_t thread);
     void resume();
+    /// Resumes the rank, and reports a pause when the thread of the last report reaches `address`.
+    void runTo(std::uint64_t address);
     /// Ends the tracing, and reports Released. A traced process is left stopped as by SIGSTOP.
     void release();
 
@@ -47,6 +49,7 @@ class RankTracer {
     void onSignal(pid_t thread, int signal);
     void onBirth(pid_t task);
     [[nodiscard]] bool isBehindBreakpoint(pid_t thread) const;
+    [[nodiscard]] bool isAtDestination(pid_t thread) const;
     void setBreakpoint(pid_t task, bool inserted) const;
     void stopAll(Kind reason, pid_t thread);
     void reportIfStopped();
@@ -64,6 +67,11 @@ class RankTracer {
     std::uint64_t m_breakpoint = 0; ///< The address is zero if there is no breakpoint.
     std::string m_original;         ///< The code under the breakpoint.
     std::vector<std::string> m_libraries;
+    struct Destination {
+        pid_t thread = 0;
+        std::uint64_t address = 0;
+    };
+    std::optional<Destination> m_destination; ///< It is set from runTo() until the next stop.
 };
 
 } // namespace stopline::agent

@@ -9,8 +9,8 @@ namespace stopline::replay {
 
 namespace {
 
-void commandTracer(agent::AgentLink& link, agent::TracerCommand command) {
-    link.sendData({agent::DataHeader::Kind::Tracer, quint64(command)}, {});
+void commandTracer(agent::AgentLink& link, agent::TracerCommand command, std::string_view body = {}) {
+    link.sendData({agent::DataHeader::Kind::Tracer, quint64(command)}, body);
 }
 
 /// The record that gdb would have sent.
@@ -81,6 +81,12 @@ void AgentTracer::resume() {
     }
 }
 
+void AgentTracer::runTo(quint64 address) {
+    STOPLINE_ASSERT(m_state == State::Tracing && !m_runs, "the rank stands where the agent has stopped it");
+    m_runs = true;
+    commandTracer(m_link, agent::TracerCommand::RunTo, wire::encode(std::uint64_t{address}));
+}
+
 bool AgentTracer::notePause() {
     m_pauseOwed = true;
     return m_runs && m_state == State::Tracing;
@@ -118,6 +124,7 @@ void AgentTracer::onData(agent::DataHeader header, const QByteArray& bytes) {
         m_runs = false;
         m_pauseOwed = m_pauseOwed && report->kind != Kind::Paused;
         m_stackPointer = report->sp;
+        m_mayBeInWrapper = report->mayBeInWrapper;
         emit stopped(stopEventOf(*report));
         break;
     case Kind::Signal:

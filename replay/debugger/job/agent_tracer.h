@@ -28,11 +28,15 @@ class AgentTracer : public QObject {
     /// Returns true if the rank has been resumed, and has not stopped for the user since.
     [[nodiscard]] bool runs() const { return m_runs; }
     [[nodiscard]] quint64 stackPointer() const { return m_stackPointer; }
+    /// See TracerReport::mayBeInWrapper.
+    [[nodiscard]] bool mayBeInWrapper() const { return m_mayBeInWrapper; }
     /// These are the libraries at the last stop.
     [[nodiscard]] const QVector<mi::Library>& libraries() const { return m_libraries; }
 
     void seize();
     void resume();
+    /// The rank pauses again when the stopped thread reaches `address`.
+    void runTo(quint64 address);
     /// Notes that a pause is wanted. False if the agent cannot be asked for it now.
     [[nodiscard]] bool notePause();
     /// True, once, if that pause has not happened. Unlike a signal, it does not stay pending in the rank.
@@ -55,6 +59,7 @@ class AgentTracer : public QObject {
     QVector<mi::Library> m_libraries;
     quint64 m_stackPointer = 0;
     bool m_runs = false;
+    bool m_mayBeInWrapper = false;
     bool m_pauseOwed = false;
 };
 

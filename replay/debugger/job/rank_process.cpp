@@ -92,6 +92,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
                                                                          .useThread = [this](int thread) { m_thread = thread; }});
     m_wrapperExit = std::make_unique<WrapperExit>(
         *this, WrapperExit::Driver{.finishFrame = std::bind_front(&RankProcess::resume, this, mi::Resume::Finish),
+                                   .runTo = [this](quint64 address) { m_tracer->runTo(address); },
                                    .pauseAgain = [this] { stopByAgent(); },
                                    .stay = [this] { afterStop(); }});
     m_breakpoints = std::make_unique<OwnBreakpoints>(*this);

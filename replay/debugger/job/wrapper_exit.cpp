@@ -2,6 +2,8 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/processor/interrupted_wait.h"
+#include "replay/debugger/job/agent_tracer.h"
+#include "replay/debugger/job/clients/peeker.h"
 #include "replay/debugger/job/frames/own_frames.h"
 #include "replay/debugger/job/rank_process.h"
 
@@ -17,6 +19,23 @@ constexpr int kWrapperFrames = 48;
 
 } // namespace
 
+void findBusyWrapper(RankProcess& process, const std::function<void(std::optional<int>)>& handler) {
+    const auto takeStack = [&process, handler](const Result<QVector<mi::Frame>>& frames) {
+        const auto level = frames && !process.ended() ? levelOfRunningWrapper(frames.value()) : std::nullopt;
+        if (!level) {
+            handler({});
+            return;
+        }
+        process.gdb()->readNumber(QLatin1StringView(processor::kSignOfWait), process.thread(), 0,
+                                  [level, handler](const Result<quint64>& sign) {
+                                      const bool isBusy =
+                                          sign && !processor::showsInterruptedWait(sign.value());
+                                      handler(isBusy ? level : std::nullopt);
+                                  });
+    };
+    process.gdb()->stack(process.thread(), kWrapperFrames, takeStack);
+}
+
 WrapperExit::WrapperExit(RankProcess& process, Driver driver)
     : m_process(process), m_driver(std::move(driver)) {
     m_patience.setSingleShot(true);
@@ -28,50 +47,64 @@ WrapperExit::WrapperExit(RankProcess& process, Driver driver)
     });
 }
 
-/// A stop inside an MPI call or at a hold is named by its event, and a rank without gdb cannot finish a
-/// frame.
+/// A stop inside an MPI call or at a hold is named by its event.
 bool WrapperExit::mayBeNeeded() const {
     const agent::RankStatus& status = m_process.link()->status();
     const bool isAtEvent =
         m_process.insideCall() || m_process.view().place.inside || status.inHold || status.atGate;
-    return !m_process.view().past && !m_process.tracedByAgent() && !m_process.isFinalState() && !isAtEvent &&
-           status.replay.calls != 0 && mayBeInWrapper(m_process.lastStop().frame);
+    if (m_process.view().past || m_process.isFinalState() || isAtEvent || status.replay.calls == 0) {
+        return false;
+    }
+    return m_process.tracedByAgent() ? m_process.lacksGdb() && m_process.tracer()->mayBeInWrapper()
+                                     : mayBeInWrapper(m_process.lastStop().frame);
 }
 
 void WrapperExit::begin() {
     STOPLINE_ASSERT(!isUnderWay(), "a pause leaves one wrapper");
     if (!mayBeNeeded()) {
         m_driver.stay();
-        return;
+    } else if (m_process.tracedByAgent()) {
+        beginWithAgent();
+    } else {
+        beginWithGdb();
     }
-    m_process.gdb()->stack(
-        m_process.thread(), kWrapperFrames, [this](const Result<QVector<mi::Frame>>& frames) {
-            if (m_process.ended()) {
-                return;
-            }
-            const auto level = frames ? levelOfRunningWrapper(frames.value()) : std::nullopt;
-            if (level) {
-                leaveUnlessWaiting(*level);
-            } else {
-                m_driver.stay();
-            }
-        });
 }
 
-void WrapperExit::leaveUnlessWaiting(int level) {
-    const auto decide = [this, level](const Result<quint64>& sign) {
+void WrapperExit::beginWithAgent() {
+    if (m_peeker == nullptr) {
+        m_peeker = new Peeker(m_process, m_process);
+    }
+    m_peeker->stackAtReport([this](const QVector<mi::Frame>& frames) {
         if (m_process.ended()) {
             return;
         }
-        if (!sign || processor::showsInterruptedWait(sign.value())) {
+        const std::optional<int> level = levelOfRunningWrapper(frames);
+        if (level && m_process.lacksGdb()) { // a request may have started gdb meanwhile
+            awaitExit();
+            m_driver.runTo(frames[*level + 1].address);
+        } else {
             m_driver.stay();
+        }
+    });
+}
+
+void WrapperExit::beginWithGdb() {
+    findBusyWrapper(m_process, [this](std::optional<int> level) {
+        if (m_process.ended()) {
             return;
         }
-        m_pause = m_process.lastStop();
-        m_patience.start();
-        m_driver.finishFrame(level);
-    };
-    m_process.gdb()->readNumber(QLatin1StringView(processor::kSignOfWait), m_process.thread(), 0, decide);
+        if (level) {
+            awaitExit();
+            m_driver.finishFrame(*level);
+        } else {
+            m_driver.stay();
+        }
+    });
+}
+
+void WrapperExit::awaitExit() {
+    m_pause = m_process.lastStop();
+    m_patience.start();
 }
 
 mi::StopEvent WrapperExit::end(const mi::StopEvent& stop) {

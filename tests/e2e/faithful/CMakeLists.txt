@@ -61,8 +61,10 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
     condition_call_crashes watch_condition_fails names_of_the_library)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite waiting directly_after_continue transfer:write)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite without_gdb:pwrite
+    waiting directly_after_continue transfer:write)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock busy:wall_clock
+    without_gdb:fwrite without_gdb:open without_gdb:clock without_gdb:wall_clock long_call
     transfer:writev transfer:send transfer:recv transfer_ends:handler transfer_ends:closed transfer_ends:nonblocking)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
     peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)

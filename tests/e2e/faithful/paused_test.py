@@ -1,4 +1,5 @@
 """A pause in a wrapper of the preloaded library ends at a place that replays reach."""
+import os
 import re
 
 from support import batch, expect, interleaved, job, line_of, main
@@ -14,6 +15,24 @@ def busy(kind):
     assert at_pause == after_undo
     expect(out, r"^\[0\] is verified between events 2 and 4$")
     assert "Re-executing" not in out
+
+
+def without_gdb(kind):
+    """As in a large job, the agent traces the rank. A breakpoint would start its gdb."""
+    os.environ["STOPLINE_GDB_RANKS"] = "0"
+    out = interleaved("run; !while [ ! -e data ]\ndo sleep 0.1\ndone; sleep 0.3; pause; print rounds; rollback; "
+                      "verify; present; continue; sleep 0.1; pause; undo; print rounds",
+                      job(1, "in_wrappers", kind))
+    at_pause, after_undo = re.findall(r"rounds = (\d+)$", out, re.MULTILINE)
+    assert at_pause == after_undo
+    expect(out, r"^\[0\] is verified between events 2 and 4$")
+    assert "Re-executing" not in out and "cannot be told" not in out
+
+
+def long_call():
+    """The call outlasts the pause's patience. Its place could be mistaken for another one in a replay."""
+    out = interleaved(START + "rollback; verify", job(1, "in_wrappers", "dprintf"))
+    expect(out, r"^\[0\] is unchecked, .* it is paused in a long call through Stopline's library")
 
 
 def waiting():

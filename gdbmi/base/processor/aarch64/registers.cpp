@@ -3,6 +3,7 @@
 #include "gdbmi/base/processor/registers.h"
 
 #include "gdbmi/base/processor/aarch64/layout.h"
+#include "gdbmi/base/processor/thread_breakpoint.h"
 
 #include <csignal>
 #include <elf.h>
@@ -69,6 +70,11 @@ bool Registers::hasReturnedSince(const Registers& entry) const {
 
 void Registers::setPc(Word pc) {
     words[kPcAt] = pc;
+}
+
+// Only the seeker finds addresses for this breakpoint, and this processor has no seeker.
+bool setThreadBreakpoint(int /*thread*/, Word /*address*/) {
+    return false;
 }
 
 // The kernel ends a single step when the caller detaches.

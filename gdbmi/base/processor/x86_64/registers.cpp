@@ -1,6 +1,7 @@
 #include "gdbmi/base/processor/registers.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/processor/thread_breakpoint.h"
 
 #include <bit>
 #include <cerrno>
@@ -9,6 +10,7 @@
 #include <sys/ptrace.h>
 #include <sys/reg.h>
 #include <sys/uio.h>
+#include <tuple>
 
 namespace stopline::processor {
 
@@ -78,8 +80,23 @@ Word unguardedPointer(Word saved, Word guard) {
     return std::rotr(saved, kRotation) ^ guard;
 }
 
+bool setThreadBreakpoint(int thread, Word address) {
+    const auto setDebugRegister = [thread](std::size_t number, Word value) {
+        return ::ptrace(PTRACE_POKEUSER, thread, offsetof(user, u_debugreg) + number * sizeof(long), value) ==
+               0;
+    };
+    constexpr std::size_t kStatusRegister = 6;
+    constexpr std::size_t kControlRegister = 7;
+    constexpr Word kFirstOnExecution = 1;
+    if (address == 0) {
+        // While the status shows an old hit, gdb takes each signal for a late trap, and discards it.
+        return setDebugRegister(kControlRegister, 0) && setDebugRegister(kStatusRegister, 0);
+    }
+    return setDebugRegister(0, address) && setDebugRegister(kControlRegister, kFirstOnExecution);
+}
+
 void endDebugging(int thread, Registers& registers) {
-    ::ptrace(PTRACE_POKEUSER, thread, offsetof(user, u_debugreg) + 7 * sizeof(long), nullptr);
+    std::ignore = setThreadBreakpoint(thread, 0);
     registers.words[EFLAGS] &= ~kTrapFlag;
 }
 

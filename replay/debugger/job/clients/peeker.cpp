@@ -78,6 +78,14 @@ void Peeker::ask(peek::Request request, const AnswerHandler& handler) {
         QTimer::singleShot(0, this, [handler] { handler({}); });
         return;
     }
+    send(std::move(request), handler);
+}
+
+void Peeker::stackAtReport(const std::function<void(const QVector<mi::Frame>&)>& handler) {
+    send({}, [handler](const Reply& reply) { handler(reply.frames); });
+}
+
+void Peeker::send(peek::Request request, const AnswerHandler& handler) {
     const quint64 number = m_live->nextPeekNumber();
     m_open[number] = handler;
     request.pid = m_process.tracedByAgent() ? 0 : int(m_process.view().pid);

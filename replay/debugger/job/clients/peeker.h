@@ -24,6 +24,9 @@ class Peeker : public QObject {
     /// The stack of the selected thread, from gdb if a peek fails. Peeked frames have the level -1: gdb also
     /// counts tail calls and some inlined ones, so an index would select the wrong frame there.
     void stack(const mi::GdbSession::Handler<QVector<mi::Frame>>& handler);
+    /// The stack of a rank that its agent has stopped, before that stop is shown. It is empty after a
+    /// failure.
+    void stackAtReport(const std::function<void(const QVector<mi::Frame>&)>& handler);
     /// Evaluates in the innermost frame of `function`, or else in the program's innermost one.
     void value(const QString& function, const QString& expression,
                const std::function<void(const peek::Answer&)>& handler);
@@ -42,6 +45,7 @@ class Peeker : public QObject {
     void frames(const std::function<void(const QVector<mi::Frame>&)>& handler);
     /// The answer is empty if the process has left its stop meanwhile.
     void ask(peek::Request request, const AnswerHandler& handler);
+    void send(peek::Request request, const AnswerHandler& handler);
     void forgetStop();
     [[nodiscard]] quint64 awaitedAddress() const;
 

@@ -1,26 +1,25 @@
 #include "replay/debugger/job/frames/own_frames.h"
 
+#include "gdbmi/base/process/runtime_files.h"
 #include "tracelib/format/functions.h"
 
 #include <algorithm>
-#include <span>
 
 namespace stopline::replay {
 
 namespace {
 
 bool isOwnLibraryFrame(const mi::Frame& frame) {
-    return frame.from.section(u'/', -1).startsWith(u"libstopline-");
+    return process::isPreloadedFile(frame.from.toStdString());
 }
 
 bool isLibcFrame(const mi::Frame& frame) {
-    const QString file = frame.from.section(u'/', -1);
-    return file.startsWith(u"libc.") || file.startsWith(u"libc-") || file.startsWith(u"libpthread");
+    return process::isLibcFile(frame.from.toStdString());
 }
 
-/// gdb names no file for the vDSO, nor for a program without debug information.
+/// gdb names no file for the vDSO, nor for a program without debug information. A peek names the vDSO.
 bool mayBeVdsoFrame(const mi::Frame& frame) {
-    return frame.from.isEmpty() && frame.line == 0;
+    return (frame.from.isEmpty() && frame.line == 0) || frame.from.startsWith(u"[vdso");
 }
 
 bool isWrapperWithEvents(const mi::Frame& frame) {
@@ -46,10 +45,11 @@ bool mayBeInWrapper(const mi::Frame& innermost) {
 std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames) {
     const auto belowVdso = std::ranges::find_if_not(frames, mayBeVdsoFrame);
     std::optional<int> level;
-    for (const mi::Frame& frame : std::span(belowVdso, frames.end())) {
-        const bool endsOwnHandler = level == frame.level - 1 && frame.function == u"<signal handler called>";
+    for (auto index = int(belowVdso - frames.begin()); index < frames.size(); ++index) {
+        const mi::Frame& frame = frames[index];
+        const bool endsOwnHandler = level == index - 1 && frame.function == u"<signal handler called>";
         if (isOwnLibraryFrame(frame) || endsOwnHandler) {
-            level = frame.level;
+            level = index;
         } else if (!isLibcFrame(frame)) {
             return level;
         }

@@ -1,5 +1,6 @@
 #include "replay/debugger/job/stored/hang_watch.h"
 
+#include "gdbmi/base/process/runtime_files.h"
 #include "gdbmi/base/process/threads.h"
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
@@ -39,10 +40,10 @@ QString placeOfThread(debuginfo::ProcessImage& image, int thread) {
     QString library;
     for (const CodeAddress address : debuginfo::sampleStack(thread)) {
         const std::uint64_t code = address.value() - 1;
-        const QString file = QFileInfo(QString::fromStdString(image.fileAt(code))).fileName();
-        if (std::ranges::any_of(
-                std::array{"libc.", "libc-", "libpthread", "libstopline-", "libgomp", "libomp"},
-                [&file](const char* one) { return file.startsWith(QLatin1String(one)); })) {
+        const std::string path = image.fileAt(code);
+        const QString file = QFileInfo(QString::fromStdString(path)).fileName();
+        if (process::isLibcFile(path) || process::isPreloadedFile(path) || file.startsWith(u"libgomp") ||
+            file.startsWith(u"libomp")) {
             continue;
         }
         const debuginfo::CodeLine innermost = image.lineAt(code).value_or(debuginfo::CodeLine());

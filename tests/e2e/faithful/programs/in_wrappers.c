@@ -17,6 +17,8 @@ static void work(const char *kind, FILE *file) {
         fwrite(block, 1, sizeof block, file);
     } else if (strcmp(kind, "open") == 0) {
         close(open("data", O_WRONLY));
+    } else if (strcmp(kind, "dprintf") == 0) {
+        dprintf(open("/dev/null", O_WRONLY), "%2000000000d", 1);
     } else if (strstr(kind, "clock") != NULL) {
         const clockid_t which = kind[0] == 'w' ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
         struct timespec now;

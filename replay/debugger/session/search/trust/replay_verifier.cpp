@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/debugger/job/clients/seek_client.h"
 #include "replay/debugger/job/launch/seeker_presence.h"
+#include "replay/debugger/job/wrapper_exit.h"
 #include "replay/debugger/queries/rank_sentence.h"
 #include "replay/debugger/session/api/saved_rank_api.h"
 #include "replay/debugger/session/core/core.h"
@@ -356,6 +357,17 @@ Task<> ReplayVerifier::describePresent(RankId rank, Mark& mark, std::vector<std:
         co_return failure(tr("got an assignment of yours in that interval, which a replay lacks"));
     }
     const Error unreadable = failure(tr("has a live process that gdb cannot read"));
+    if (present->why == StopWhy::Paused && present->mark.kind == Mark::Kind::Code) {
+        Future<std::optional<int>> wrapper;
+        findBusyWrapper(*live, wrapper.handler());
+        if (co_await wrapper) {
+            co_return failure(tr("is paused in a long call through Stopline's library, which a replay does "
+                                 "not repeat (step once)"));
+        }
+    }
+    if (live.isNull()) {
+        co_return unreadable;
+    }
     const Result<Mark> found = co_await m_search.markOf(live);
     if (!found || live.isNull()) {
         co_return unreadable;
