@@ -69,6 +69,16 @@ class Tests(ProcessCase):
         self.kill_gdb()
         self.expect_result("is still stopped at the same place")
 
+    def test_pause_after_watchpoint(self):
+        """The dead gdb leaves the status of its hit in a debug register."""
+        self.begin()
+        self.type(f"break {STEP}; run; wait; delete all; watch total; continue; wait")
+        self.kill_gdb()
+        self.type("delete all; continue")
+        self.wait_until(Path("waiting").exists, "the ranks do not go on")
+        self.assertRegex(self.type("pause; ranks"), r"\[0\] paused")
+        self.expect_result("is still stopped at the same place")
+
     def test_stepping(self):
         self.begin()
         self.type(f"break {WAIT}; run; wait; delete all; focus 0")
