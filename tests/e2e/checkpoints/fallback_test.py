@@ -127,7 +127,9 @@ class Tests(Case):
         self.killed_in_the_past("gdb", noticed="-stack; stack; expect state all stopped at stopline")
 
     def test_killed_gdb_of_the_present(self) -> None:
-        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; {go_to(8)}; print sum; {FINISH}",
+        """`print step` waits for the new gdb, so that the rank does not run on before that."""
+        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; {go_to(8)}; print sum; "
+                             f"present; print step; {go_to(8)}; {FINISH}",
                              *job(RING, 20, 10), meanwhile=lambda: self.kill("gdb", slice(1)))
         self.assertIn("has been replaced. The rank is still stopped at the same place.", output)
         self.expect_true_past(output, "sums[8]")
