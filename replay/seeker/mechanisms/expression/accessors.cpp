@@ -434,9 +434,6 @@ std::optional<Operand> callIfMethod(const Object& self, const std::string& name,
 
 Operand callMethod(const Object& self, const std::string& name, std::span<const Operand> arguments,
                    const Scope& scope) {
-    if (name == "size" && arguments.empty() && tagOf(self.type) == DW_TAG_array_type) {
-        return {.number = self.length(scope.point)};
-    }
     const std::optional<Operand> result = callIfMethod(self, name, arguments, scope);
     return result ? *result : throw Unsupported("it calls a function that the debug information lacks");
 }

@@ -10,6 +10,7 @@
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/slices.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/names/entries.h"
 
 #include <cmath>
 #include <dwarf.h>
@@ -224,6 +225,11 @@ class Compiler {
         const Syntax& callee = call.operands[0];
         if (callee.kind == Syntax::Kind::Member) {
             const Object whole = owner(callee);
+            if (callee.text == "size" && call.operands.size() == 1 && !names::isClass(whole.type)) {
+                // An open range asks for the size of a plain array or pointer in this way.
+                const Object sized = whole.dimensions() > 0 ? whole : object(callee.operands[0]);
+                return {.number = sized.length(m_scope.point)};
+            }
             const std::optional<Object> field = memberOf(whole, callee.text);
             return field ? callMethod(followed(*field), "operator()", argumentsOf(call), m_scope)
                          : callMethod(whole, callee.text, argumentsOf(call), m_scope);

@@ -38,6 +38,7 @@ struct Plate {
 };
 
 Plate plate;
+double stencil[2][3] = {{1, 2, 1}, {2, 4, 2}};
 int rank;
 int size;
 
