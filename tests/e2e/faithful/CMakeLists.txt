@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        commands fails_late in_wrappers orterun quota raw_random sweep wtime_backwards)
+        commands fails_late in_wrappers orterun quota raw_random short_calls sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program blocked_transfer calls_in_condition threads_blame_heap threads_poll threads_share_collective)
@@ -61,7 +61,7 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
     condition_call_crashes watch_condition_fails names_of_the_library)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite without_gdb:pwrite
+faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite without_gdb:pwrite inside_calls
     waiting directly_after_continue transfer:write)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock busy:wall_clock
     without_gdb:fwrite without_gdb:open without_gdb:clock without_gdb:wall_clock long_call

@@ -35,6 +35,16 @@ def long_call():
     expect(out, r"^\[0\] is unchecked, .* it is paused in a long call through Stopline's library")
 
 
+def inside_calls():
+    """Undo returns to places at which the live job could not be held, and the job goes on from there."""
+    look = "continue; sleep 0.05; pause; print rounds; continue; sleep 0.05; pause; undo; print rounds; "
+    out = interleaved(f"tbreak {line_of('short_calls.c', 'BEGIN')}; run; wait; " + (look + "present; ") * 5 + look +
+                      "!touch stop; continue; wait exited", job(2, "short_calls"))
+    answers = re.findall(r"print rounds\n((?:\[.*rounds = \d+\n)+)", out)
+    assert len(answers) == 12 and answers[0::2] == answers[1::2]
+    assert out.count("the sum is right") == 2 and "Re-executing" not in out
+
+
 def waiting():
     """The rank stays in its system call, and gdb is not asked to finish the wrapper."""
     batch(START + "expect print rounds = 0; gdb 0 backtrace 1", ["--debug-log", "log", *job(1, "in_wrappers", "sleep")])

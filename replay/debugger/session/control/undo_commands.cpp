@@ -36,6 +36,33 @@ void surveyFor(RewindOperation& operation, Verb verb, const Command& command,
     }
 }
 
+/// A pause can find a rank inside a call that is about to return, and another rank beyond that call. A live
+/// job cannot be brought to such places, so the closed cut would be earlier. Replays can stand there.
+std::vector<Target> exactTargets(std::vector<Target> to, const CutPlanner& planner, const RankTable& ranks) {
+    if (planner.hasWholeRun() || ranks.restored() || !planner.decides(to)) {
+        return to;
+    }
+    const std::vector<Target> closed = planner.closed(to);
+    bool losesCalls = false;
+    for (std::size_t i = 0; i < to.size(); ++i) {
+        const RankProcess* live = ranks.live(RankId(int(i)));
+        if (live == nullptr || live->view().place < to[i].place) {
+            return to;
+        }
+        losesCalls = losesCalls || closed[i].place.event != to[i].place.event;
+    }
+    if (!losesCalls) {
+        return to;
+    }
+    for (Target& target : to) {
+        target.alone = true;
+        if (target.place.inside && target.mark.kind == Mark::Kind::Event) {
+            target.mark.kind = Mark::Kind::Inside;
+        }
+    }
+    return to;
+}
+
 } // namespace
 
 UndoCommands::UndoCommands(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
@@ -91,7 +118,7 @@ std::optional<Cut> UndoCommands::undoTarget() const {
     if (!m_planner.decides(m_history.done().back().before)) {
         return std::nullopt;
     }
-    return placesOf(m_planner.closed(m_history.done().back().before));
+    return placesOf(m_planner.closed(exactTargets(m_history.done().back().before, m_planner, m_ranks)));
 }
 
 void UndoCommands::showExecution(int number) {
@@ -116,6 +143,7 @@ void UndoCommands::showExecution(int number) {
 void UndoCommands::returnTo(Verb verb, const Command& command) {
     std::vector<Target> to = command.before;
     to.resize(std::size_t(m_ranks.count()));
+    to = exactTargets(std::move(to), m_planner, m_ranks);
     m_operation.start(verb, std::move(to), [this, hits = command.hits](bool) {
         if (!m_operation.refused()) {
             m_breakpoints.setHitCounts(hits);
