@@ -14,6 +14,9 @@ namespace {
 
 /// After this time, a breakpoint's condition in the rank may have swallowed the signal.
 constexpr std::chrono::milliseconds kLostStop{250};
+/// gdb stops all threads with SIGSTOP when one of them forks or starts a thread, and the kernel merges the
+/// pause's signal with that one. After this time, the signal is sent once more.
+constexpr std::chrono::milliseconds kMergedStop{1000};
 /// After this time, the user learns who has not reported the stop.
 constexpr std::chrono::milliseconds kStopPatience{3000};
 /// The agent gets the last part of that time for an answer.
@@ -52,6 +55,12 @@ void RankPause::sendSignal() {
     callAfter(kLostStop, this, [this, request] {
         if (awaits(request) && !m_process.tracedByAgent()) {
             stopAtCondition();
+        }
+    });
+    callAfter(kMergedStop, this, [this, request] {
+        if (awaits(request) && !m_process.tracedByAgent()) {
+            expectSignal(); // the first signal may still come too
+            m_process.link()->stopRank();
         }
     });
     watchForSilence(request);
