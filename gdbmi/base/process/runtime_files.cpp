@@ -15,6 +15,11 @@ bool isLibcFile(std::string_view path) {
            hasNameWithPrefix(path, "libpthread");
 }
 
+bool isOpenMpFile(std::string_view path) {
+    return hasNameWithPrefix(path, "libgomp") || hasNameWithPrefix(path, "libomp.") ||
+           hasNameWithPrefix(path, "libomp-") || hasNameWithPrefix(path, "libiomp");
+}
+
 bool isPreloadedFile(std::string_view path) {
     return hasNameWithPrefix(path, "libstopline-");
 }

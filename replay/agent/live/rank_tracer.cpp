@@ -11,6 +11,7 @@
 #include "gdbmi/base/processor/interrupted_wait.h"
 #include "gdbmi/base/processor/thread_breakpoint.h"
 #include "replay/agent/images/loader_names.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <array>
 #include <csignal>
@@ -36,7 +37,13 @@ void toggleMember(std::set<pid_t>& tasks, pid_t task) {
 
 /// Only the seeker can tell from the stack whether the thread really is in a wrapper.
 bool mayBeInWrapper(pid_t thread, const processor::Registers& now) {
-    if (!processor::kHasSeeker || processor::showsInterruptedWait(now.inDwarfOrder()[processor::kResult])) {
+    if (!processor::kHasSeeker) {
+        return false;
+    }
+    // The handler of this signal may wait for the other threads while it takes a checkpoint.
+    const bool mayBeInHandler =
+        (process::TracedThread(thread).blockedSignals() & process::signalBit(trace::kCheckpointSignal)) != 0;
+    if (processor::showsInterruptedWait(now.inDwarfOrder()[processor::kResult]) && !mayBeInHandler) {
         return false;
     }
     return std::ranges::any_of(process::mapsOf(thread), [pc = now.pc()](const process::Mapping& one) {

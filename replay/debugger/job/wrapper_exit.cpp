@@ -22,8 +22,9 @@ constexpr int kWrapperFrames = 48;
 void findBusyWrapper(RankProcess& process, const std::function<void(std::optional<int>)>& handler) {
     const auto takeStack = [&process, handler](const Result<QVector<mi::Frame>>& frames) {
         const auto level = frames && !process.ended() ? levelOfRunningWrapper(frames.value()) : std::nullopt;
-        if (!level) {
-            handler({});
+        // The library's signal handler takes a checkpoint, and waits only for that.
+        if (!level || isSignalFrame(frames.value()[*level])) {
+            handler(level);
             return;
         }
         process.gdb()->readNumber(QLatin1StringView(processor::kSignOfWait), process.thread(), 0,
@@ -78,10 +79,10 @@ void WrapperExit::beginWithAgent() {
         if (m_process.ended()) {
             return;
         }
-        const std::optional<int> level = levelOfRunningWrapper(frames);
-        if (level && m_process.lacksGdb()) { // a request may have started gdb meanwhile
+        const std::optional<quint64> address = addressAfterWrapper(frames);
+        if (address && m_process.lacksGdb()) { // a request may have started gdb meanwhile
             awaitExit();
-            m_driver.runTo(frames[*level + 1].address);
+            m_driver.runTo(*address);
         } else {
             m_driver.stay();
         }

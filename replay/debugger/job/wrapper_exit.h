@@ -14,7 +14,7 @@ class Peeker;
 class RankProcess;
 
 /// Asks gdb for the level of the wrapper in which the stopped thread works. There is none if the thread waits
-/// in the kernel.
+/// in the kernel on behalf of the program.
 void findBusyWrapper(RankProcess& process, const std::function<void(std::optional<int>)>& handler);
 
 /// Lets a live rank that a pause has caught in a wrapper of the preloaded library return to the caller. A

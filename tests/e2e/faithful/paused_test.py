@@ -45,6 +45,26 @@ def inside_calls():
     assert out.count("the sum is right") == 2 and "Re-executing" not in out
 
 
+THREADS_START = "run; wait events 0 4; sleep 0.1; pause; "
+
+
+def threads_pause_again():
+    """The pause meets the checkpoint of the previous stop, for which one of the threads forks."""
+    again = "continue; pause within 20; gdb 0 backtrace; continue; sleep 0.05; pause; gdb 0 backtrace; "
+    out = batch(THREADS_START + again * 15, job(1, "writing_threads"))
+    assert "signal handler called" not in out
+
+
+def threads_undo():
+    """Without a checkpoint, a wait in the OpenMP runtime cannot be told from that of another round."""
+    look = "print rounds; continue; sleep 0.1; pause; undo; print rounds; present; continue; sleep 0.1; pause; "
+    out = batch(THREADS_START + look * 6, job(1, "writing_threads"))
+    undos = re.findall(r"rounds = (\d+)\n(.*?)rounds = (\d+)\n", out, re.DOTALL)
+    assert len(undos) == 6 and "differs" not in out
+    for before, said, after in undos:
+        assert before == after or re.search("another round of a loop|did not pass the old place", said)
+
+
 def waiting():
     """The rank stays in its system call, and gdb is not asked to finish the wrapper."""
     batch(START + "expect print rounds = 0; gdb 0 backtrace 1", ["--debug-log", "log", *job(1, "in_wrappers", "sleep")])

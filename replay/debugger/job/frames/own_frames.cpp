@@ -34,6 +34,10 @@ bool isWrapperWithEvents(const mi::Frame& frame) {
 
 } // namespace
 
+bool isSignalFrame(const mi::Frame& frame) {
+    return frame.function == u"<signal handler called>";
+}
+
 bool isBesideEvent(const QVector<mi::Frame>& frames) {
     return isOwnLibraryFrame(frames.value(0)) && std::ranges::any_of(frames, isWrapperWithEvents);
 }
@@ -47,7 +51,7 @@ std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames) {
     std::optional<int> level;
     for (auto index = int(belowVdso - frames.begin()); index < frames.size(); ++index) {
         const mi::Frame& frame = frames[index];
-        const bool endsOwnHandler = level == index - 1 && frame.function == u"<signal handler called>";
+        const bool endsOwnHandler = level == index - 1 && isSignalFrame(frame);
         if (isOwnLibraryFrame(frame) || endsOwnHandler) {
             level = index;
         } else if (!isLibcFrame(frame)) {
@@ -55,6 +59,12 @@ std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames) {
         }
     }
     return std::nullopt;
+}
+
+std::optional<quint64> addressAfterWrapper(const QVector<mi::Frame>& frames) {
+    return levelOfRunningWrapper(frames).transform([&frames](int level) {
+        return std::find_if_not(frames.begin() + level + 1, frames.end(), isLibcFrame)->address;
+    });
 }
 
 } // namespace stopline::replay

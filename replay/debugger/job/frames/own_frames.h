@@ -9,6 +9,8 @@
 
 namespace stopline::replay {
 
+[[nodiscard]] bool isSignalFrame(const mi::Frame& frame);
+
 /// Between the event of an MPI call and the program, the place differs from run to run.
 [[nodiscard]] bool isBesideEvent(const QVector<mi::Frame>& frames);
 
@@ -18,5 +20,9 @@ namespace stopline::replay {
 /// The level of the outermost wrapper that runs only its own code and that of libc. It has a caller. A signal
 /// handler of the library counts as a wrapper, together with its signal frame.
 [[nodiscard]] std::optional<int> levelOfRunningWrapper(const QVector<mi::Frame>& frames);
+
+/// The address at which the program goes on after that wrapper. It lies beyond the callers in libc, because a
+/// peek cannot tell a signal frame from those.
+[[nodiscard]] std::optional<quint64> addressAfterWrapper(const QVector<mi::Frame>& frames);
 
 } // namespace stopline::replay

@@ -42,8 +42,7 @@ QString placeOfThread(debuginfo::ProcessImage& image, int thread) {
         const std::uint64_t code = address.value() - 1;
         const std::string path = image.fileAt(code);
         const QString file = QFileInfo(QString::fromStdString(path)).fileName();
-        if (process::isLibcFile(path) || process::isPreloadedFile(path) || file.startsWith(u"libgomp") ||
-            file.startsWith(u"libomp")) {
+        if (process::isLibcFile(path) || process::isPreloadedFile(path) || process::isOpenMpFile(path)) {
             continue;
         }
         const debuginfo::CodeLine innermost = image.lineAt(code).value_or(debuginfo::CodeLine());

@@ -1,5 +1,6 @@
 #include "replay/debugger/session/record/departure_monitor.h"
 
+#include "gdbmi/base/process/runtime_files.h"
 #include "replay/debugger/job/rank_table.h"
 #include "replay/debugger/rewind/rewind_control.h"
 #include "replay/debugger/session/core/core.h"
@@ -80,8 +81,7 @@ EventIndex lastMark(const std::vector<EventIndex>& marks, EventIndex event) {
 }
 
 bool isOpenMpRuntime(const mi::Library& library) {
-    const QString name = library.path.section(u'/', -1);
-    return name.startsWith(u"libgomp") || name.startsWith(u"libomp.") || name.startsWith(u"libiomp");
+    return process::isOpenMpFile(library.path.toStdString());
 }
 
 } // namespace
