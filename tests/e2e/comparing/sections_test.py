@@ -157,7 +157,8 @@ class Tests(Case):
         self.record("plate", 1)
         replies = self.debug(f"diff-values stencil at {at('STEPPED')}; diff-values stencil[1][:] at {at('STEPPED')}",
                              "plate", 1)
-        self.assertEqual([(one["data"]["difference"], one["data"]["values"]) for one in replies], [(None, 24), (None, 12)])
+        self.assertEqual([(one["data"]["difference"], one["data"]["values"]) for one in replies],
+                         [(None, 24), (None, 12)])
 
     def test_restart(self) -> None:
         self.record("restarts", 2, "every=4")
