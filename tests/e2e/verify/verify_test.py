@@ -136,6 +136,13 @@ class Tests(Case):
             self.assertRegex(output, r"\[0\] (cannot be|is) verified")
             self.assertNotIn("differs", output)
 
+    def test_join_after_the_stop(self) -> None:
+        """A replay that runs past the stop joins a thread that waits for input."""
+        output = self.script(f"break {line('WRITE', 'own_pipe.c')} if i == 2; run; wait; -verify all within 60", *NEVER,
+                             *job(PROGRAMS / "own_pipe", ranks=1))
+        self.assertRegex(output, r"\[0\] is (unchecked|verified)")
+        self.assertNotIn("differs", output)
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"

@@ -250,7 +250,7 @@ void CheckedReplay::checkUse() {
     if (m_use.bytes > limit.bytes) {
         throw LimitReached(Ending::Kind::Swollen);
     }
-    if (m_use.time > limit.time || m_idleLooks > kMostIdleLooks) {
+    if (m_use.time > limit.time || m_idleLooks > kMostIdleLooks || m_blockage.isBlocked()) {
         throw LimitReached(Ending::Kind::Hang);
     }
 }

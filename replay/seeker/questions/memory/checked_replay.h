@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/mechanisms/probe/blockage_watch.h"
 #include "replay/seeker/mechanisms/probe/replays.h"
 #include "replay/seeker/questions/bounds/array_guard.h"
 #include "replay/seeker/questions/data_races/observed_threads.h"
@@ -179,6 +180,7 @@ class CheckedReplay {
     bool m_ended = false;
     std::chrono::steady_clock::time_point m_lastLook;
     int m_idleLooks = 0;
+    seek::BlockageWatch m_blockage{m_probe.tracee().pid()};
     Use m_use;
 };
 

@@ -3,6 +3,7 @@
 #include "gdbmi/base/process/process_memory.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "replay/seeker/mechanisms/flow/instruction.h"
+#include "replay/seeker/mechanisms/probe/blockage_watch.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
 #include "replay/seeker/mechanisms/search/stops/closest_visit.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
@@ -44,18 +45,17 @@ Address systemCallAt(const Stop& stop, const process::ProcessMemory& memory) {
     return memory.read(start, processor::kSystemCall.size()) == processor::kSystemCall ? start : 0;
 }
 
-/// Nothing also if the deadline comes first, which adds the doubt.
-std::optional<Hit> nextBefore(std::chrono::steady_clock::time_point deadline, const char* doubt,
-                              Inquiry& inquiry, Walk& walk) {
+/// Returns nothing also if `givesUp` returns true first.
+std::optional<Hit> nextUnless(const std::function<bool()>& givesUp, Inquiry& inquiry, Walk& walk) {
     struct Blocked : std::exception {};
     struct Restore {
         ~Restore() { inquiry.tick = tick; }
         Inquiry& inquiry;
         std::function<void()> tick;
     } const before{inquiry, inquiry.tick};
-    inquiry.tick = [&before, deadline] {
+    inquiry.tick = [&before, &givesUp] {
         before.tick();
-        if (std::chrono::steady_clock::now() > deadline) {
+        if (givesUp()) {
             throw Blocked();
         }
     };
@@ -63,9 +63,21 @@ std::optional<Hit> nextBefore(std::chrono::steady_clock::time_point deadline, co
         inquiry.tick();
         return walk.next();
     } catch (const Blocked&) {
-        inquiry.doubts.insert(Doubt::Kind::UnknownIteration, doubt);
         return std::nullopt;
     }
+}
+
+/// Nothing also if the deadline comes first, which adds the doubt.
+std::optional<Hit> nextBefore(std::chrono::steady_clock::time_point deadline, const char* doubt,
+                              Inquiry& inquiry, Walk& walk) {
+    const auto isLate = [&] {
+        if (std::chrono::steady_clock::now() <= deadline) {
+            return false;
+        }
+        inquiry.doubts.insert(Doubt::Kind::UnknownIteration, doubt);
+        return true;
+    };
+    return nextUnless(isLate, inquiry, walk);
 }
 
 class StopResolver {
@@ -163,6 +175,10 @@ class StopResolver {
             if (closest && mayNeverEnd) {
                 return nextBefore(improved + (visits.mayImprove() ? 15s : 2s), kAlikeIterations, m_inquiry,
                                   walk);
+            }
+            if (probe->tracee().hasThreads()) {
+                BlockageWatch blockage(probe->tracee().pid());
+                return nextUnless([&blockage] { return blockage.isBlocked(); }, m_inquiry, walk);
             }
             return walk.next();
         };
