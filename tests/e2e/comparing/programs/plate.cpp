@@ -38,7 +38,6 @@ struct Plate {
 };
 
 Plate plate;
-double stencil[2][3] = {{1, 2, 1}, {2, 4, 2}};
 int rank;
 int size;
 
@@ -162,3 +161,6 @@ int main(int argc, char** argv) {
     return 0;
 }
 // NOLINTEND(bugprone-implicit-widening-of-multiplication-result)
+
+// The manual quotes the numbers of the lines above.
+double stencil[2][3] = {{1, 2, 1}, {2, 4, 2}};
