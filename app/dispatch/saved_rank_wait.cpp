@@ -46,10 +46,19 @@ Task<> restoreFocus(Context& c) {
         ranks = {c.session.ranks().shownRank()};
     }
     ranks.removeIf([&c](RankId rank) { return !c.session.savedRanks()->canRestore(rank); });
-    if (!ranks.isEmpty()) {
-        co_await awaitHistory(c, historyOf(c)->providePast(ranks, PastNeed::Extent::Moment));
+    if (ranks.isEmpty()) {
+        co_return Unit{};
     }
-    co_return Unit{};
+    const bool lacksShownRank = ranks.contains(c.session.ranks().shownRank());
+    const Status restored =
+        co_await attempt(awaitHistory(c, historyOf(c)->providePast(ranks, PastNeed::Extent::Moment)));
+    if (restored || lacksShownRank) {
+        co_return restored;
+    }
+    // In an unfinished recording, the events of some ranks end earlier. The shown rank can answer without
+    // them.
+    const ErrorCode code = restored.error().code;
+    co_return code == ErrorCode::Cancelled || code == ErrorCode::TimedOut ? restored : Status(Unit{});
 }
 
 } // namespace
