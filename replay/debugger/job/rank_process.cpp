@@ -542,8 +542,8 @@ void RankProcess::onAttached() {
 
 void RankProcess::finishJoining() {
     m_waiting = true; // whoever hears joined() lets it go or keeps it
-    if (m_joinWanted) {
-        m_joinWanted = false;
+    // A final state reports its own stop as soon as it is let go, and that serves the pause.
+    if (std::exchange(m_joinWanted, false) && !isFinalState()) {
         m_lastStop = {};
         m_stopAddress = 0;
         m_link->pull([this](bool ok) { // it has been joined anywhere
