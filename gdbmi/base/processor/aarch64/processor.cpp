@@ -12,7 +12,7 @@ const char *const kReturnAddress = "(unsigned long)$x30", *const kLink = "$x30",
                   *const kThreadPointer = "(unsigned long)$tpidr";
 const char* const kSignOfWait = "*(unsigned int*)$pc";
 const bool kHasSeeker = false;
-const unsigned kSp = 31, kFramePointer = 29;
+const unsigned kSp = 31, kFramePointer = 29, kResult = 0;
 
 namespace {
 
