@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -22,11 +23,33 @@ static pthread_t first_thread;
 static _Atomic int has_returned;
 
 static int is(const char *name) { return strcmp(how, name) == 0; }
+static int receives(void) { return strncmp(how, "recv", 4) == 0; }
 static void on_signal(int number) { (void)number; }
 
+/* It asks for more than the file has. */
+static long send_file(void) {
+    const int file = open("data", O_RDWR | O_CREAT, 0600);
+    pwrite(file, sent, kBytes, 0);
+    return sendfile(ends[1], file, NULL, 2L * kBytes);
+}
+
 static long transfer(void) {
-    const struct iovec parts[] = {{sent, kFirstPart}, {sent + kFirstPart, kBytes / 2},
-                                  {sent + kFirstPart + kBytes / 2, kBytes / 2 - kFirstPart}};
+    char *data = receives() ? received : sent;
+    struct iovec parts[] = {{data, kFirstPart}, {data + kFirstPart, kBytes / 2},
+                            {data + kFirstPart + kBytes / 2, kBytes / 2 - kFirstPart}};
+    struct msghdr message = {.msg_iov = parts, .msg_iovlen = 3};
+    if (is("sendmsg")) {
+        return sendmsg(ends[1], &message, 0);
+    }
+    if (is("recvmsg")) {
+        return got = recvmsg(ends[0], &message, MSG_WAITALL);
+    }
+    if (is("recvfrom")) {
+        return got = recvfrom(ends[0], received, kBytes, MSG_WAITALL, NULL, NULL);
+    }
+    if (is("sendfile")) {
+        return send_file();
+    }
     if (is("writev")) {
         return writev(ends[1], parts, 3);
     }
@@ -40,7 +63,7 @@ static long transfer(void) {
 }
 
 static void await_transfer(void) {
-    if (is("recv")) {
+    if (receives()) {
         write(ends[1], sent, kFirstPart);
         for (int unread = 1; unread != 0; usleep(1000)) {
             ioctl(ends[0], FIONREAD, &unread);
@@ -63,7 +86,7 @@ static void serve(void) {
             usleep(10000);
         }
     }
-    if (is("recv")) {
+    if (receives()) {
         send(ends[1], sent + kFirstPart, kBytes - kFirstPart, MSG_NOSIGNAL);
     } else if (is("closed")) {
         got = read(ends[0], received, kFirstPart);
@@ -81,7 +104,7 @@ int main(int argc, char **argv) {
     for (int i = 0; i < kBytes; ++i) {
         sent[i] = (char)(i % 251);
     }
-    if (is("send") || is("recv") || is("closed")) {
+    if (strncmp(how, "send", 4) == 0 || receives() || is("closed")) {
         socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
     } else {
         pipe(ends);
@@ -95,7 +118,7 @@ int main(int argc, char **argv) {
     if (omp_get_thread_num() == 0) {
         done = transfer();
         has_returned = 1;
-        close(ends[is("recv") ? 0 : 1]);
+        close(ends[receives() ? 0 : 1]);
     } else {
         serve();
     }

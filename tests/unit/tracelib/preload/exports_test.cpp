@@ -161,7 +161,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "ioctl", "isatty", "kill", "killpg", "sigqueue", "sched_setaffinity",
         "listen", "lockf", "lockf64", "lseek", "lseek64", "pclose", "pipe", "pipe2",
         "poll", "popen", "posix_spawn", "posix_spawnp", "ppoll", "pselect", "recv", "recvfrom", "sched_getaffinity",
-        "select", "sem_open", "sem_unlink", "send", "sendto",
+        "select", "sem_open", "sem_unlink", "send", "sendmsg", "sendto",
         "setsockopt", "shm_open", "shm_unlink", "shutdown", "socket", "socketpair",
         "sysinfo", "system", "tcgetattr", "tmpfile", "tmpfile64", "ttyname_r", "uname", "vfork", "wait", "wait4",
         "waitid", "waitpid"});

@@ -21,7 +21,7 @@ using namespace stopline::preload;
 namespace {
 
 ssize_t sendWhole(int fd, size_t size, int flags, Call<size_t> call) {
-    const size_t awaited = (flags & ~(MSG_NOSIGNAL | MSG_MORE)) == 0 ? size : 0;
+    const size_t awaited = awaitsAllBytes(StreamDirection::Out, flags) ? size : 0;
     return loggedDescriptors.ask(
         "send", fd, 0, [&] { return transferThroughStops(fd, StreamDirection::Out, awaited, call); });
 }
@@ -192,9 +192,14 @@ STOPLINE_EXPORT ssize_t send(int fd, const void* buffer, size_t size, int flags)
     });
 }
 
+STOPLINE_EXPORT ssize_t sendmsg(int fd, const msghdr* message, int flags) {
+    return transferMessageThroughStops(fd, StreamDirection::Out, flags, const_cast<msghdr*>(message),
+                                       [&](msghdr* part) { return STOPLINE_NEXT(sendmsg)(fd, part, flags); });
+}
+
 STOPLINE_EXPORT ssize_t recv(int fd, void* buffer, size_t size, int flags) {
     const LongReceive receive(size, flags);
-    const size_t awaited = (flags & ~MSG_NOSIGNAL) == MSG_WAITALL ? size : 0;
+    const size_t awaited = awaitsAllBytes(StreamDirection::In, flags) ? size : 0;
     return loggedDescriptors.read(fd, buffer, size, -1, [&] {
         return transferThroughStops(fd, StreamDirection::In, awaited, [&](size_t done) {
             return STOPLINE_NEXT(recv)(fd, static_cast<char*>(buffer) + done, size - done, flags);
@@ -206,12 +211,19 @@ STOPLINE_EXPORT ssize_t recvfrom(int fd, void* buffer, size_t size, int flags, s
                                  socklen_t* length) {
     const socklen_t capacity = length != nullptr ? *length : 0;
     const LongReceive receive(size, flags);
+    const size_t awaited = awaitsAllBytes(StreamDirection::In, flags) ? size : 0;
+    const auto receiveFrom = [&](size_t done) {
+        if (done == 0) {
+            return STOPLINE_NEXT(recvfrom)(fd, buffer, size, flags, from, length);
+        }
+        return STOPLINE_NEXT(recv)(fd, static_cast<char*>(buffer) + done, size - done, flags);
+    };
     InputCall input("recvfrom");
     const long result =
         loggedDescriptors.concern(input, fd, true)
             .needs(fd)
             .sleeps()
-            .run([&] { return STOPLINE_NEXT(recvfrom)(fd, buffer, size, flags, from, length); },
+            .run([&] { return transferThroughStops(fd, StreamDirection::In, awaited, receiveFrom); },
                  Filled::counted(buffer, size));
     exchangeSized(input, result >= 0 ? from : nullptr, length, capacity);
     return result;

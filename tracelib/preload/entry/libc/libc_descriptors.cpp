@@ -26,14 +26,6 @@ using namespace stopline::preload::files;
 
 namespace {
 
-size_t totalLength(const iovec* parts, int count) {
-    size_t length = 0;
-    for (int i = 0; parts != nullptr && count <= IOV_MAX && i < count; ++i) {
-        length += parts[i].iov_len;
-    }
-    return length;
-}
-
 /// `call(done)` writes the data from its byte `done` on.
 ssize_t writeData(int fd, off_t offset, std::span<const iovec> data, Call<size_t> call) {
     const size_t length = totalLength(data.data(), static_cast<int>(data.size()));
@@ -61,12 +53,7 @@ ssize_t writeParts(int fd, const iovec* parts, int count, off_t offset, Call<con
         if (done == 0) {
             return call(parts, count, offset);
         }
-        size_t skipped = done;
-        const iovec* part = parts;
-        for (; skipped >= part->iov_len; ++part) {
-            skipped -= part->iov_len;
-        }
-        const iovec rest{static_cast<char*>(part->iov_base) + skipped, part->iov_len - skipped};
+        const iovec rest = restOfPart(parts, done);
         return call(&rest, 1, advanced(offset, done));
     });
 }
@@ -182,8 +169,11 @@ STOPLINE_EXPORT ssize_t preadv(int fd, const iovec* parts, int count, off_t offs
 STOPLINE_ALIAS(preadv64, preadv);
 
 STOPLINE_EXPORT ssize_t sendfile(int to, int from, off_t* offset, size_t length) noexcept {
-    return copyData(from, offset, to, nullptr,
-                    [&] { return STOPLINE_NEXT(sendfile)(to, from, offset, length); });
+    return copyData(from, offset, to, nullptr, [&] {
+        return sendFileThroughStops(to, from, offset, length, [&](size_t done) {
+            return STOPLINE_NEXT(sendfile)(to, from, offset, length - done);
+        });
+    });
 }
 STOPLINE_ALIAS(sendfile64, sendfile);
 

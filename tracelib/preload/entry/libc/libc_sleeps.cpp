@@ -1,5 +1,6 @@
 // libc functions in which helper threads sleep. See ProgramThreads::sleepIn().
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/entry/libc/whole_transfers.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/rank/process/program_timers.h"
 
@@ -141,5 +142,9 @@ STOPLINE_EXPORT int epoll_pwait(int fd, epoll_event* events, int count, int time
 }
 
 STOPLINE_EXPORT ssize_t recvmsg(int fd, msghdr* message, int flags) {
-    return asleep(STOPLINE_NEXT(recvmsg), fd, message, flags);
+    return asleep([=] {
+        return transferMessageThroughStops(fd, StreamDirection::In, flags, message, [=](msghdr* part) {
+            return STOPLINE_NEXT(recvmsg)(fd, part, flags);
+        });
+    });
 }

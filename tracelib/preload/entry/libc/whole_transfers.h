@@ -7,6 +7,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <sys/types.h>
+#include <sys/uio.h>
+
+struct msghdr;
 
 namespace stopline::preload {
 
@@ -27,5 +31,19 @@ inline long transferThroughStops(int fd, StreamDirection direction, std::size_t 
     }
     return finishTransfer(fd, direction, static_cast<std::size_t>(result), length, handlerRuns, call);
 }
+
+[[nodiscard]] std::size_t totalLength(const iovec* parts, int count);
+/// Returns what is left of the part that holds byte `done` of all parts.
+[[nodiscard]] iovec restOfPart(const iovec* parts, std::size_t done);
+
+/// `call(message)` is sendmsg or recvmsg with these flags.
+long transferMessageThroughStops(int fd, StreamDirection direction, int flags, msghdr* message,
+                                 Call<msghdr*> call);
+
+/// `call(done)` is sendfile for the `length` bytes from byte `done` on.
+long sendFileThroughStops(int to, int from, const off_t* offset, std::size_t length, Call<std::size_t> call);
+
+/// Returns true if a call on a blocking stream socket with these flags waits until it has transferred all.
+[[nodiscard]] bool awaitsAllBytes(StreamDirection direction, int flags);
 
 } // namespace stopline::preload
