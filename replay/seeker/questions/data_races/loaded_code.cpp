@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/data_races/loaded_code.h"
 
 #include "gdbmi/base/process/process_maps.h"
+#include "gdbmi/base/process/runtime_files.h"
 #include "gdbmi/debuginfo/elf_file.h"
 
 #include <stdexcept>
@@ -11,11 +12,15 @@ namespace {
 
 LoadedCode::Role roleOfFile(std::string_view name) {
     using enum LoadedCode::Role;
+    if (process::isLibcFile(name)) {
+        return Libc;
+    }
+    if (process::isOpenMpFile(name)) {
+        return Runtime;
+    }
     constexpr std::pair<std::string_view, LoadedCode::Role> kPrefixes[] = {
-        {"libstopline", Stopline}, {"libc.so", Libc},     {"libc-2.", Libc},    {"libpthread", Libc},
-        {"ld-", Runtime},          {"libgomp", Runtime},  {"libomp", Runtime},  {"libiomp", Runtime},
-        {"libgfortran", Runtime},  {"libgcc_s", Runtime}, {"libmpi.", Runtime}, {"libmpi_", Runtime},
-        {"libmpich", Runtime}};
+        {"libstopline", Stopline}, {"ld-", Runtime},     {"libgfortran", Runtime}, {"libgcc_s", Runtime},
+        {"libmpi.", Runtime},      {"libmpi_", Runtime}, {"libmpich", Runtime}};
     const auto* known =
         std::ranges::find_if(kPrefixes, [name](const auto& one) { return name.starts_with(one.first); });
     return known != std::end(kPrefixes) ? known->second : Other;

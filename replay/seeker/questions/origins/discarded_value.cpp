@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/discarded_value.h"
 
+#include "gdbmi/base/process/runtime_files.h"
 #include "replay/seeker/mechanisms/flow/value_uses.h"
 
 #include <bit>
@@ -9,8 +10,7 @@ namespace stopline::seek {
 bool isParallelRuntime(ProgramImage& image, Address pc) {
     const std::string path = image.files().fileAt(pc);
     const std::string_view file = std::string_view(path).substr(path.rfind('/') + 1);
-    return file.starts_with("libgomp") || file.starts_with("libomp") || file.starts_with("libiomp") ||
-           file.starts_with("libmpi");
+    return process::isOpenMpFile(file) || file.starts_with("libmpi");
 }
 
 bool mayBeDiscarded(const process::ProcessMemory& memory, const flow::Instruction& instruction,

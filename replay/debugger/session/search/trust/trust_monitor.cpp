@@ -1,5 +1,6 @@
 #include "replay/debugger/session/search/trust/trust_monitor.h"
 
+#include "gdbmi/base/process/runtime_files.h"
 #include "replay/debugger/job/countdown.h"
 #include "replay/debugger/session/api/breakpoint_api.h"
 #include "replay/debugger/session/control/rewind_operation.h"
@@ -16,12 +17,12 @@ namespace {
 
 /// The lock of the interpreter orders Python's threads, and the data log has that order.
 bool runsOnlyPythonThreads(const RankProcess& live) {
-    const auto hasLibrary = [&live](QStringView part) {
-        return std::ranges::any_of(live.libraries(),
-                                   [part](const mi::Library& one) { return one.path.contains(part); });
+    const auto isMpi4py = [](const mi::Library& one) { return one.path.contains(u"/mpi4py/"); };
+    const auto isOpenMp = [](const mi::Library& one) {
+        return process::isOpenMpFile(one.path.toStdString());
     };
-    return hasLibrary(u"/mpi4py/") && !hasLibrary(u"/libgomp") && !hasLibrary(u"/libomp") &&
-           !hasLibrary(u"/libiomp");
+    return std::ranges::any_of(live.libraries(), isMpi4py) &&
+           std::ranges::none_of(live.libraries(), isOpenMp);
 }
 
 } // namespace
