@@ -118,10 +118,12 @@ void ReplyTrust::reportUnsearched(QJsonObject& trust) {
 void ReplyTrust::warn() {
     const bool isNew = m_context.dispatcher.state<ShownDoubts>().texts.insert(m_worst->text()).second;
     const bool isSaid = !(m_said + m_context.reply.text).filter(m_worst->reason).isEmpty();
-    // A replay that has computed other values than the live rank spoils each answer with values anew.
+    // A replay that has computed other values than the live rank spoils each answer with values anew. So
+    // does a doubt about threads, whose race can end otherwise in each replay.
     const bool hasValues = m_hasSearched || m_context.dispatcher.state<ValueAnswer>().context == &m_context;
-    const bool spoilsValues = hasValues && m_worst->state == trust::State::Different &&
-                              m_worst->report.source == trust::Report::Source::Verifier;
+    const bool hasDiffered = m_worst->state == trust::State::Different &&
+                             m_worst->report.source == trust::Report::Source::Verifier;
+    const bool spoilsValues = hasValues && (hasDiffered || m_worst->report.hasThreads);
     if (!isSaid && (spoilsValues || (isNew && !m_worst->isShown))) {
         m_context.session.notices().say(replay::Severity::Warning,
                                         tr("The past may not be exact: %1.").arg(m_worst->text()));

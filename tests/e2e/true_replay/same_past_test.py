@@ -14,7 +14,13 @@ class Tests(ReplayCase):
         self.assertRegex(output.split("DONE")[0], "The past may not be exact: rank 0 .*(`?hits|seen)")
 
     def test_each_answer_after_a_race_is_marked(self):
-        self.build("racing_sum.c", "-fopenmp")
+        self.assert_each_answer_is_marked("racing_sum.c")
+
+    def test_each_answer_after_a_race_that_ends_alike_is_marked(self):
+        self.assert_each_answer_is_marked("staggered_sum.c")
+
+    def assert_each_answer_is_marked(self, source):
+        self.build(source, "-fopenmp")
         later = f"print hits; rollback; print hits; values hits at {self.at('MPI_Barrier')}"
         output = self.script(f"{TO_PAST}; {later}", *job("./app", ranks=1))
         answers = [one for one in output.split("> rollback", 1)[1].split("\n> ") if one.startswith(("print", "values"))]
