@@ -1,7 +1,6 @@
 #include "replay/debugger/rewind/mark_follower.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "gdbmi/base/process/runtime_files.h"
 #include "gdbmi/gdb/user_expressions.h"
 #include "replay/debugger/job/frames/python_lines.h"
 #include "replay/debugger/job/frames/statement_frames.h"
@@ -10,19 +9,6 @@
 #include <algorithm>
 
 namespace stopline::replay {
-
-namespace {
-
-/// Whether a thread spins or sleeps in the runtime depends on the timing, so each run has other visits there.
-/// And the frames of a parallel region often look alike in each round of the loop around it.
-bool isUnderOpenMp(const QVector<mi::Frame>& frames) {
-    return std::ranges::any_of(frames, [](const mi::Frame& frame) {
-        return frame.function.startsWith(u"gomp_", Qt::CaseInsensitive) ||
-               frame.function.startsWith(u"__kmp") || process::isOpenMpFile(frame.from.toStdString());
-    });
-}
-
-} // namespace
 
 MarkFollower::MarkFollower(RankProcess& rank, const Target& target, Done done)
     : m_rank(&rank), m_mark(target.mark), m_wanted(m_mark.stops.back()), m_done(std::move(done)),
@@ -35,6 +21,8 @@ MarkFollower::MarkFollower(RankProcess& rank, const Target& target, Done done)
         m_wanted.values.clear();
         m_wanted.anyThread = m_restored;
     }
+    m_isUncountedPause = target.why == StopWhy::Paused && !m_wanted.first && !m_wanted.counted &&
+                         m_wanted.condition.empty() && !m_wanted.anyThread && !m_wanted.python.present;
     rank.statements().expect(m_wanted.pc, m_wanted.line);
     m_searching.start();
     rank.link()->setThreshold(EventIndex(target.place.event.value() + 1));
@@ -104,9 +92,6 @@ void MarkFollower::onStop() {
 }
 
 void MarkFollower::examine(bool ownThread, const QVector<mi::Frame>& frames) {
-    const bool isPause =
-        !m_wanted.first && !m_wanted.counted && m_wanted.condition.empty() && !m_wanted.anyThread;
-    m_isInRuntime = isPause && isUnderOpenMp(frames);
     if (ownThread && m_wanted.depth != 0 && depthOf(frames) != m_wanted.depth) {
         passOn();
     } else if (m_wanted.values.empty()) {
@@ -154,7 +139,7 @@ void MarkFollower::passOn() {
 }
 
 void MarkFollower::arrive(bool doubtful) {
-    doubtful = doubtful || m_isInRuntime;
+    doubtful = doubtful || m_isUncountedPause;
     if (seek::Stop& stop = m_mark.stops.back(); !doubtful && !m_restored && !stop.python.present &&
                                                 !stop.anyThread && stop.condition == m_wanted.condition) {
         stop.ordinal = m_passes;
@@ -177,7 +162,7 @@ void MarkFollower::miss(bool doubtful) {
     } else if (earlier || m_visits.best()) {
         stop.ordinal = earlier ? m_earlier : *m_visits.best();
         stop.values.clear();
-        outcome.doubtful = doubtful || m_isInRuntime || (!earlier && !m_visits.unique());
+        outcome.doubtful = doubtful || m_isUncountedPause || (!earlier && !m_visits.unique());
     } else {
         outcome.retry = {};
     }

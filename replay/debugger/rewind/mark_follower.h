@@ -46,7 +46,8 @@ class MarkFollower : public QObject {
     VisitSearch m_visits;
     QElapsedTimer m_searching;
     bool m_othersPassed = false;
-    bool m_isInRuntime = false; ///< The stop is a pause under the OpenMP runtime, so no visit is certain.
+    /// No visit is certain then. A later one can have the same frames, and differ only in other memory.
+    bool m_isUncountedPause = false;
     /// The rank has passed a visit that differs only in variables that may be unset.
     bool m_passedLikely = false;
     // A visit has had the wanted values in its innermost frame.

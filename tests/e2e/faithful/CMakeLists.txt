@@ -27,7 +27,7 @@ foreach(program assigned cancel_no_wait fails remainder_truncated restart_file r
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program blocked_transfer calls_in_condition threads_blame_heap threads_poll threads_share_collective
-        writing_threads)
+        late_worker writing_threads)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c OPTIONS -fopenmp)
 endforeach()
 foreach(program irecv_into_strided_row receive_other_than_probed units)
@@ -66,8 +66,9 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite without_gdb:pwrit
     waiting directly_after_continue transfer:write)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock busy:wall_clock
     without_gdb:fwrite without_gdb:open without_gdb:clock without_gdb:wall_clock long_call
-    threads_pause_again threads_undo
-    transfer:writev transfer:send transfer:recv transfer_ends:handler transfer_ends:closed transfer_ends:nonblocking)
+    threads_pause_again threads_undo:openmp threads_undo:plain undo_by_re_execution wait_that_replays_lack
+    transfer:writev transfer:send transfer:sendmsg transfer:sendfile transfer:recv transfer:recvfrom transfer:recvmsg
+    transfer_ends:handler transfer_ends:closed transfer_ends:nonblocking)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
     peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)
 

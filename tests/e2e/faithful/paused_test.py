@@ -51,18 +51,35 @@ THREADS_START = "run; wait events 0 4; sleep 0.1; pause; "
 def threads_pause_again():
     """The pause meets the checkpoint of the previous stop, for which one of the threads forks."""
     again = "continue; pause within 20; gdb 0 backtrace; continue; sleep 0.05; pause; gdb 0 backtrace; "
-    out = batch(THREADS_START + again * 15, job(1, "writing_threads"))
+    out = batch(THREADS_START + again * 15, job(1, "writing_threads", "openmp"))
     assert "signal handler called" not in out
 
 
-def threads_undo():
-    """Without a checkpoint, a wait in the OpenMP runtime cannot be told from that of another round."""
-    look = "print rounds; continue; sleep 0.1; pause; undo; print rounds; present; continue; sleep 0.1; pause; "
-    out = batch(THREADS_START + look * 6, job(1, "writing_threads"))
+def assert_no_silent_miss(out, count):
     undos = re.findall(r"rounds = (\d+)\n(.*?)rounds = (\d+)\n", out, re.DOTALL)
-    assert len(undos) == 6 and "differs" not in out
+    assert len(undos) == count and "differs" not in out
     for before, said, after in undos:
         assert before == after or re.search("another round of a loop|did not pass the old place", said)
+
+
+def threads_undo(kind):
+    """Without a checkpoint, a wait for other threads cannot be told from that of another round."""
+    look = "print rounds; continue; sleep 0.1; pause; undo; print rounds; present; continue; sleep 0.1; pause; "
+    assert_no_silent_miss(batch(THREADS_START + look * 6, job(1, "writing_threads", kind)), 6)
+
+
+def undo_by_re_execution():
+    """Only a global variable tells the rounds apart."""
+    out = batch(START + "print rounds; continue; sleep 0.1; pause; undo; print rounds",
+                ["--rewind", "rerun", *job(1, "in_wrappers", "nap")])
+    assert_no_silent_miss(out, 1)
+
+
+def wait_that_replays_lack():
+    """The replay waits only in the round before that of the pause."""
+    out = interleaved("run; !while [ ! -e blocked ]\ndo sleep 0.1\ndone; sleep 0.5; pause; !touch stop; "
+                      "rollback; verify", job(1, "late_worker"))
+    expect(out, r"^\[0\] is unchecked, .* it ends the interval with equal variables")
 
 
 def waiting():

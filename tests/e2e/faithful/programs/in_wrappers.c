@@ -25,6 +25,8 @@ static void work(const char *kind, FILE *file) {
         for (int i = 0; i < 1000; ++i) {
             clock_gettime(which, &now);
         }
+    } else if (strcmp(kind, "nap") == 0) {
+        usleep(1000);
     } else {
         sleep(100);
     }

@@ -204,7 +204,10 @@ class StopResolver {
             closest = repetition;
         }
         // Threads that share an atomic counter can divide their work in another way.
-        const bool certain = visits.certain() && !(stop.thread.pointer != 0 && visits.missesVariable());
+        const bool hasOtherWork = stop.thread.pointer != 0 && visits.missesVariable();
+        // The last thread to come does not wait, so a replay can lack the very wait of the stop.
+        const bool isOtherWait = wait != 0 && !visits.matchesCounters();
+        const bool certain = visits.certain() && !hasOtherWork && !isOtherWait;
         return closest ? std::optional(Match{*closest, visits.distance(), visits.matchesCounters(), certain})
                        : std::nullopt;
     }
