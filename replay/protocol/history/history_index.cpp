@@ -89,6 +89,13 @@ std::optional<Sacrifice> HistoryIndex::nextSacrifice() const {
     if (complete.size() == 2) {
         return Sacrifice{.set = complete[1].number - 1, .withLog = true};
     }
+    // Only one set will be left between the ends. The smallest gap would keep an early one there for good, so
+    // it gives way once it lies in the first third.
+    if (complete.size() == 4) {
+        const std::int64_t before = complete[1].timeNs - complete[0].timeNs;
+        const std::int64_t after = complete[3].timeNs - complete[1].timeNs;
+        return Sacrifice{.set = complete[after >= 2 * before ? 1 : 2].number};
+    }
     const auto gapWithout = [&complete](std::size_t i) {
         return complete[i + 1].timeNs - complete[i - 1].timeNs;
     };

@@ -156,5 +156,20 @@ TEST(HistoryIndex, ThinsOutBeforeItDropsTheOldestInterval) {
     EXPECT_EQ(index.setBefore(30).value_or(ImageSet()).number, 5U);
 }
 
+TEST(HistoryIndex, TheMiddleOneOfThreeSetsMovesOnWithTheRun) {
+    HistoryIndex index;
+    std::vector<std::int64_t> middles;
+    for (std::uint64_t number = 1; number <= 100; ++number) {
+        const auto time = std::int64_t(number == 1 ? 0 : 10 * number);
+        index.sets.push_back({.number = number, .timeNs = time, .isComplete = true});
+        if (index.completeSets().size() > 3) {
+            index.sets.at(index.nextSacrifice().value_or(Sacrifice()).set - 1).isComplete = false;
+            middles.push_back(index.completeSets()[1].timeNs);
+        }
+    }
+    middles.erase(std::ranges::unique(middles).begin(), middles.end());
+    EXPECT_EQ(middles, (std::vector<std::int64_t>{20, 50, 140, 410}));
+}
+
 } // namespace
 } // namespace stopline::history
