@@ -24,6 +24,12 @@ QStringList optionNamesOf(const Subcommand& command) {
     return names;
 }
 
+bool takesValue(const Subcommand& command, const QString& name) {
+    return std::ranges::any_of(command.options(), [&name](const QCommandLineOption& option) {
+        return option.names().contains(name) && !option.valueName().isEmpty();
+    });
+}
+
 QString closestSubcommand(const QString& word) {
     QStringList names;
     for (const Subcommand& command : subcommandTable()) {
@@ -113,7 +119,10 @@ QString swallowedOptionText(const QCommandLineParser& parser, const Subcommand& 
         return word.startsWith(u'-') && own.contains(word.mid(word.startsWith(u"--") ? 2 : 1));
     };
     for (const QString& name : parser.optionNames()) {
-        const QString value = name == u"launcher-args" ? QString() : parser.values(name).value(0);
+        if (name == u"launcher-args" || !takesValue(command, name)) {
+            continue;
+        }
+        const QString value = parser.values(name).value(0);
         if (isOwnOption(value) && arguments.contains(value)) {
             return u"%1 needs a value, but the option %2 follows it."_s.arg(optionSpelling(name), value);
         }

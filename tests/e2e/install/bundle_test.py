@@ -101,6 +101,12 @@ class Tests(Case):
         self.assertIn(f"{prefix}/lib/stopline/plugins/platforms/libqxcb.so", mapped)
         self.assertNotIn(str(plugins), mapped)
 
+    def test_options_without_values(self):
+        """The bundle's Qt warns of more than the system's, so both must print the same."""
+        self.unpack()
+        for arguments in (("record", "--help"), ("help", "--man"), ("check", "--memory", "--help")):
+            self.assertEqual(self.call(self.stopline, *arguments), self.call(BUILD / "bin/stopline", *arguments))
+
     def test_explain(self):
         self.unpack()
         printed = self.call(self.stopline, "explain", "mpirun.openmpi", "-n", 4, BUILD / "demo/rows", code=1)
