@@ -6,6 +6,7 @@
 #include "replay/analyses/session/api/memory_api.h"
 #include "replay/debugger/job/verdicts.h"
 #include "replay/debugger/session/api/saving_api.h"
+#include "replay/debugger/session/api/trust.h"
 #include "replay/debugger/session/api/uses.h"
 #include "replay/debugger/session/steps/time_steps.h"
 #include "replay/model/describe/words.h"
@@ -53,6 +54,16 @@ QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past
                     .arg(word.front().toUpper(), word.mid(1), replay::rankListText(ranks));
     }
     return text;
+}
+
+/// The verification has found a difference, or something that can cause one, such as a data race.
+bool hasDoubtfulVerdict(PastBanner::Access session, RankId rank) {
+    const auto verdict = session.ranks().rank(rank).verdict;
+    if (!verdict) {
+        return false;
+    }
+    return verdict->state == replay::Verdict::State::Differs ||
+           (session.trust() != nullptr && session.trust()->ofVerdict(rank, *verdict).isDoubtful());
 }
 
 /// Of the shown rank, or of the first one that is in a debug build.
@@ -194,10 +205,7 @@ void PastBanner::refresh() {
     }
     text += debugBuildText(m_session, past);
     m_text->setToolTip(text + verdictsText(m_session, past));
-    past.removeIf([this](RankId rank) {
-        const auto verdict = m_session.ranks().rank(rank).verdict;
-        return !verdict || verdict->state != replay::Verdict::State::Differs;
-    });
+    past.removeIf([this](RankId rank) { return !hasDoubtfulVerdict(m_session, rank); });
     text += verdictsText(m_session, past);
     if (!differing.isEmpty()) {
         const RankId rank =

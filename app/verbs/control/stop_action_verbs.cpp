@@ -3,6 +3,7 @@
 #include "app/verbs/control/breakpoint_numbers.h"
 #include "app/verbs/control/stop_actions.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/state/race_check.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
 
@@ -138,6 +139,7 @@ void addStopActionVerbs(Registry& registry) {
                   .example = u"display residual",
                   .arguments = {arg::anyWords(arg::Expression)},
                   .waits = true,
+                  .prepare = checkForRaces,
                   .whyNot = whyNoStopActions,
                   .handler = displayVerb});
     registry.add({.usage = u"displays",

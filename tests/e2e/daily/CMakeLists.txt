@@ -17,7 +17,7 @@ add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMou
     theHoverOpens textsKeepTheirContent findsFunctionsByName findsTypeBoundProcedures)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
     anUnchangedRunIsTheSame arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass panelsFollowAMove
-    printedOutputIsNotDimmed anInterruptedSearchShowsNoOtherSteps aLongRunHasItsOwnNumbers survivesRandomKeys)
+    printedOutputIsNotDimmed anInterruptedSearchShowsNoOtherSteps aLongRunHasItsOwnNumbers theBannerNamesARace survivesRandomKeys)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
 set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse
     e2e.daily.source e2e.daily.source_in_full PROPERTIES

@@ -202,8 +202,9 @@ class LaptopWindow : public QObject {
     }
     /// Without a compiler, the file is a Python script.
     void prepare(const QString& file, const QString& compiler) {
-        m_source = m_folder.emplace().filePath(file);
-        m_build = compiler.isEmpty() ? u"true"_s : u"%1 -g %2 -o program"_s.arg(compiler, file);
+        const QString name = QFileInfo(file).fileName();
+        m_source = m_folder.emplace().filePath(name);
+        m_build = compiler.isEmpty() ? u"true"_s : u"%1 -g %2 -o program"_s.arg(compiler, name);
         QVERIFY(QFile::copy(QStringLiteral(SOURCES "/") + file, m_source));
         build();
         openWindow();

@@ -345,6 +345,16 @@ class DailyWindowTest : public LaptopWindow {
         SOON(idle() && in<QLabel>(u"pastBanner"_s)->text().contains(u"time step 9 of 10000"));
     }
 
+    void theBannerNamesARace() {
+        run(u"../../true_replay/programs/staggered_sum.c"_s, u"mpicc -fopenmp"_s);
+        SOON(api().ranks().retired() && idle());
+        click(u"Message back"_s);
+        SOON(idle() && says(u"pastBanner"_s, u"In the past"_s));
+        click(u"Message back"_s);
+        SOON(says(u"pastBanner"_s, u"has a data race on `hits`"_s));
+        shoot(u"race"_s);
+    }
+
     void stepsThroughTime() {
         runToStep(6);
         VariablesModel* variables = m_window->findChild<VariablesDock*>()->model();

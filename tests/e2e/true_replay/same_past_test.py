@@ -21,10 +21,10 @@ class Tests(ReplayCase):
 
     def assert_each_answer_is_marked(self, source):
         self.build(source, "-fopenmp")
-        later = f"print hits; rollback; print hits; values hits at {self.at('MPI_Barrier')}"
+        later = f"print hits; rollback; print hits; values hits at {self.at('MPI_Barrier')}; display hits; forward"
         output = self.script(f"{TO_PAST}; {later}", *job("./app", ranks=1))
-        answers = [one for one in output.split("> rollback", 1)[1].split("\n> ") if one.startswith(("print", "values"))]
-        self.assertEqual(["may not be exact" in one or "data race" in one for one in answers], [True] * 4, output)
+        answers = [one for one in output.split("> rollback", 1)[1].split("\n> ") if re.search("= |visit", one)]
+        self.assertEqual(["may not be exact" in one or "data race" in one for one in answers], [True] * 6, output)
 
     def test_threads_without_a_race_have_no_mark(self):
         self.build("racing_sum.c", "-fopenmp", "-DORDERED")
