@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        commands fails_late in_wrappers orterun quota raw_random short_calls sweep wtime_backwards)
+        commands fails_late in_wrappers orterun quota raw_random short_calls short_receives sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program blocked_transfer calls_in_condition threads_blame_heap threads_poll threads_share_collective
@@ -63,11 +63,12 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
     condition_call_crashes watch_condition_fails names_of_the_library)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} paused "" busy:pwrite without_gdb:pwrite inside_calls
-    waiting directly_after_continue transfer:write)
+    waiting directly_after_continue transfer:write short_receives)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} paused long busy:fwrite busy:open busy:clock busy:wall_clock
     without_gdb:fwrite without_gdb:open without_gdb:clock without_gdb:wall_clock long_call
     threads_pause_again threads_undo:openmp threads_undo:plain undo_by_re_execution wait_that_replays_lack
     transfer:writev transfer:send transfer:sendmsg transfer:sendfile transfer:recv transfer:recvfrom transfer:recvmsg
+    transfer:send:timeout transfer:recv:timeout transfer:recv:late transfer:recvmsg:control
     transfer_ends:handler transfer_ends:closed transfer_ends:nonblocking)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
     peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)

@@ -93,18 +93,24 @@ def directly_after_continue():
     batch(START + "continue; pause; expect state 0 paused; " * 5, job(1, "in_wrappers", "clock"))
 
 
-def paused_transfer(how):
+def paused_transfer(*how):
     return interleaved("run; !while [ ! -e blocked ]\ndo sleep 0.1\ndone; pause; !touch stop; continue; wait exited",
-                       job(1, "blocked_transfer", how))
+                       job(1, "blocked_transfer", *how))
 
 
-def transfer(how):
-    expect(paused_transfer(how), "transferred all, intact$")
+def transfer(*how):
+    expect(paused_transfer(*how), "transferred all, intact$")
 
 
 def transfer_ends(how):
     """These end early also without Stopline."""
     expect(paused_transfer(how), "transferred a part, intact$")
+
+
+def short_receives():
+    out = interleaved("run; wait exited", job(1, "short_receives"))
+    assert re.findall(r"^\[0\] (.* -?\d+)$", out, re.MULTILINE)[:5] == [
+        "recv 100", "recvfrom 100", "control 24", "before the time-out 50", "at the time-out -1"]
 
 
 main(globals())

@@ -17,12 +17,13 @@
 enum { kBytes = 1 << 21, kFirstPart = 1000 };
 static char sent[kBytes], received[kBytes];
 static int ends[2];
-static const char *how;
+static const char *how, *variant;
 static long done, got;
 static pthread_t first_thread;
 static _Atomic int has_returned;
 
 static int is(const char *name) { return strcmp(how, name) == 0; }
+static int has(const char *name) { return strcmp(variant, name) == 0; }
 static int receives(void) { return strncmp(how, "recv", 4) == 0; }
 static void on_signal(int number) { (void)number; }
 
@@ -38,6 +39,11 @@ static long transfer(void) {
     struct iovec parts[] = {{data, kFirstPart}, {data + kFirstPart, kBytes / 2},
                             {data + kFirstPart + kBytes / 2, kBytes / 2 - kFirstPart}};
     struct msghdr message = {.msg_iov = parts, .msg_iovlen = 3};
+    char control[64];
+    if (has("control")) {
+        message.msg_control = control;
+        message.msg_controllen = sizeof control;
+    }
     if (is("sendmsg")) {
         return sendmsg(ends[1], &message, 0);
     }
@@ -63,7 +69,9 @@ static long transfer(void) {
 }
 
 static void await_transfer(void) {
-    if (receives()) {
+    if (has("late")) {
+        usleep(300000);
+    } else if (receives()) {
         write(ends[1], sent, kFirstPart);
         for (int unread = 1; unread != 0; usleep(1000)) {
             ioctl(ends[0], FIONREAD, &unread);
@@ -87,7 +95,8 @@ static void serve(void) {
         }
     }
     if (receives()) {
-        send(ends[1], sent + kFirstPart, kBytes - kFirstPart, MSG_NOSIGNAL);
+        const int before = has("late") ? 0 : kFirstPart;
+        send(ends[1], sent + before, kBytes - before, MSG_NOSIGNAL);
     } else if (is("closed")) {
         got = read(ends[0], received, kFirstPart);
         close(ends[0]);
@@ -101,6 +110,7 @@ static void serve(void) {
 int main(int argc, char **argv) {
     MPI_Init(&argc, &argv);
     how = argv[1];
+    variant = argc > 2 ? argv[2] : "";
     for (int i = 0; i < kBytes; ++i) {
         sent[i] = (char)(i % 251);
     }
@@ -111,6 +121,11 @@ int main(int argc, char **argv) {
     }
     if (is("nonblocking")) {
         fcntl(ends[1], F_SETFL, O_NONBLOCK);
+    }
+    if (has("timeout") || has("late")) {
+        const struct timeval timeout = {.tv_sec = 120};
+        setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+        setsockopt(ends[1], SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     }
     first_thread = pthread_self();
     signal(SIGUSR1, on_signal);

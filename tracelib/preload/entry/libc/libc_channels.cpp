@@ -199,11 +199,9 @@ STOPLINE_EXPORT ssize_t sendmsg(int fd, const msghdr* message, int flags) {
 
 STOPLINE_EXPORT ssize_t recv(int fd, void* buffer, size_t size, int flags) {
     const LongReceive receive(size, flags);
-    const size_t awaited = awaitsAllBytes(StreamDirection::In, flags) ? size : 0;
     return loggedDescriptors.read(fd, buffer, size, -1, [&] {
-        return transferThroughStops(fd, StreamDirection::In, awaited, [&](size_t done) {
-            return STOPLINE_NEXT(recv)(fd, static_cast<char*>(buffer) + done, size - done, flags);
-        });
+        return receiveThroughStops(fd, {buffer, size}, flags, nullptr, nullptr,
+                                   [&] { return STOPLINE_NEXT(recv)(fd, buffer, size, flags); });
     });
 }
 
@@ -211,20 +209,16 @@ STOPLINE_EXPORT ssize_t recvfrom(int fd, void* buffer, size_t size, int flags, s
                                  socklen_t* length) {
     const socklen_t capacity = length != nullptr ? *length : 0;
     const LongReceive receive(size, flags);
-    const size_t awaited = awaitsAllBytes(StreamDirection::In, flags) ? size : 0;
-    const auto receiveFrom = [&](size_t done) {
-        if (done == 0) {
-            return STOPLINE_NEXT(recvfrom)(fd, buffer, size, flags, from, length);
-        }
-        return STOPLINE_NEXT(recv)(fd, static_cast<char*>(buffer) + done, size - done, flags);
-    };
+    const auto call = [&] { return STOPLINE_NEXT(recvfrom)(fd, buffer, size, flags, from, length); };
     InputCall input("recvfrom");
-    const long result =
-        loggedDescriptors.concern(input, fd, true)
-            .needs(fd)
-            .sleeps()
-            .run([&] { return transferThroughStops(fd, StreamDirection::In, awaited, receiveFrom); },
-                 Filled::counted(buffer, size));
+    const long result = loggedDescriptors.concern(input, fd, true)
+                            .needs(fd)
+                            .sleeps()
+                            .run(
+                                [&] {
+                                    return receiveThroughStops(fd, {buffer, size}, flags, from, length, call);
+                                },
+                                Filled::counted(buffer, size));
     exchangeSized(input, result >= 0 ? from : nullptr, length, capacity);
     return result;
 }

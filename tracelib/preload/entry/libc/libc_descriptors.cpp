@@ -156,7 +156,8 @@ STOPLINE_ALIAS(pread64, pread);
 STOPLINE_EXPORT ssize_t readv(int fd, const iovec* parts, int count) {
     return loggedDescriptors.read(fd, parts, count, kCurrentOffset, [&] {
         beforeRead(fd);
-        return STOPLINE_NEXT(readv)(fd, parts, count);
+        return transferThroughStops(fd, StreamDirection::In, 0,
+                                    [&](size_t) { return STOPLINE_NEXT(readv)(fd, parts, count); });
     });
 }
 

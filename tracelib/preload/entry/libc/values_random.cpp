@@ -2,6 +2,7 @@
 // devices, read through descriptors and through streams.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/own_lookup.h"
+#include "tracelib/preload/entry/libc/whole_transfers.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/logs/values/process_id.h"
@@ -340,7 +341,7 @@ STOPLINE_EXPORT ssize_t read(int fd, void* buffer, size_t length) {
     }
     return loggedDescriptors.read(fd, buffer, length, files::kCurrentOffset, [&] {
         files::beforeRead(fd);
-        return trueRead(fd, buffer, length);
+        return transferThroughStops(fd, StreamDirection::In, 0, [&](size_t) { return trueRead(fd, buffer, length); });
     });
 }
 STOPLINE_EXPORT ssize_t __read_chk(int fd, void* buffer, size_t length, size_t size) {
