@@ -37,12 +37,13 @@ enum class PidCaller : std::uint8_t {
     Unseen, ///< It is the program's, and can pass the id to a function that has no wrapper.
 };
 
+/// Before glibc 2.34, its separate libraries ask for the id too. librt signals the end of each aio request.
 bool isDriverOrRuntime(std::string_view path) {
     const std::string_view name = path.substr(std::min(path.rfind('/') + 1, path.size()));
-    constexpr std::string_view kPrefixes[] = {"libcuda",  "libnvidia", "libnccl", "libamdhip", "libhsa",
-                                              "libze_",   "libomp",    "libiomp", "libgomp",   "libpsm",
-                                              "libnuma",  "libasan",   "libtsan", "libcrypto", "libsystemd",
-                                              "libmunge", "libnss_"};
+    constexpr std::string_view kPrefixes[] = {
+        "libcuda",    "libnvidia", "libnccl", "libamdhip", "libhsa",  "libze_",     "libomp",
+        "libiomp",    "libgomp",   "libpsm",  "libnuma",   "libasan", "libtsan",    "libcrypto",
+        "libsystemd", "libmunge",  "libnss_", "librt.",    "librt-",  "libpthread", "libanl"};
     return std::ranges::any_of(kPrefixes, [name](std::string_view one) { return name.starts_with(one); });
 }
 
