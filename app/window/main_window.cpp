@@ -401,7 +401,7 @@ void MainWindow::updateStrip() {
                  "runs it again to its end. Go to stopline and Message back run it to an earlier place.</p>")
                   .arg(QFileInfo(m_session.recording().openedRecording()).fileName().toHtmlEscaped(),
                        keyNote(QStringLiteral("replay")))
-        : m_session.ranks().jobExists()
+        : m_session.ranks().jobExists() || m_session.ranks().retired()
             ? tr("<p><b>No source to show.</b></p><p>It appears when a rank stops in code that was compiled with "
                  "<code>-g</code>. Without that, the stacks show function names, and the diagram and going back work as usual.</p>")
         : !program && !m_session.ranks().jobExists() && !m_session.control().operation().isEmpty() && m_session.recording().timeline().callCount(RankId(0)) != 0
